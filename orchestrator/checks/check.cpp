@@ -121,7 +121,22 @@ CheckResult Check::finish(std::string name, const Ending& ending) {
   findings.violations.insert(findings.violations.begin(),
                              std::make_move_iterator(violations_.begin()),
                              std::make_move_iterator(violations_.end()));
-  return rule_on(std::move(name), findings, run(), ending);
+  for (const Tally& tally : findings.tallies) {
+    if (!ledger_.entries().empty()) ledger_.count(*tally.metric.rule, tally.of);
+  }
+  if (ledger_.is_suspended_throughout() && run().incidents().was_asked_for(name)) {
+    findings.applies = true;
+    findings.unknown =
+        "The scenario asks for this check, but it was " + suspension_notes(ledger_.entries()).at(0);
+  }
+  CheckResult result = rule_on(std::move(name), findings, run(), ending);
+  result.ledger = ledger_.entries();
+  return result;
+}
+
+bool Check::judges(const Rule& rule, raft::Time at, std::string_view obstacle) {
+  obstacle.empty() ? ledger_.count(rule) : suspend(rule, at, obstacle);
+  return obstacle.empty();
 }
 
 void Check::report(Violation violation) {

@@ -14,6 +14,7 @@
 
 #include "orchestrator/evidence/events.h"
 #include "orchestrator/evidence/format.h"
+#include "orchestrator/policy/ledger.h"
 #include "orchestrator/policy/model.h"
 #include "orchestrator/policy/policy.h"
 #include "orchestrator/policy/violation.h"
@@ -45,6 +46,14 @@ class Check : public evidence::Observer {
 
   void ask_for_whole_run() { needs_whole_run_ = true; }
 
+  // Call it at each occasion to judge the rule. It returns false, and suspends the rule, if there
+  // is an `obstacle`, which completes "not judged, because ...".
+  bool judges(const Rule& rule, raft::Time at, std::string_view obstacle = {});
+  void suspend(const Rule& rule, raft::Time since, std::string_view obstacle) {
+    ledger_.suspend(rule, since - run().incidents().start(), obstacle);
+  }
+  Ledger& ledger() { return ledger_; }
+
   // Call it for every violation, so that an excused one hides no other.
   void report(Violation violation);
   // Reports it if the interpreter has waited in vain for what a rule of this check demands.
@@ -68,6 +77,7 @@ class Check : public evidence::Observer {
  private:
   const replay::Replay* run_ = nullptr;
   std::vector<Violation> violations_;
+  Ledger ledger_;
   bool failed_ = false;
   bool needs_whole_run_ = false;
 };

@@ -51,6 +51,20 @@ struct Excused {
   std::uint64_t count = 0;
 };
 
+// What became of one rule in a run (ledger.h).
+struct LedgerEntry {
+  std::string rule;
+  std::uint64_t judged = 0;  // so many times
+  std::string reason{};      // why it was first suspended; empty if it never was
+  double since = 0;          // the time of that, in seconds
+
+  bool is_suspended() const { return !reason.empty(); }
+  const char* state() const {
+    if (is_suspended()) return "suspended";
+    return judged > 0 ? "judged" : "not_applicable";
+  }
+};
+
 struct CheckResult {
   std::string name;
   Verdict verdict = Verdict::unknown;
@@ -61,6 +75,7 @@ struct CheckResult {
   std::vector<Amount> documented{};
   std::vector<BrokenRule> broken{};  // fail: never empty; `message` is about the first one
   std::vector<Excused> excused{};
+  std::vector<LedgerEntry> ledger{};
 };
 
 // `fail` if a check failed; otherwise `unknown` if a check is unknown or none passed.

@@ -25,6 +25,7 @@ void Incidents::on_fault(const evidence::FaultEvent& event) {
     promises_ = started->promises;
     start_ = event.at;
     nodes_ = started->nodes;
+    if (started->checks) named_checks_ = *started->checks;
     reports_leader_ = started->offered && std::ranges::count(*started->offered, "leader") > 0;
   } else if (std::holds_alternative<evidence::StepFired>(detail)) {
     first_step_ = first_step_.value_or(event.at);
@@ -100,6 +101,10 @@ void Incidents::on_node(const evidence::NodeEvent& event) {
     elections_.insert(std::ranges::upper_bound(elections_, event.at, {}, &Election::at),
                       {event.at, event.where, event.node, event.term});
   }
+}
+
+bool Incidents::was_asked_for(std::string_view check) const {
+  return std::ranges::count(named_checks_, check) > 0;
 }
 
 raft::Time Incidents::stable_since(raft::Time at) const {

@@ -67,6 +67,8 @@ class Incidents {
   const node::Promises& promises() const { return promises_; }
   raft::Time start() const { return start_; }
   unsigned nodes() const { return nodes_; }
+  // Whether the user has chosen the check by its name.
+  bool was_asked_for(std::string_view check) const;
   // Whether the kind's driver reports the leader.
   bool reports_leader() const { return reports_leader_; }
   std::optional<raft::Time> first_step() const { return first_step_; }
@@ -97,6 +99,7 @@ class Incidents {
   node::Promises promises_;
   raft::Time start_{};
   unsigned nodes_ = 0;
+  std::vector<std::string> named_checks_;
   bool reports_leader_ = false;
   std::optional<raft::Time> first_step_;
   raft::Duration election_timeout_{};

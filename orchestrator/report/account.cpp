@@ -10,6 +10,7 @@
 #include "orchestrator/checks/amounts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
+#include "orchestrator/policy/ledger.h"
 #include "orchestrator/report/excerpt.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
@@ -181,6 +182,11 @@ std::string note_rows(const checks::Result& result) {
   std::string out;
   for (const std::string& note : result.operations.notes())
     out += padded("  note", kNameColumn) + hanging(note, kNameColumn) + '\n';
+  // Other verdicts need the room for their evidence.
+  if (result.verdict == Verdict::pass) {
+    for (const std::string& note : checks::suspension_notes(checks::ledger_of(result.checks)))
+      out += padded("  note", kNameColumn) + hanging(note, kNameColumn) + '\n';
+  }
   for (const checks::Growth& growth : result.growth)
     out += padded("  note", kNameColumn) + hanging(growth.text, kNameColumn) + '\n';
   return out;

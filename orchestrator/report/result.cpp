@@ -13,6 +13,7 @@
 #include "orchestrator/evidence/fields.h"
 #include "orchestrator/evidence/log_bytes.h"
 #include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/policy/ledger.h"
 #include "proxy/wire/json.h"
 
 namespace report {
@@ -63,6 +64,17 @@ void add_check(proxy::JsonLine& line, const CheckResult& check) {
   add_documented(line, check.documented);
   add_excused(line, check.excused);
   line.end_object();
+}
+
+void add_ledger(proxy::JsonLine& line, const std::vector<checks::LedgerEntry>& ledger) {
+  line.begin_array("ledger");
+  for (const checks::LedgerEntry& entry : ledger) {
+    line.begin_object().field("rule", entry.rule).field("state", entry.state());
+    line.field("judged", entry.judged);
+    if (entry.is_suspended()) line.field("since", entry.since).field("reason", entry.reason);
+    line.end_object();
+  }
+  line.end_array();
 }
 
 void add_test_cases(proxy::JsonLine& line, const std::vector<node::TestCase>& tests) {
@@ -215,6 +227,7 @@ std::string result_json(const checks::Result& result) {
       .field("cluster", result.cluster)
       .field("run_again", result.run_again)
       .field("commit", result.commit);
+  add_ledger(line, checks::ledger_of(result.checks));
   add_growth(line, result.growth);
   add_test_cases(line, result.tests);
   if (const auto& outage = result.operations.longest_outage) {

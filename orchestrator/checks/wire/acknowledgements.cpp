@@ -8,6 +8,10 @@ namespace checks::from_wire {
 namespace {
 
 class Acknowledgements final : public WireCheck {
+ public:
+  Acknowledgements() : WireCheck({&kEarlyAck}) {}
+
+ private:
   // The entries from one leader that have first arrived since the last sync.
   struct Unsynced : Cited {
     std::uint64_t first = 0;
@@ -22,13 +26,17 @@ class Acknowledgements final : public WireCheck {
   };
 
   void on_step(const Step& step) override {
-    if (!owes_syncs(step)) return;
     const node::WireMessage& message = step.message;
     Follower& follower = followers_[&step.server];
     if (std::exchange(follower.syncs, step.server.syncs) != step.server.syncs)
       follower.unsynced.clear();
     if (!step.wire.is_sent && message.replicates()) on_request(step, follower);
-    if (!step.wire.is_sent || !message.acknowledges() || follower.arrived.empty()) return;
+    if (!step.wire.is_sent) return;
+    if (message.type == WireType::append_entries_reply && message.success != false &&
+        (!message.success || !message.log_index))
+      suspend(kEarlyAck, step.event.at, kFieldMissing);
+    if (!message.acknowledges() || follower.arrived.empty() || !judges_syncs(kEarlyAck, step))
+      return;
     if (message.type == WireType::append_entries_reply) judged("acknowledgement");
     const auto found = follower.unsynced.find(message.term);
     if (found == follower.unsynced.end()) return;

@@ -8,10 +8,19 @@ namespace checks::from_wire {
 namespace {
 
 class Commits final : public WireCheck {
+ public:
+  Commits() : WireCheck({&kNoCommitQuorum, &kOldTermCommit}) {}
+
+ private:
   // A leader may announce less than it has committed, so an index of an earlier term is right if an
   // entry of its own term has a quorum.
   void on_step(const Step& step) override {
-    if (step.leading == nullptr || step.leading->commit_index == step.commit_before) return;
+    if (step.leading == nullptr) return;
+    if (step.message.type == WireType::append_entries && !step.message.commit_index) {
+      suspend(kNoCommitQuorum, step.event.at, kFieldMissing);
+      suspend(kOldTermCommit, step.event.at, kFieldMissing);
+    }
+    if (step.leading->commit_index == step.commit_before) return;
     const Candidacy& leader = *step.leading;
     const std::uint64_t index = leader.commit_index;
     const std::uint64_t term = step.message.term;
@@ -20,7 +29,8 @@ class Commits final : public WireCheck {
     const std::uint64_t needed =
         is_own || !leader.last_entry ? index : leader.last_entry->index + 1;
     const Share share = share_with(needed, step);
-    if (share == Share::unknown) return;
+    judges_quorum(kOldTermCommit, step, share);
+    if (!judges_quorum(kNoCommitQuorum, step, share)) return;
     judged("commit");
     if (share == Share::majority) return;
     Lines replies;
@@ -40,12 +50,17 @@ class Commits final : public WireCheck {
 };
 
 class OneChangeAtATime final : public WireCheck {
+ public:
+  OneChangeAtATime() : WireCheck({&kTooEarly}) {}
+
+ private:
   void on_step(const Step& step) override {
-    if (step.leading == nullptr || !step.message.commit_index) return;
+    if (step.leading == nullptr) return;
     replay::wire::for_each_entry(step.message, [&](Position at, const node::WireEntry& entry) {
       if (entry.change == node::WireChange::none || at.term != step.message.term ||
           !seen_.emplace(&step.cluster, at).second)
         return;
+      if (!judges(kTooEarly, step.event.at, step.message.commit_index ? "" : kFieldMissing)) return;
       judged("membership change");
       const auto previous = step.cluster.membership.change_before(at.index, step.leading->log);
       if (!previous ||

@@ -44,6 +44,10 @@ struct LogBound {
 };
 
 class VotesAndReads final : public WireCheck {
+ public:
+  VotesAndReads() : WireCheck({&kUpToDate, &kPersistentState, &kReadOwnTerm, &kReadQuorum}) {}
+
+ private:
   static constexpr std::size_t kKeptRequests = 1000;
   static constexpr std::size_t kKeptReads = 20'000;
   struct Request : Cited {
@@ -57,10 +61,18 @@ class VotesAndReads final : public WireCheck {
   };
 
   void on_step(const Step& step) override {
-    if (step.server.is_blind) return;
+    if (step.server.is_blind) {
+      for (const Rule* rule : {&kUpToDate, &kPersistentState, &kReadOwnTerm, &kReadQuorum})
+        suspend(*rule, step.event.at, kUndecoded);
+      return;
+    }
     const node::WireMessage& message = step.message;
     State& state = states_.of(step);
     if (!step.wire.is_sent) return on_received(step, state);
+    if (message.type == WireType::request_vote && !replay::wire::position_in(message)) {
+      suspend(kUpToDate, step.event.at, kFieldMissing);
+      suspend(kPersistentState, step.event.at, kFieldMissing);
+    }
     if (message.acknowledges()) state.log.on_acknowledged(step);
     if (step.leading != nullptr && step.leading->commit_index > step.commit_before)
       on_commit(step, state.log);
@@ -111,7 +123,8 @@ class VotesAndReads final : public WireCheck {
                          clock(own.acknowledged.at));
     };
     if (const auto last = replay::wire::position_in(message);
-        last && message.type == WireType::request_vote && *last < own.last) {
+        last && message.type == WireType::request_vote && judges(kPersistentState, step.event.at) &&
+        *last < own.last) {
       broke(kPersistentState, Cited(step),
             fmt::format("asked for votes in term {} with a log that ends at {}, {}", message.term,
                         entry_text(*last), although()),
@@ -120,6 +133,7 @@ class VotesAndReads final : public WireCheck {
     const auto request = state.candidates.find({message.term, step.wire.peer});
     if (!message.grants_vote() || request == state.candidates.end()) return;
     judged("vote");
+    ledger().count(kUpToDate);
     if (request->second.last >= own.last) return;
     broke(
         kUpToDate, Cited(step),
@@ -132,9 +146,11 @@ class VotesAndReads final : public WireCheck {
   // also shows the reads of its own clients, whose answers are not on the wire.
   void judge_read_index(const Step& step) {
     const node::WireMessage& message = step.message;
-    const bool may_be_alone = share_of({step.event.node}, step) >= Share::majority;
-    if (!step.leading->last_entry || may_be_alone) return;
-    const std::uint64_t first = step.leading->last_entry->index + 1;
+    const Share alone = share_of({step.event.node}, step);
+    if (alone == Share::majority ||
+        !judges_quorum(kReadOwnTerm, step, step.leading->last_entry ? alone : Share::unknown))
+      return;
+    const std::uint64_t first = step.leading->last_entry.value().index + 1;
     if (message.type == WireType::read_index_reply && message.log_index.value_or(first) < first) {
       broke(kReadOwnTerm, Cited(step),
             fmt::format("granted the read index {} at {}, but its term {} begins with entry {}",
@@ -155,7 +171,7 @@ class VotesAndReads final : public WireCheck {
     for (const auto& [node, follower] : step.leading->followers)
       if (follower.answered > request->second.where) confirming.insert(node);
     const Share share = share_of(confirming, step);
-    if (share != Share::unknown) judged("read");
+    if (judges_quorum(kReadQuorum, step, share)) judged("read");
     if (share >= Share::majority) return;
     broke_without_quorum(kReadQuorum, step, confirming,
                          fmt::format("granted {} a read index at {}. Since the request arrived at "

@@ -10,6 +10,8 @@ namespace {
 
 class Elections final : public WireCheck {
  public:
+  Elections() : WireCheck({&kTwoLeaders, &kTwoVotes, &kNoVoteQuorum, &kVoteNotDurable}) {}
+
   void on_node(const evidence::NodeEvent& event) override {
     named_.on_node(event);
     WireCheck::on_node(event);
@@ -36,12 +38,16 @@ class Elections final : public WireCheck {
     }
     if (asks || step.takes_office) on_vote(step, {Cited(step), step.event.node, asks});
     if (step.takes_office) on_leader(step);
+    if (message.type == WireType::request_vote_reply && !message.success) {
+      suspend(kTwoVotes, step.event.at, kFieldMissing);
+      suspend(kVoteNotDurable, step.event.at, kFieldMissing);
+    }
     if (!message.grants_vote()) return;
     judged("vote");
     on_vote(step, {Cited(step), step.wire.peer});
     const auto& requests = requests_[&step.server];
     const auto request = requests.find({message.term, step.wire.peer});
-    if (owes_syncs(step) && request != requests.end() &&
+    if (request != requests.end() && judges_syncs(kVoteNotDurable, step) &&
         request->second.syncs == step.server.syncs) {
       broke_before_sync(
           kVoteNotDurable, step,
@@ -60,6 +66,7 @@ class Elections final : public WireCheck {
   }
 
   void on_vote(const Step& step, const Vote& vote) {
+    ledger().count(kTwoVotes);
     auto& votes = votes_.of(step);
     Vote& first = votes.try_emplace(step.message.term, vote).first->second;
     if (first.candidate != vote.candidate && !may_be_undone(first, step) &&
@@ -77,6 +84,7 @@ class Elections final : public WireCheck {
   void on_leader(const Step& step) {
     const std::uint64_t term = step.message.term;
     judged("leader");
+    ledger().count(kTwoLeaders);
     auto& leaders = leaders_[&step.cluster];
     const Cited other = leaders.try_emplace(term, step).first->second;
     keep_latest(leaders, kKeptTerms);
@@ -87,7 +95,8 @@ class Elections final : public WireCheck {
             {other.where});
     }
     const bool shows_votes = step.cluster.has_votes || run().wire().is_built_in();
-    if (shows_votes && share_of(step.leading->votes, step) < Share::majority) {
+    const Share share = shows_votes ? share_of(step.leading->votes, step) : Share::unknown;
+    if (judges_quorum(kNoVoteQuorum, step, share) && share < Share::majority) {
       broke_without_quorum(
           kNoVoteQuorum, step, step.leading->votes,
           fmt::format("led term {} at {} with the votes of", term, clock(step.event.at)));

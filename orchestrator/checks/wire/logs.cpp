@@ -8,6 +8,10 @@ namespace checks::from_wire {
 namespace {
 
 class EqualEntries final : public WireCheck {
+ public:
+  EqualEntries() : WireCheck({&kLogsDiffer}) {}
+
+ private:
   static constexpr std::size_t kKeptEntries = 20'000;
   struct FirstCopy : Cited {
     std::string digest;
@@ -16,14 +20,17 @@ class EqualEntries final : public WireCheck {
 
   void on_step(const Step& step) override {
     if (step.leading == nullptr) return;
+    if (step.message.type == WireType::append_entries && !step.message.log_index)
+      return suspend(kLogsDiffer, step.event.at, kFieldMissing);
     auto& copies = copies_[&step.cluster];
     std::uint64_t previous_term = step.message.log_term.value_or(0);
     replay::wire::for_each_entry(step.message, [&](Position at, const node::WireEntry& entry) {
       const FirstCopy copy{Cited(step), entry.digest, std::exchange(previous_term, at.term)};
-      if (entry.digest.empty()) return;
+      if (entry.digest.empty()) return suspend(kLogsDiffer, copy.at, kFieldMissing);
       const auto [found, is_first] = copies.try_emplace(at, copy);
       if (is_first) return;
       judged("entry comparison");
+      ledger().count(kLogsDiffer);
       const FirstCopy& first = found->second;
       const bool has_other_prefix = copy.previous_term != 0 && first.previous_term != 0 &&
                                     copy.previous_term != first.previous_term;
@@ -42,6 +49,10 @@ class EqualEntries final : public WireCheck {
 
 // The files are read in any order, so news of either leader of a pair makes it compare them.
 class CompleteLeaders final : public WireCheck {
+ public:
+  CompleteLeaders() : WireCheck({&kMissingEntry}) {}
+
+ private:
   static constexpr std::size_t kKeptTerms = 32;
   struct Leader {
     KnownLog log;
@@ -53,6 +64,8 @@ class CompleteLeaders final : public WireCheck {
   void on_step(const Step& step) override {
     if (step.leading == nullptr) return;
     const node::WireMessage& message = step.message;
+    if (message.type == WireType::append_entries && (!message.commit_index || !message.log_index))
+      suspend(kMissingEntry, step.event.at, kFieldMissing);
     auto& leaders = leaders_[&step.cluster];
     const auto own = leaders.try_emplace(message.term).first;
     Leader& leader = own->second;
@@ -63,7 +76,7 @@ class CompleteLeaders final : public WireCheck {
       bool has_compared = false;
       for (auto earlier = leaders.begin(); earlier != own; ++earlier)
         has_compared = compare(*earlier, *own) || has_compared;
-      if (was_unknown && has_compared) judged("new leader");
+      if (was_unknown && has_compared && judges(kMissingEntry, step.event.at)) judged("new leader");
     }
     if (const Position committed = step.leading->log.last_up_to(step.leading->commit_index);
         committed > leader.committed) {

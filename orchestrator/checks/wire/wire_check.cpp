@@ -68,6 +68,7 @@ void WireCheck::report_found() {
 
 Findings WireCheck::conclude(const Ending& /*ending*/) {
   report_found();
+  if (run().offers(evidence::offer::kWire)) note_unseen_traffic();
   for (auto& [node, violations] : awaiting_sync_) {
     for (Violation& violation : violations) {
       violation.account += " No fsync of its log followed.";
@@ -79,8 +80,12 @@ Findings WireCheck::conclude(const Ending& /*ending*/) {
   for (auto& [key, violation] : with_half_) {
     const replay::wire::Membership& members = key.first->membership;
     if (members.waits_for_commits() ||
-        (!run().incidents().promises().members_may_change && !members.has_changed_since_formed()))
+        (!run().incidents().promises().members_may_change && !members.has_changed_since_formed())) {
       report(std::move(violation));
+    } else if (!run().wire().is_forming(violation.seen)) {
+      suspend(*violation.broken.rule, violation.seen,
+              "half of the voters may be a quorum of a configuration that no message has shown");
+    }
   }
   std::vector<std::string> counts;
   counts.reserve(judged_.size());
@@ -135,13 +140,35 @@ Share WireCheck::share_of(const NodeSet& nodes, const Step& step) const {
 }
 
 Share WireCheck::share_with(std::uint64_t index, const Step& step) const {
-  if (!step.cluster.has_acknowledgements || step.leading->lacks_match_index) return Share::unknown;
+  const bool shows_replies = step.cluster.has_acknowledgements || run().wire().is_built_in();
+  if (!shows_replies || step.leading->lacks_match_index) return Share::unknown;
   return share_of(holders_of(index, step), step);
 }
 
-bool WireCheck::owes_syncs(const Step& step) const {
-  return run().incidents().promises().survives_power_loss && step.server.sees_syncs &&
-         !step.server.is_blind;
+bool WireCheck::judges_quorum(const Rule& rule, const Step& step, Share share) {
+  if (share != Share::unknown) return judges(rule, step.event.at);
+  // The rules about quorums apply to a cluster that has formed.
+  if (run().wire().is_forming(step.event.at)) return false;
+  if (step.server.is_blind) return judges(rule, step.event.at, kUndecoded);
+  const bool knows_voters = share_of({}, step) != Share::unknown;
+  return judges(rule, step.event.at, knows_voters ? kFieldMissing : "the voters were not known");
+}
+
+bool WireCheck::judges_syncs(const Rule& rule, const Step& step) {
+  if (!run().incidents().promises().survives_power_loss) return false;  // the kind has no such rule
+  if (step.server.is_blind) return judges(rule, step.event.at, kUndecoded);
+  return judges(rule, step.event.at, step.server.sees_syncs ? "" : "no fsyncs could be seen");
+}
+
+void WireCheck::note_unseen_traffic() {
+  const replay::wire::WireState& wire = run().wire();
+  const bool is_mute = wire.totals().messages == 0 && run().incidents().nodes() > 1;
+  for (const Rule* rule : rules_) {
+    ledger().list(*rule);
+    if (is_mute) suspend(*rule, run().incidents().start(), "no Raft message was decoded");
+    if (const auto since = wire.lost_writes_at())
+      suspend(*rule, *since, "the kind may forget its promises in a power loss");
+  }
 }
 
 }  // namespace checks::from_wire

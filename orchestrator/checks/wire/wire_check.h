@@ -22,6 +22,10 @@ using node::WireType;
 using replay::wire::Candidacy, replay::wire::Cluster, replay::wire::KnownLog, replay::wire::NodeSet;
 using replay::wire::Position, replay::wire::Server, replay::wire::Share, replay::wire::Step;
 
+// Reasons for the ledger.
+inline constexpr std::string_view kUndecoded = "some traffic was not decoded";
+inline constexpr std::string_view kFieldMissing = "the decoder omits a field that the rule needs";
+
 // A line of evidence that a later violation may cite.
 struct Cited {
   Cited() = default;
@@ -70,6 +74,8 @@ class WireCheck : public Check {
  protected:
   using Lines = std::vector<evidence::Where>;
 
+  explicit WireCheck(std::vector<const Rule*> rules) : rules_(std::move(rules)) {}
+
   virtual void on_step(const Step& step) = 0;
   Conclusion conclude(const Ending& ending) override;
 
@@ -87,7 +93,9 @@ class WireCheck : public Check {
   Share share_of(const NodeSet& nodes, const Step& step) const;
   // The share of the voters that has acknowledged an index.
   Share share_with(std::uint64_t index, const Step& step) const;
-  bool owes_syncs(const Step& step) const;
+  // As judges(), for a rule that needs this share of the voters, or the server's fsyncs.
+  bool judges_quorum(const Rule& rule, const Step& step, Share share);
+  bool judges_syncs(const Rule& rule, const Step& step);
   std::string clock(raft::Time at) const { return run().incidents().clock(at, 4); }
 
  private:
@@ -97,6 +105,9 @@ class WireCheck : public Check {
 
   void report_found();
 
+  void note_unseen_traffic();
+
+  const std::vector<const Rule*> rules_;
   std::vector<Violation> found_;  // and not yet reported
   std::map<std::string_view, std::uint64_t> judged_;
   std::set<std::tuple<std::string_view, std::string, raft::NodeId, std::uint32_t>> reported_;

@@ -39,8 +39,7 @@ void note_leader(Server& server, const node::WireMessage& message) {
 
 void WireState::on_fault(const evidence::FaultEvent& event) {
   const auto* outcome = std::get_if<evidence::Expectation>(&event.detail);
-  if (outcome != nullptr && outcome->ends_forming() && !std::exchange(has_formed_, true))
-    formed_at_ = event.at;
+  if (outcome != nullptr && outcome->ends_forming() && !served_at_) served_at_ = event.at;
 }
 
 void WireState::on_node(const evidence::NodeEvent& event) {
@@ -60,11 +59,9 @@ void WireState::on_node(const evidence::NodeEvent& event) {
   const auto* wire = std::get_if<evidence::OnWire>(&event.detail);
   if (wire == nullptr) return;
   totals_.messages += wire->is_sent ? 1U : 0U;
-  if (has_lost_writes_) return;
-  if (formed_at_ && event.at > *formed_at_) {
+  if (lost_writes_at_) return;
+  if (served_at_ && event.at > *served_at_ && !std::exchange(has_formed_, true))
     clusters_[raft::Time{}].membership.on_formed(first_voters_);
-    formed_at_.reset();
-  }
   cluster.membership.on_message(wire->is_sent ? event.node : wire->peer, wire->message);
   Step& step = step_.emplace(Step{event, *wire, wire->message, cluster, server});
   wire->is_sent ? on_sent(cluster, server, step) : on_received(cluster, server, step);
@@ -83,7 +80,7 @@ void WireState::on_started(const evidence::NodeEvent& event, const evidence::Sta
     forget_promises(server);
   if (!incidents_.promises().survives_power_loss &&
       std::ranges::count(disks_.harms(), node::DiskEffect::lost, &DiskHistory::Harm::effect) > 0) {
-    has_lost_writes_ = true;
+    lost_writes_at_ = lost_writes_at_.value_or(event.at);
     note_problem(
         "nothing was judged after a power loss, which the kind does not promise to survive");
   }
@@ -166,6 +163,10 @@ Configurations WireState::configurations(const Step& step) const {
   if (step.server.is_blind || may_miss_changes) return {NodeSet{}};
   return membership.possible(step.message.term,
                              std::max(step.leading->committed_before, step.commit_before));
+}
+
+bool WireState::is_forming(raft::Time at) const {
+  return at <= served_at_.value_or(incidents_.first_step().value_or(raft::Time::max()));
 }
 
 void WireState::forget_promises(Server& server) {

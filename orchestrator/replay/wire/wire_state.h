@@ -110,6 +110,10 @@ class WireState {
   bool has_synced() const { return has_synced_; }
   // Those that the leader of the step may have used for its message.
   Configurations configurations(const Step& step) const;
+  // Until then the voters may differ from those of the scenario.
+  bool is_forming(raft::Time at) const;
+  // Since when no message is judged, because a permitted power loss may have undone any promise.
+  std::optional<raft::Time> lost_writes_at() const { return lost_writes_at_; }
   // An external decoder may leave out whole types of messages.
   bool is_built_in() const { return is_built_in_; }
   const Milestones& milestones() const { return milestones_; }
@@ -128,10 +132,10 @@ class WireState {
   std::map<raft::Time, Cluster> clusters_;  // by the time of their recovery; 0: the first one
   std::map<raft::NodeId, raft::Time> cluster_of_;
   NodeSet first_voters_;
-  std::optional<raft::Time> formed_at_;  // until the first cluster has been told
+  std::optional<raft::Time> served_at_;  // first
   bool has_formed_ = false;
   bool is_built_in_ = true;
-  bool has_lost_writes_ = false;
+  std::optional<raft::Time> lost_writes_at_;
   bool has_synced_ = false;
   std::uint64_t memories_ = 0;
   std::optional<Step> step_;

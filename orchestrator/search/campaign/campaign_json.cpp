@@ -52,6 +52,7 @@ void list_fields(Io& io, Recoveries& r) {
   io("seed", r.longest_seed)("counts", r.counts)("actions", r.actions);
   io("wire_messages", r.wire.messages)("wire_problem", r.wire.problem);
   io("decoded_bytes", r.wire.decoded)("undecoded_bytes", r.wire.undecoded);
+  io.optional("suspended", r.suspended);
 }
 
 template <class Io>

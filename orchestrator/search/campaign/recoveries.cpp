@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/evidence/describe.h"
+
 namespace search {
 namespace {
 
@@ -44,6 +46,10 @@ void Recoveries::add(const Recoveries& more) {
     longest_seed = more.longest_seed;
   }
   wire.add(more.wire);
+  for (const auto& [reason, rules] : more.suspended) {
+    for (const auto& [rule, seeds] : rules)
+      suspended[reason][rule] += seeds;
+  }
   for (const RecoveryCount& count : more.counts)
     add_count(counts, count);
   for (const auto& [name, count] : more.actions) {
@@ -82,6 +88,13 @@ std::vector<std::string> Recoveries::facts() const {
   for (const auto& [name, count] : actions)
     if (count.worked == 0) all.push_back(count.text(name));
   if (!wire.is_absent()) all.push_back(wire.text());
+  for (const auto& [reason, rules] : suspended) {
+    std::string names;
+    for (const auto& [rule, seeds] : rules)
+      names +=
+          fmt::format("{}{} ({})", names.empty() ? "" : ", ", rule, evidence::count(seeds, "seed"));
+    all.push_back(fmt::format("suspended because {}: {}", reason, names));
+  }
   if (has_broken_action()) all.emplace_back("an action never worked, so the soak is no pass");
   return all;
 }

@@ -19,6 +19,8 @@ struct Recoveries {
   std::vector<RecoveryCount> counts{};  // sorted
   std::map<std::string, checks::ActionCount> actions{};
   checks::WireCoverage wire{};
+  // By reason and rule: the number of seeds in which the rule was suspended.
+  std::map<std::string, std::map<std::string, std::uint64_t>> suspended{};
 
   static Recoveries of_run(const checks::Operations& operations, std::uint64_t seed);
   void add(const Recoveries& more);

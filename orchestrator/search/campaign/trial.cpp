@@ -11,6 +11,7 @@
 #include "node/protocol/crash_identity.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/policy/ledger.h"
 #include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
@@ -130,6 +131,8 @@ Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& list
   trial.folder = run.folder.string();
   trial.seconds = run.result.numbers.seconds;
   trial.recoveries = Recoveries::of_run(run.result.operations, run.result.seed);
+  for (const checks::LedgerEntry& entry : checks::ledger_of(run.result.checks))
+    if (entry.is_suspended()) trial.recoveries.suspended[entry.reason][entry.rule] = 1;
   for (const checks::Growth& growth : run.result.growth)
     trial.growth[growth.resource] = growth.text;
   trial.documented = documented_sums(run.result);

@@ -82,17 +82,22 @@ class Bench:
 
     @functools.cache
     def _as_run(self, name):
-        """The scenario with its includes and variables resolved, as a run's folder has it."""
+        """The scenario with its includes and variables resolved, as a run's folder has it. Also
+        the checks that are suspended in it: asking for one by name would make the run unknown."""
         with tempfile.TemporaryDirectory(prefix="squall-gallery-") as out:
             folder = _play(self.correct, scenario_file(name), 1, True, out)
-            return yaml.safe_load((folder / "scenario.yaml").read_text())
+            ledger = json.loads((folder / "result.json").read_text())["ledger"]
+            suspended = {one["rule"].split(".")[0] for one in ledger if one["state"] == "suspended"}
+            suspended -= {one["rule"].split(".")[0] for one in ledger if one["judged"]}
+            return yaml.safe_load((folder / "scenario.yaml").read_text()), suspended
 
     def _variant(self, name, judges):
-        scenario = dict(self._as_run(name))
+        resolved, suspended = self._as_run(name)
+        scenario = dict(resolved)
         if judges is Judges.HARM:
             # A scenario leaves out the checks that a correct node could not meet in it.
             chosen = check_names() if scenario["checks"] == "all" else scenario["checks"]
-            scenario["checks"] = [check for check in chosen if check != "conformance"]
+            scenario["checks"] = [one for one in chosen if one not in {"conformance", *suspended}]
         if judges is Judges.CLIENTS:
             scenario["checks"] = HISTORY_CHECKS
             scenario["steps"] = _without_inside_views(scenario["steps"])

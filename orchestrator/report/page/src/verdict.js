@@ -33,6 +33,14 @@ function violationCard(panel) {
       tabs.length > 1 && element("span.soft", "also failed:"), tabs.slice(1)), body);
 }
 
+function suspensionNotes(ledger) {
+  const suspended = ledger.filter(({state}) => state === "suspended");
+  return [...new Set(suspended.map(({reason}) => reason))].map((reason) => {
+    const rules = suspended.filter((entry) => entry.reason === reason);
+    return `Not judged from ${Math.min(...rules.map(({since}) => since)).toFixed(1)} s, because ${reason}: ${rules.map(({rule}) => rule).join(", ")}`;
+  });
+}
+
 export function verdictOf(panel) {
   const {result, data, violations, marks, duration: length} = panel.run;
   const {numbers, checks = []} = result;
@@ -41,6 +49,7 @@ export function verdictOf(panel) {
   const capped = marks.find(({event}) => event === "capped");
   const notes = [result.error, ...data.damage.map((text) => `A log is damaged: ${text}`),
     ...checks.filter(({verdict}) => verdict === "unknown" && !violations.length).map(({name, message}) => `${name}: ${message}`),
+    ...suspensionNotes(result.ledger ?? []),
     ...data.server_errors ?? [],
     ...(result.growth ?? []).map(({text}) => text.replace(/^./, (letter) => letter.toUpperCase())),
     ...checks.flatMap(({documented = []}) => documented).map(({count, of, what, detail}) =>

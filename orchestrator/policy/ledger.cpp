@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/policy/ledger.h"
+
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "raft/assert.h"
+
+namespace checks {
+
+LedgerEntry& Ledger::entry_of(const Rule& rule) {
+  const auto found = std::ranges::find(entries_, rule.id, &LedgerEntry::rule);
+  return found != entries_.end() ? *found
+                                 : entries_.emplace_back(LedgerEntry{std::string(rule.id)});
+}
+
+void Ledger::suspend(const Rule& rule, raft::Duration since, std::string_view reason) {
+  RAFT_ASSERT(!reason.empty());
+  LedgerEntry& entry = entry_of(rule);
+  const double seconds = std::max(std::chrono::duration<double>(since).count(), 0.0);
+  if (entry.is_suspended() && entry.since <= seconds) return;
+  entry.since = seconds;
+  entry.reason = reason;
+}
+
+bool Ledger::is_suspended_throughout() const {
+  return std::ranges::any_of(entries_, &LedgerEntry::is_suspended) &&
+         std::ranges::all_of(entries_, [](const LedgerEntry& one) { return one.judged == 0; });
+}
+
+std::vector<LedgerEntry> ledger_of(const std::vector<CheckResult>& results) {
+  std::vector<LedgerEntry> all;
+  for (const CheckResult& check : results) {
+    all.insert(all.end(), check.ledger.begin(), check.ledger.end());
+    const bool has_judged = check.verdict == Verdict::fail || !check.saw.empty();
+    if (check.ledger.empty()) all.push_back({check.name, has_judged ? 1U : 0U});
+  }
+  return all;
+}
+
+std::vector<std::string> suspension_notes(const std::vector<LedgerEntry>& ledger) {
+  struct Group {
+    double since = 0;
+    bool is_partial = false;
+    std::vector<std::string_view> rules{};
+  };
+  std::map<std::string_view, Group> by_reason;
+  for (const LedgerEntry& entry : ledger) {
+    if (!entry.is_suspended()) continue;
+    Group& group = by_reason.try_emplace(entry.reason, Group{entry.since}).first->second;
+    group.since = std::min(group.since, entry.since);
+    group.is_partial = group.is_partial || entry.judged > 0;
+    group.rules.push_back(entry.rule);
+  }
+  std::vector<std::string> notes;
+  notes.reserve(by_reason.size());
+  for (const auto& [reason, group] : by_reason) {
+    notes.push_back(fmt::format("not judged{}, because {}: {}",
+                                group.is_partial ? fmt::format(" from {:.1f} s", group.since) : "",
+                                reason, fmt::join(group.rules, ", ")));
+  }
+  return notes;
+}
+
+}  // namespace checks

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a check has judged, and what it could not judge. A rule that the kind should get is switched
+// off only by an entry here, so every report can name it.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "orchestrator/policy/rule.h"
+#include "orchestrator/policy/verdict.h"
+
+namespace checks {
+
+class Ledger {
+ public:
+  // The rule is listed even if the run never gives it an occasion.
+  void list(const Rule& rule) { entry_of(rule); }
+  void count(const Rule& rule, std::uint64_t times = 1) { entry_of(rule).judged += times; }
+  // `since` counts from the start of the run. The earliest reason stands.
+  void suspend(const Rule& rule, raft::Duration since, std::string_view reason);
+
+  // Whether a rule was suspended, and none was ever judged.
+  bool is_suspended_throughout() const;
+  const std::vector<LedgerEntry>& entries() const { return entries_; }
+
+ private:
+  LedgerEntry& entry_of(const Rule& rule);
+
+  std::vector<LedgerEntry> entries_;
+};
+
+// The entries of all checks. A check that judges its rules as a whole has one, under its own name.
+std::vector<LedgerEntry> ledger_of(const std::vector<CheckResult>& results);
+
+// One line for each reason: "not judged from 4.1 s, because ...: commit_safety.no_quorum".
+std::vector<std::string> suspension_notes(const std::vector<LedgerEntry>& ledger);
+
+}  // namespace checks
