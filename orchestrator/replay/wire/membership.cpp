@@ -20,14 +20,28 @@ Share share_of(const NodeSet& nodes, const Configurations& possible) {
   return most;
 }
 
-// A cluster that has formed by changes may have begun with any voters. Its log tells the rest.
+// The founders are the voters that no entry has added. In etcd, even the first one has an entry.
+// After other changes they may have been any nodes, and only the log tells the rest.
 void Membership::on_formed(const NodeSet& voters) {
-  if (changes_.empty()) first_voters_ = voters;
   changes_when_formed_ = changes_.size();
+  NodeSet founders = voters;
+  for (auto one = changes_.rbegin(); one != changes_.rend(); ++one) {
+    const Change& change = one->second;
+    if (change.change == WireChange::keep) continue;
+    if (change.change != WireChange::add ||
+        (change.nodes.empty() && !nodes_.contains(change.member)))
+      return;
+    if (founders.size() > 1)
+      founders.erase(change.nodes.empty() ? nodes_.at(change.member) : change.nodes.front());
+  }
+  first_voters_ = std::move(founders);
 }
 
 void Membership::on_message(raft::NodeId sender, const node::WireMessage& message) {
-  if (!message.sender_id.empty()) nodes_[message.sender_id] = sender;
+  if (!message.sender_id.empty()) {
+    nodes_[message.sender_id] = sender;
+    heard_.insert(message.sender_id);
+  }
   for_each_entry(message, [this](Position at, const node::WireEntry& entry) {
     if (entry.change == WireChange::none) return;
     changes_[{at.index, at.term}] = {entry};
@@ -53,24 +67,48 @@ bool Membership::waits_for_commits() const {
   return has_shown;
 }
 
-NodeSet Membership::after(const Change& change, NodeSet voters) const {
-  if (change.change == WireChange::set) return {change.nodes.begin(), change.nodes.end()};
-  if (change.change == WireChange::keep) return voters;
-  if (change.change == WireChange::unknown || voters.empty() ||
-      (change.nodes.empty() && !nodes_.contains(change.member)))
-    return {};
+Configurations Membership::after(const Change& change, const NodeSet& voters) const {
+  if (change.change == WireChange::set) return {NodeSet(change.nodes.begin(), change.nodes.end())};
+  if (change.change == WireChange::keep) return {voters};
+  if (change.change == WireChange::unknown || voters.empty()) return {NodeSet{}};
+  if (change.nodes.empty() && !nodes_.contains(change.member))
+    return after_change_of_stranger(change, voters);
   const raft::NodeId member =
       change.nodes.empty() ? nodes_.at(change.member) : change.nodes.front();
-  if (change.change == WireChange::add) voters.insert(member);
-  if (change.change == WireChange::remove) voters.erase(member);
-  return voters;
+  NodeSet changed = voters;
+  if (change.change == WireChange::add) changed.insert(member);
+  if (change.change == WireChange::remove) changed.erase(member);
+  // etcd validates a change only when it applies it. An id that it has refused never speaks.
+  const bool may_be_refused =
+      !heard_.empty() && !change.member.empty() && !heard_.contains(change.member);
+  return may_be_refused ? Configurations{voters, changed} : Configurations{changed};
+}
+
+// The member is none of the nodes whose ids are known. If it is no node at all, it never votes, so
+// a quorum with it is also one without it.
+Configurations Membership::after_change_of_stranger(const Change& change,
+                                                    const NodeSet& voters) const {
+  if (heard_.empty() || change.member.empty()) return {NodeSet{}};
+  Configurations possible{voters};
+  for (const raft::NodeId voter : voters) {
+    const bool has_id =
+        std::ranges::any_of(nodes_, [&](const auto& one) { return one.second == voter; });
+    NodeSet others = voters;
+    others.erase(voter);
+    if (!has_id && change.change == WireChange::remove) possible.insert(others);
+  }
+  return possible;
 }
 
 Configurations Membership::possible(std::uint64_t term, std::uint64_t settled) const {
   // All indexes between two changes have the same answer.
   const auto next = changes_.upper_bound({settled, UINT64_MAX});
-  const std::array<std::uint64_t, 5> question{term, next == changes_.end() ? 0 : next->first.first,
-                                              changes_.size(), nodes_.size(), first_voters_.size()};
+  const std::array<std::uint64_t, 6> question{term,
+                                              next == changes_.end() ? 0 : next->first.first,
+                                              changes_.size(),
+                                              nodes_.size(),
+                                              first_voters_.size(),
+                                              heard_.size()};
   if (std::exchange(last_question_, question) != question || last_answer_.empty())
     last_answer_ = compute_possible(term, settled);
   return last_answer_;
@@ -89,7 +127,7 @@ Configurations Membership::compute_possible(std::uint64_t term, std::uint64_t se
       continue;
     Configurations changed;
     for (const NodeSet& voters : latest)
-      changed.insert(after(change, voters));
+      changed.merge(after(change, voters));
     if (!is_settled || !committed_.has(at)) {
       latest.merge(changed);
       continue;

@@ -44,16 +44,18 @@ class Membership {
   struct Change : node::WireEntry {
     bool is_of_snapshot = false;
   };
-  NodeSet after(const Change& change, NodeSet voters) const;
+  Configurations after(const Change& change, const NodeSet& voters) const;
+  Configurations after_change_of_stranger(const Change& change, const NodeSet& voters) const;
   Configurations compute_possible(std::uint64_t term, std::uint64_t settled) const;
 
   NodeSet first_voters_;
   std::size_t changes_when_formed_ = 0;
   std::map<std::pair<std::uint64_t, std::uint64_t>, Change> changes_;  // by index and term
   std::map<std::string, raft::NodeId> nodes_;                          // by the server's own ids
+  std::set<std::string> heard_;  // the ids that have sent a message
   KnownLog committed_;
   // A long run has thousands of changes, and asks the same at each commit.
-  mutable std::array<std::uint64_t, 5> last_question_{};
+  mutable std::array<std::uint64_t, 6> last_question_{};
   mutable Configurations last_answer_;
 };
 

@@ -38,6 +38,8 @@ void note_leader(Server& server, const node::WireMessage& message) {
 }  // namespace
 
 void WireState::on_fault(const evidence::FaultEvent& event) {
+  if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
+    has_driver_ = started->takes_requests;
   const auto* outcome = std::get_if<evidence::Expectation>(&event.detail);
   if (outcome != nullptr && outcome->ends_forming() && !served_at_) served_at_ = event.at;
 }
@@ -60,12 +62,19 @@ void WireState::on_node(const evidence::NodeEvent& event) {
   if (wire == nullptr) return;
   totals_.messages += wire->is_sent ? 1U : 0U;
   if (lost_writes_at_) return;
-  if (served_at_ && event.at > *served_at_ && !std::exchange(has_formed_, true))
-    clusters_[raft::Time{}].membership.on_formed(first_voters_);
+  if (!has_formed_) look_for_end_of_forming(wire->is_sent ? event.node : wire->peer, event.at);
   cluster.membership.on_message(wire->is_sent ? event.node : wire->peer, wire->message);
   Step& step = step_.emplace(Step{event, *wire, wire->message, cluster, server});
   wire->is_sent ? on_sent(cluster, server, step) : on_received(cluster, server, step);
   if (wire->message.replicates()) note_leader(server, wire->message);
+}
+
+// Without a driver no request shows that the cluster has formed. But once all of its voters have
+// spoken, any change that brought one of them in has been on the wire.
+void WireState::look_for_end_of_forming(raft::NodeId sender, raft::Time at) {
+  speakers_.insert(sender);
+  has_formed_ = !is_forming(at) && (has_driver_ || std::ranges::includes(speakers_, first_voters_));
+  if (has_formed_) clusters_[raft::Time{}].membership.on_formed(first_voters_);
 }
 
 void WireState::on_started(const evidence::NodeEvent& event, const evidence::Started& started) {
@@ -166,7 +175,7 @@ Configurations WireState::configurations(const Step& step) const {
 }
 
 bool WireState::is_forming(raft::Time at) const {
-  return at <= served_at_.value_or(incidents_.first_step().value_or(raft::Time::max()));
+  return at <= (has_driver_ ? served_at_ : incidents_.first_step()).value_or(raft::Time::max());
 }
 
 void WireState::forget_promises(Server& server) {

@@ -121,6 +121,7 @@ class WireState {
 
  private:
   void on_started(const evidence::NodeEvent& event, const evidence::Started& started);
+  void look_for_end_of_forming(raft::NodeId sender, raft::Time at);
   void on_totals(Server& server, const evidence::WireTotals& totals);
   void on_sent(Cluster& cluster, Server& server, Step& step) const;
   static void on_received(Cluster& cluster, Server& server, const Step& step);
@@ -134,6 +135,8 @@ class WireState {
   NodeSet first_voters_;
   std::optional<raft::Time> served_at_;  // first
   bool has_formed_ = false;
+  bool has_driver_ = true;
+  NodeSet speakers_;  // the nodes that have sent a message
   bool is_built_in_ = true;
   std::optional<raft::Time> lost_writes_at_;
   bool has_synced_ = false;
