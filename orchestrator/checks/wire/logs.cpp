@@ -7,6 +7,14 @@
 namespace checks::from_wire {
 namespace {
 
+// Each founder may write the first entry itself, and list the same members in its own order.
+std::string content_of(Position at, const node::WireEntry& entry) {
+  const bool lists_members =
+      entry.change == node::WireChange::set || entry.change == node::WireChange::unknown;
+  if (at.index > 1 || !lists_members) return entry.digest;
+  return names_of({entry.nodes.begin(), entry.nodes.end()});
+}
+
 class EqualEntries final : public WireCheck {
  public:
   EqualEntries() : WireCheck({&kLogsDiffer}) {}
@@ -25,7 +33,8 @@ class EqualEntries final : public WireCheck {
     auto& copies = copies_[&step.cluster];
     std::uint64_t previous_term = step.message.log_term.value_or(0);
     replay::wire::for_each_entry(step.message, [&](Position at, const node::WireEntry& entry) {
-      const FirstCopy copy{Cited(step), entry.digest, std::exchange(previous_term, at.term)};
+      const FirstCopy copy{Cited(step), content_of(at, entry),
+                           std::exchange(previous_term, at.term)};
       if (entry.digest.empty()) return suspend(kLogsDiffer, copy.at, kFieldMissing);
       const auto [found, is_first] = copies.try_emplace(at, copy);
       if (is_first) return;
