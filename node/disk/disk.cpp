@@ -194,9 +194,17 @@ Admission Disk::admit(DiskCall call, std::string_view path, std::uint64_t bytes)
   return {ENOSPC, 0};
 }
 
+bool Disk::is_watched(std::string_view path) const {
+  return std::ranges::any_of(watched_files_,
+                             [path](const std::string& file) { return is_file_of(file, path); });
+}
+
 void Disk::note_synced(std::string_view path) {
-  const auto matches = [path](const std::string& file) { return is_file_of(file, path); };
-  if (path == "." || std::ranges::any_of(watched_files_, matches)) ++watched_syncs_;
+  if (path == "." || is_watched(path)) ++watched_syncs_;
+}
+
+void Disk::note_renamed(FileId file, std::string_view from, std::string_view to) {
+  if (!is_watched(from) && !undo_.has_unsynced_data(file)) note_synced(to);
 }
 
 // Reports the 1st, 2nd, 4th, ... effect, so that a node that retries for ever fills no log.

@@ -61,6 +61,8 @@ class Disk {
   void watch_syncs(std::vector<std::string> files) { watched_files_ = std::move(files); }
   // The path "." stands for all files.
   void note_synced(std::string_view path);
+  // A file that was synced under another name counts when it gets a watched one.
+  void note_renamed(FileId file, std::string_view from, std::string_view to);
   std::uint64_t watched_syncs() const { return watched_syncs_; }
 
   UndoLog& undo() { return undo_; }
@@ -77,6 +79,7 @@ class Disk {
  private:
   enum class Changed : std::uint8_t { never, before_write_back, lately };
 
+  bool is_watched(std::string_view path) const;
   void lose_power(Medium& medium, PowerLoss how);
   bool is_at_point(DiskCall call, std::string_view path) const;
   void halt(DiskCall call, std::string_view path);

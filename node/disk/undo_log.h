@@ -78,6 +78,9 @@ class UndoLog {
   // The file has come into the state folder with content that may not be durable.
   void moved_in(FileId file, std::string_view path);
 
+  bool has_unsynced_data(FileId file) const {
+    return files_.contains(file) && !files_.at(file).changes.empty();
+  }
   // Whether the log still needs the medium to know this id.
   bool mentions(FileId file) const;
   // The memory that the old contents take.

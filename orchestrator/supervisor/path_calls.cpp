@@ -227,6 +227,7 @@ void note_rename(Call& call, const Name& from, const Name& to, unsigned flags) {
   if (is_journaled(to.place.file)) change.replaced = call.folder.hold(to.place.file.value());
   change.path = *to.path;
   undo.name_changed(std::move(change));
+  if (!file.is_folder()) call.disk.note_renamed(file.id(), *from.path, *to.path);
 }
 
 Answer serve_rename(Call& call, const Name& from, const Name& to, unsigned flags) {
