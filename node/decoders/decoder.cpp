@@ -30,7 +30,13 @@ class Preamble final : public Decoder {
     // A handshake record of TLS begins with these bytes.
     if (head_.find("\x16\x03") <= (first_byte_ >= 0 ? 1U : 0U)) throw Undecodable("it is TLS");
     out.is_other_protocol = is_other_;
-    if (!is_other_ && !bytes.empty()) inner_->feed(from, bytes, out);
+    try {
+      if (!is_other_ && !bytes.empty()) inner_->feed(from, bytes, out);
+    } catch (const Undecodable& error) {
+      // The client's preface of HTTP/2 begins with these bytes.
+      if (head_ != "PRI") throw;
+      throw Undecodable(std::string("it is HTTP/2, as in gRPC (") + error.what() + ')');
+    }
   }
 
  private:

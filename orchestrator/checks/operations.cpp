@@ -112,7 +112,9 @@ Operations operations_of(const replay::Replay& run) {
   operations.wire = {wire.messages, wire.decoded, wire.undecoded, wire.problem};
   if (run.offers(evidence::offer::kWire) && operations.wire.is_absent() &&
       run.incidents().nodes() > 1)
-    operations.wire.problem = "no Raft message passed the port that the kind names";
+    operations.wire.problem = wire.decoded > 0
+                                  ? "bytes passed the port, but the decoder reported no message"
+                                  : "no Raft message passed the port that the kind names";
   return operations;
 }
 

@@ -146,11 +146,15 @@ EventCounts ServerEvents::counts(const scenario::NodeKind& kind) const {
     learners = std::max(learners, server.learners);
   }
   // The first leader is elected without any fault.
-  const std::uint64_t leaders = kind.has_wire() ? leaders_on_wire_ : polled_leaders_;
+  const std::uint64_t leaders = leaders_on_wire_ > 0 ? leaders_on_wire_ : polled_leaders_;
+  const bool is_undecoded = kind.has_wire() && leaders_on_wire_ == 0;
   EventCounts all;
   const auto add = [&](ServerEvent event, std::uint64_t times) {
     all[std::string(words_of(event).at(static_cast<std::size_t>(event)))] = {
-        times, times > 0 ? 1U : 0U, missing_for(event, kind)};
+        times, times > 0 ? 1U : 0U,
+        is_undecoded && event <= ServerEvent::snapshot_interrupted
+            ? "not visible: no leader's message was decoded"
+            : missing_for(event, kind)};
   };
   add(ServerEvent::election, std::max<std::uint64_t>(leaders, 1) - 1);
   add(ServerEvent::truncation, truncations_);
