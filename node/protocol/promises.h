@@ -49,14 +49,25 @@ struct Promises {
 
   // A timer of the server that delays its recovery beyond the usual grace.
   std::chrono::microseconds recovers_within{};
-  // These two come from the kind and the scenario together, and are false in older runs.
+  // These four come from the kind and the scenario together, and older runs lack them.
   bool majority_serves = false;  // false: service is owed only while all nodes are healthy
   bool members_may_change = false;
+  // The scenario's election timeouts may have no spread, since the server adds its own.
+  bool draws_own_timeouts = false;
+  // Of a kind that ignores the scenario's election timeout, by its time scale; else 0.
+  std::chrono::microseconds own_election_timeout{};
   std::vector<std::string> departs_from{};  // the ids of rules of Raft that it breaks on purpose
 
   // Twice the ten election timeouts that Raft itself gets, since clients must also find the leader.
   std::chrono::microseconds grace(std::chrono::microseconds election_timeout) const {
     return std::max(20 * election_timeout + std::chrono::seconds(2), recovers_within);
+  }
+  // Until a healthy cluster must serve. Short timeouts need many rounds, because votes split, and a
+  // server's fixed timers, such as that for a reconnect, dwarf them. Long ones need only a few.
+  std::chrono::microseconds service_grace(std::chrono::microseconds election_timeout) const {
+    if (own_election_timeout.count() > 0) election_timeout = own_election_timeout;
+    return std::min(grace(election_timeout),
+                    std::max(5 * election_timeout + std::chrono::seconds(15), recovers_within));
   }
   bool keeps_writes() const {
     return survives_power_loss && survives_failover && survives_recovery;

@@ -18,18 +18,17 @@ void measure_outages(const replay::Replay& run, Operations& operations) {
   const std::vector<Incidents::Fault>& faults = incidents.faults();
   std::vector<raft::Duration> longest(faults.size());
   for (const Service::Requests requests : {Service::kWrites, Service::kReads}) {
-    const auto always = [](const Service::Outcome&) { return true; };
-    for (const Service::Gap& gap :
-         run.service().gaps(requests, {}, incidents.grace() / 4, always)) {
+    for (const Service::Outage& gap :
+         run.service().outages(requests, {.max_pause = incidents.service_grace() / 4})) {
       // Its first request may have been in flight when the fault struck.
       const raft::Time struck_by = std::min(gap.to, gap.from + Incidents::kLogDelay);
       const auto begun = static_cast<std::size_t>(
           std::ranges::upper_bound(faults, struck_by, {}, &Incidents::Fault::from) -
           faults.begin());
-      if (begun > 0) longest[begun - 1] = std::max(longest[begun - 1], gap.waited);
+      if (begun > 0) longest[begun - 1] = std::max(longest[begun - 1], gap.length());
       std::optional<Outage>& worst = operations.longest_outage;
-      if (worst && worst->seconds >= Seconds(gap.waited).count()) continue;
-      worst = {Seconds(gap.waited).count(), Seconds(gap.from - incidents.start()).count()};
+      if (worst && worst->seconds >= Seconds(gap.length()).count()) continue;
+      worst = {Seconds(gap.length()).count(), Seconds(gap.from - incidents.start()).count()};
       if (begun == 0) continue;
       const Incidents::Fault& fault = faults[begun - 1];
       worst->fault = fault.name + (fault.targets.empty() ? "" : " of " + fault.targets);
@@ -100,7 +99,7 @@ std::vector<std::string> Operations::notes() const {
 
 Operations operations_of(const replay::Replay& run) {
   Operations operations;
-  measure_outages(run, operations);
+  if (run.service().has_clients()) measure_outages(run, operations);
   count_actions(run.incidents(), operations);
   const auto has = [&run](node::Notice what) {
     return std::ranges::any_of(run.incidents().notices(),

@@ -109,6 +109,9 @@ void write_promises(JsonLine& line, const node::Promises& promises) {
       .field("events", words_of(promises.events).at(static_cast<std::size_t>(promises.events)));
   if (!promises.departs_from.empty())
     write_array(line, "departs_from", promises.departs_from, std::identity{});
+  if (promises.draws_own_timeouts) line.field("draws_own_timeouts", true);
+  if (promises.own_election_timeout.count() > 0)
+    line.field("own_election_timeout_us", promises.own_election_timeout.count());
   if (promises.majority_serves) line.field("majority_serves", true);
   if (promises.members_may_change) line.field("members_may_change", true);
   if (!promises.survives_recovery) line.field("survives_recovery", false);
@@ -141,6 +144,9 @@ node::Promises read_promises(Fields&& f) {
       promises.*time = f.time(name);
   }
   if (f.has("departs_from")) promises.departs_from = f.texts("departs_from");
+  promises.draws_own_timeouts = f.has("draws_own_timeouts") && f.flag("draws_own_timeouts");
+  if (f.has("own_election_timeout_us"))
+    promises.own_election_timeout = f.time("own_election_timeout_us");
   promises.majority_serves = f.has("majority_serves") && f.flag("majority_serves");
   promises.members_may_change = f.has("members_may_change") && f.flag("members_may_change");
   return promises;
@@ -259,10 +265,15 @@ void read(Fields& f, DiskEvent& e) {
 
 void write(JsonLine& line, const StepFired& e) {
   line.field("number", e.number).field("text", e.text);
+  if (e.moves_leader) line.field("moves_leader", true);
 }
 void read(Fields& f, StepFired& e) {
   e.number = static_cast<int>(f.integer("number"));
   e.text = f.text("text");
+  // The runs of releases up to 0.2.0 lack the field, and all have these words.
+  e.moves_leader = f.has("moves_leader")
+                       ? f.flag("moves_leader")
+                       : e.text.find("transfer leadership to ") != std::string::npos;
 }
 
 void write(JsonLine& line, const Decided& e) {
@@ -395,10 +406,19 @@ void read(Fields& f, Stalled& e) {
 
 void write(JsonLine& line, const AnsweredLate& e) {
   line.field("node", node::node_name(e.node)).field("client", e.client);
+  if (e.reads) line.field("reads", *e.reads);
 }
 void read(Fields& f, AnsweredLate& e) {
   e.node = f.node("node");
   e.client = f.text("client");
+  if (f.has("reads")) e.reads = f.flag("reads");
+}
+
+void write(JsonLine& line, const ServiceProbed& e) {
+  line.field("reads", e.reads).field("asked_us", e.asked_at.count()).field("served", e.served);
+}
+void read(Fields& f, ServiceProbed& e) {
+  e = {f.flag("reads"), f.time("asked_us"), f.flag("served")};
 }
 
 void write(JsonLine& line, const TestEvent& e) {

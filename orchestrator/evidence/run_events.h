@@ -114,6 +114,7 @@ struct StepFired {
   static constexpr std::string_view kName = "step";
   int number = 0;  // position in the scenario, nested steps counted, from 1
   std::string text;
+  bool moves_leader = false;  // it may cause elections, although it is no fault
 };
 // A draw or a condition chose how a step goes on.
 struct Decided {
@@ -194,13 +195,24 @@ struct NotConverged {
   bool catching_up = false;  // the members still came closer when the time was over
   bool damaged = false;      // too many nodes refuse their damaged files
 };
-// No operation has succeeded for a second, but a node has just served one that its client had
-// given up. So the clients are too impatient for this kind.
+// A node has served a request later than its client would wait. There is at most one such line a
+// second for reads, and one for writes.
 struct AnsweredLate {
   static constexpr std::string_view kName = "answered_late";
   raft::NodeId node;
   std::string client;
+  std::optional<bool> reads{};  // older runs do not say
 };
+
+// All running nodes were asked for a read or a write, by the workload or by a probe.
+struct ServiceProbed {
+  static constexpr std::string_view kName = "service_probed";
+  static constexpr const char* kClient = "service.probe";  // a scenario cannot give this name
+  bool reads = false;
+  raft::Time asked_at{};
+  bool served = false;  // by any of them
+};
+
 // News of one run of a user's test command. `report.id` numbers these runs from 1.
 struct TestEvent {
   static constexpr std::string_view kName = "test";
@@ -227,10 +239,11 @@ struct LogsClosed {
 };
 
 struct FaultEvent {
-  using Detail = proxy::Outlined<std::variant<
-      RunStarted, NodeStarted, NodeReady, NodeKilled, NodeExited, StepFired, Decided,
-      TargetResolved, FaultStarted, FaultEnded, Expectation, Finishing, ProbeCommitted, Converged,
-      NotConverged, Stalled, AnsweredLate, RunEnded, LogsClosed, DiskEvent, TestEvent>>;
+  using Detail = proxy::Outlined<
+      std::variant<RunStarted, NodeStarted, NodeReady, NodeKilled, NodeExited, StepFired, Decided,
+                   TargetResolved, FaultStarted, FaultEnded, Expectation, Finishing, ProbeCommitted,
+                   Converged, NotConverged, Stalled, AnsweredLate, RunEnded, LogsClosed, DiskEvent,
+                   TestEvent, ServiceProbed>>;
   Where where;
   raft::Time at{};
   std::string name;

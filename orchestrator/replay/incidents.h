@@ -82,8 +82,9 @@ class Incidents {
   const std::vector<Report<evidence::NamedMembers>>& member_lists() const { return member_lists_; }
   const std::vector<Report<node::Notice>>& notices() const { return notices_; }
 
-  // The time that a healthy cluster or member may need to serve again.
+  // The time that a healthy member may need to recover, and the cluster to serve again.
   raft::Duration grace() const { return promises_.grace(election_timeout_); }
+  raft::Duration service_grace() const { return promises_.service_grace(election_timeout_); }
   // The start of the undisturbed time that ends at `at`. Before it, a correct cluster may be late.
   raft::Time stable_since(raft::Time at) const;
   // The latest recovery that had begun by then; null if there is none.

@@ -44,8 +44,7 @@ void Replay::on_fault(const evidence::FaultEvent& event) {
   }
   course_.on_fault(event);
   incidents_.on_fault(event);
-  if (std::holds_alternative<evidence::AnsweredLate>(event.detail))
-    service_.on_late_answer(event.at);
+  service_.on_fault(event);
   lateness_.on_fault(event);
   disks_.on_fault(event);
   wire_.on_fault(event);

@@ -107,6 +107,7 @@ class ConsoleLog {
   Line line_for(const run::NotConverged& not_converged);
   Line line_for(const run::Stalled& stalled);
   Line line_for(const evidence::AnsweredLate&) { return {}; }
+  Line line_for(const evidence::ServiceProbed&) { return {}; }
   Line line_for(const evidence::TestEvent& test);
   Line line_for(const run::RunEnded& ended);
   Line line_for(const evidence::LogsClosed&) { return {}; }

@@ -301,7 +301,10 @@ struct FaultSentence {
                        e.span_us != 0 ? ", in many short delays" : "");
   }
   std::string operator()(const evidence::AnsweredLate& e) const {
-    return fmt::format("{} served {} after it had given up", node::node_name(e.node), e.client);
+    return fmt::format("{} served {} after its timeout", node::node_name(e.node), e.client);
+  }
+  std::string operator()(const evidence::ServiceProbed& e) const {
+    return fmt::format("{} node serves a {}", e.served ? "a" : "no", e.reads ? "read" : "write");
   }
   std::string operator()(const evidence::TestEvent& e) const { return evidence::sentence_of(e); }
   std::string operator()(const evidence::RunEnded& e) const {

@@ -22,7 +22,6 @@ constexpr scenario::Duration kReadyTimeout{30'000'000};
 // the cluster goes on, signals are served, and the time limit is reached.
 constexpr unsigned kTurnsAtOnce = 500;
 constexpr scenario::Duration kBreather{10'000};
-constexpr scenario::Duration kQuietBeforeLateAnswer{1'000'000};
 
 }  // namespace
 
@@ -32,7 +31,6 @@ Interpreter::Interpreter(const scenario::Scenario& scenario, Origin origin)
       context_(scenario),
       ready_timeout_(kReadyTimeout),
       forming_limit_(forming_limit(scenario)) {
-  reports_causes_ = scenario::offers(scenario, "causes");
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     if (!kind->speaks.is_polled) continue;
     polled_roles_.emplace(scenario::first_configuration(scenario.cluster));
@@ -215,6 +213,8 @@ void Interpreter::on_ready(raft::NodeId node, const node::Ready& ready) {
 
 void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& reply) {
   if (phase_ == Phase::over) return;
+  if (reply.client == evidence::ServiceProbed::kClient && context_.probe())
+    return context_.probe()->on_reply(node, reply, false);
   if (const auto* error = std::get_if<node::ClientError>(&reply.outcome)) {
     context_.view().on_error_reply(*error);
   } else {
@@ -222,22 +222,11 @@ void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& re
   }
   context_.with_clients([&](ClientOutput& out) {
     if (context_.workload()) context_.workload()->on_reply(node, reply, context_.now(), out);
-    if (!reports_causes_) note_late_answer(node, reply, !out.history.empty());
+    if (context_.probe()) context_.probe()->on_reply(node, reply, !out.history.empty());
     context_.clerks().on_reply(node, reply, context_.now(), out);
     context_.submissions().on_reply(node, reply, context_.now(), out);
   });
   if (running_) running_->on_reply(node, reply, context_);
-}
-
-// Such a kind is judged by its answers alone, so an impatient client must not make it look dead.
-void Interpreter::note_late_answer(raft::NodeId node, const node::ClientReply& reply,
-                                   bool ended_operation) {
-  const auto* error = std::get_if<node::ClientError>(&reply.outcome);
-  if (error != nullptr && *error != node::ClientError::mismatch) return;
-  if (!context_.workload() || !context_.workload()->has_client(reply.client)) return;
-  if (!ended_operation && context_.now() < served_at_ + kQuietBeforeLateAnswer) return;
-  served_at_ = context_.now();
-  if (!ended_operation) context_.record(evidence::AnsweredLate{node, reply.client});
 }
 
 void Interpreter::on_node_exited(const cluster::NodeExited& event) {
@@ -400,6 +389,7 @@ void Interpreter::begin_stepping() {
   running_ = begin_steps(std::span(scenario_.steps).subspan(early_steps_));
   if (context_.workload()) context_.workload()->run(context_.now());
   if (context_.sampler()) context_.sampler()->begin(context_.now());
+  if (context_.probe()) context_.probe()->set_active(true);
   phase_ = Phase::stepping;
   context_.mark("");
 }
@@ -415,6 +405,7 @@ bool Interpreter::advance_step() {
   }
   if (phase_ == Phase::stepping) {
     phase_ = Phase::finishing;
+    if (context_.probe()) context_.probe()->set_active(false);
     context_.latest_step = nullptr;
     // The finish runs even after a missed threshold: it may show a violation of safety.
     for (const StepResult& threshold : judge_thresholds(context_))
@@ -451,6 +442,7 @@ void Interpreter::conclude(const StepResult& outcome) {
 void Interpreter::end(RunEnded::Reason reason) {
   if (phase_ == Phase::over) return;
   phase_ = Phase::over;
+  if (context_.probe()) context_.probe()->set_active(false);
   if (running_) running_->give_up(context_);
   running_.reset();
   starting_.clear();

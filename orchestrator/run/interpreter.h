@@ -76,7 +76,6 @@ class Interpreter {
   // Returns false if the event is not of the client host.
   bool on_client_host_event(const cluster::Event& event);
   void on_node_message(const cluster::NodeMessage& event);
-  void note_late_answer(raft::NodeId node, const node::ClientReply& reply, bool ended_operation);
   void on_node_exited(const cluster::NodeExited& event);
   void on_network_report(const cluster::NetworkReport& event);
   void on_ready(raft::NodeId node, const node::Ready& ready);
@@ -105,8 +104,6 @@ class Interpreter {
   raft::Time started_at_{};
   raft::Duration ready_timeout_;
   std::optional<raft::Duration> forming_limit_;
-  bool reports_causes_ = true;
-  raft::Time served_at_{};  // when the history or an AnsweredLate last showed a served operation
   Phase phase_ = Phase::booting;
   std::size_t early_steps_ = 0;                      // those before the cluster has formed
   bool going_ = false;                               // the nodes have got their first `go`

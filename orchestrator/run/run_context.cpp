@@ -33,6 +33,7 @@ RunContext::RunContext(const scenario::Scenario& scenario)
                       scenario::offers(scenario, "sessions"), scenario::numbers_attempts(scenario),
                       scenario::has_clerks(scenario));
   }
+  if (!scenario::offers(scenario, "causes")) probe_.emplace(*this);
   if (scenario.tests) tests_.emplace(*this, *scenario.tests, scenario.seed);
   if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
   const bool checks_agreement =
@@ -66,6 +67,10 @@ std::vector<std::uint64_t> RunContext::random_offsets() {
 
 void RunContext::record(RunEvent event) {
   if (const auto* fault = get_event<FaultStarted>(event)) fault_kinds_[fault->id] = fault->fault;
+  if (const auto* probed = get_event<evidence::ServiceProbed>(event))
+    measurements_.on_fault({{}, now_, {}, *probed});
+  if (const auto* late = get_event<evidence::AnsweredLate>(event))
+    measurements_.on_fault({{}, now_, {}, *late});
   out_.actions.push_back(Record{std::move(event)});
 }
 
@@ -92,6 +97,7 @@ void RunContext::append(ClientOutput out) {
   }
   std::move(out.history.begin(), out.history.end(), std::back_inserter(out_.history));
   for (Request& request : out.requests) {
+    if (probe_) probe_->on_request(request.to, request.request);
     if (has_clerks_) {
       out_.actions.push_back(AskClerk{std::move(request.request), std::move(request.only)});
       continue;
@@ -214,6 +220,7 @@ void RunContext::run_due() {
   faults_.run_due();
   maintenance_.run_due();
   if (tests_) tests_->run_due();
+  if (probe_) probe_->run_due();
   if (sampler_) sample_replicas();
   if (guess_ && guess_->is_due(now_)) guess_commands_.insert(command(proxy::AskTotals{}));
   for (const raft::NodeId node : view_.all()) {
@@ -233,6 +240,7 @@ void RunContext::sample_replicas() {
 
 std::optional<raft::Time> RunContext::wake_at() const {
   std::optional<raft::Time> next = earlier(faults_.wake_at(), maintenance_.wake_at());
+  if (probe_) next = earlier(next, probe_->wake_at());
   if (tests_) next = earlier(next, tests_->wake_at());
   if (sampler_) next = earlier(next, sampler_->wake_at());
   if (guess_) next = earlier(next, guess_->wake_at());

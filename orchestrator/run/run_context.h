@@ -22,6 +22,7 @@
 #include "orchestrator/run/maintenance.h"
 #include "orchestrator/run/replica_sampler.h"
 #include "orchestrator/run/resolve.h"
+#include "orchestrator/run/service_probe.h"
 #include "orchestrator/run/step_random.h"
 #include "orchestrator/run/tests/test_runner.h"
 #include "orchestrator/scenario/time_scale.h"
@@ -61,6 +62,8 @@ class RunContext {
   // Null unless the reads of the kinds may be stale.
   const KnownWrites* known_writes() const { return known_writes_ ? &*known_writes_ : nullptr; }
   Maintenance& maintenance() { return maintenance_; }
+  // Null if the nodes log every step, so that their answers are not the only evidence.
+  ServiceProbe* probe() { return probe_ ? &*probe_ : nullptr; }
   // Null if the scenario has no tests.
   TestRunner* tests() { return tests_ ? &*tests_ : nullptr; }
   const TestRunner* tests() const { return tests_ ? &*tests_ : nullptr; }
@@ -223,6 +226,7 @@ class RunContext {
   Faults faults_{*this};
   Maintenance maintenance_{*this};
   std::optional<TestRunner> tests_;
+  std::optional<ServiceProbe> probe_;
   std::optional<ReplicaSampler> sampler_;
   std::optional<LeaderGuess> guess_;        // if the kinds report no roles
   std::set<std::uint64_t> guess_commands_;  // that ask for its totals

@@ -15,14 +15,17 @@ namespace {
 const Rule kUnavailable{"liveness.unavailable", Rule::timing, "Availability (section 2)",
                         "a cluster works as long as a majority of its servers can communicate."};
 const Rule kMostlyFails{"liveness.mostly_fails", Rule::timing, "Availability (section 2)",
-                        "a healthy cluster does not fail nearly all of its requests."};
+                        "a healthy cluster serves most of the time."};
 const Rule kEndlessElections{"liveness.endless_elections", Rule::timing, "Timing (section 5.6)",
                              "a healthy cluster keeps a steady leader."};
 
 class AnswersCome final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
-    if (std::holds_alternative<evidence::StepFired>(event.detail)) steps_.push_back(event.at);
+    const auto* step = std::get_if<evidence::StepFired>(&event.detail);
+    const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
+    if ((step != nullptr && step->moves_leader) || (fault != nullptr && !fault->action.empty()))
+      moves_.push_back(event.at);
     note_start_up(event);
   }
 
@@ -33,7 +36,7 @@ class AnswersCome final : public Check {
 
  private:
   using Service = replay::Service;
-  static constexpr std::array kNouns{"operation", "write", "read"};
+  static constexpr std::array kNouns{"write", "read"};
 
   static double in_seconds(raft::Duration time) {
     return std::chrono::duration<double>(time).count();
@@ -50,20 +53,19 @@ class AnswersCome final : public Check {
 
   Conclusion conclude(const Ending& ending) override {
     if (!ending.whole) return cannot_tell("the evidence is incomplete");
-    const replay::ElectionSettings& settings = run().course().settings();
-    if (settings.spread() < settings.heartbeat_interval) return {{}, {}, false};  // votes may split
+    const raft::Time until = suspend_where_unsound();
     raft::Duration degraded{};
     for (Obligation owed : obligations_in(run())) {
-      owed.to = std::min(owed.to, reconfigured_at_);
+      owed.to = std::min(owed.to, until);
+      if (owed.to <= owed.from) continue;
       if (!owed.is_of_all) degraded = std::max(degraded, owed.to - owed.from);
       judge_elections(owed);
-      for (const Service::Requests requests : {Service::kAny, Service::kWrites, Service::kReads}) {
-        if (judge_gaps(owed, requests) || judge_failures(owed, requests)) break;
-      }
+      if (!judge_outages(owed, Service::kWrites)) judge_outages(owed, Service::kReads);
     }
-    const auto succeeded = [](const Service::Outcome& one) { return one.successes > 0; };
-    if (std::ranges::none_of(run().service().outcomes(Service::kAny), succeeded))
-      return {{}, {}, false};
+    const Service& service = run().service();
+    const bool has_served =
+        service.last_success(Service::kWrites) || service.last_success(Service::kReads);
+    if (!has_served || until == run().incidents().start()) return {.applies = false};
     return having_seen(
         fmt::format("while service was owed, clients waited at most {:.1f} s of the {:.1f} s "
                     "allowed; a majority owed it for up to {:.1f} s",
@@ -72,91 +74,74 @@ class AnswersCome final : public Check {
 
   // A server that was slow to serve after its first start may be as slow after each other one.
   raft::Duration patience() const {
-    return run().incidents().grace() + 2 * (first_step_.value_or(all_ready_) - all_ready_);
+    return run().incidents().service_grace() + 2 * (first_step_.value_or(all_ready_) - all_ready_);
   }
 
-  // The healthy nodes are not to blame while a client waits for one of the others.
-  bool is_fair(const Obligation& owed, const Service::Outcome& outcome) const {
-    if (owed.is_of_all) return true;
-    if (outcome.attempts <= 1) return std::ranges::count(owed.nodes, outcome.node) > 0;
-    return (outcome.to - outcome.from) / static_cast<std::int64_t>(outcome.attempts) <
-           patience() / 8;
-  }
-
-  // The longest part of the time without a late answer, which would show mere overload.
-  raft::Duration unanswered_part(replay::Interval time) const {
-    const std::vector<raft::Time>& late = run().service().late_answers();
-    raft::Duration longest{};
-    for (auto at = std::ranges::upper_bound(late, time.from); at != late.end() && *at < time.to;
-         ++at)
-      longest = std::max(longest, *at - std::exchange(time.from, *at));
-    return std::max(longest, time.to - time.from);
-  }
-
-  // Whether so many requests have failed that chance does not explain it.
-  bool has_enough_failures(const Obligation& owed, Service::Requests requests,
-                           const Service::Gap& gap) const {
-    // One stuck read must not count as an outage of all reads.
-    const std::uint64_t needed = requests == Service::kAny ? 0 : 3;
-    // Where only the leader serves, a follower's refusal sends a client to the next node. That may
-    // be an absent one for several clients in a row, and a write then ends before it has met the
-    // leader.
-    constexpr std::uint64_t kNeededAtAbsentNodes = 80;
-    if (owed.is_of_all || gap.failures >= kNeededAtAbsentNodes) return gap.failures >= needed;
-    std::uint64_t of_healthy_nodes = 0;
-    for (const Service::Outcome& one : run().service().outcomes(requests, gap.from)) {
-      if (one.from >= gap.to) break;
-      // A request with more attempts than there are nodes has met them all.
-      const bool has_met_them =
-          one.attempts > run().incidents().nodes() || std::ranges::count(owed.nodes, one.node) > 0;
-      if (has_met_them && (one.successes == 0 || one.to - one.from > patience() / 4))
-        of_healthy_nodes += std::max<std::uint64_t>(one.attempts, 1);
+  // Returns the time from which nothing is judged.
+  raft::Time suspend_where_unsound() {
+    const replay::ElectionSettings& settings = run().course().settings();
+    const bool may_split_votes = settings.spread() < settings.heartbeat_interval &&
+                                 !run().incidents().promises().draws_own_timeouts;
+    const raft::Time since = may_split_votes ? run().incidents().start() : reconfigured_at_;
+    for (const Rule* rule : {&kUnavailable, &kMostlyFails, &kEndlessElections}) {
+      ledger().list(*rule);
+      if (since == raft::Time::max()) continue;
+      suspend(*rule, since,
+              may_split_votes ? "votes may split for ever with these election timeouts"
+                              : "the members have changed");
     }
-    return gap.failures >= needed && of_healthy_nodes >= std::max<std::uint64_t>(needed, 1);
+    return since;
   }
 
-  bool judge_gaps(const Obligation& owed, Service::Requests requests) {
+  // Returns whether it has found a violation.
+  bool judge_outages(const Obligation& owed, Service::Requests requests) {
+    const auto outages = run().service().outages(requests, {owed, patience() / 4, owed.nodes});
+    if (owed.to - owed.from > patience() &&
+        (!outages.empty() || run().service().last_success(requests, owed.to) > owed.from)) {
+      ledger().count(kUnavailable);
+      ledger().count(kMostlyFails);
+    }
     bool has_failed = false;
-    const auto fair = [&](const Service::Outcome& one) { return is_fair(owed, one); };
-    for (const Service::Gap& gap : run().service().gaps(requests, owed, patience() / 4, fair)) {
-      if (!has_enough_failures(owed, requests, gap)) continue;
-      const raft::Duration waited = std::min(gap.waited, unanswered_part(gap));
-      longest_ = std::max(longest_, waited);
-      if (waited <= patience()) continue;
+    for (const Service::Outage& outage : outages) {
+      longest_ = std::max(longest_, outage.length());
+      if (outage.length() <= patience()) continue;
       has_failed = true;
-      found(kUnavailable, owed, gap, gap.where, waited - patience(),
-            fmt::format("For {:.1f} s no {} succeeded", in_seconds(waited), kNouns.at(requests)));
+      found(kUnavailable, owed, outage, outage.where, outage.length() - patience(),
+            fmt::format("For {:.1f} s no {} succeeded", in_seconds(outage.length()),
+                        kNouns.at(requests)));
     }
-    return has_failed;
+    return has_failed || judge_share(owed, requests, outages);
   }
 
-  // Judges windows that last for a grace period, and have enough operations to rule out chance.
-  bool judge_failures(const Obligation& owed, Service::Requests requests) {
-    constexpr std::uint64_t kMinOperations = 40;
-    constexpr std::uint64_t kFailuresPerSuccess = 8;
-    raft::Time since = owed.from + patience();
-    std::uint64_t failures = 0;
-    std::uint64_t successes = 0;
-    for (const Service::Outcome& one : run().service().outcomes(requests, since)) {
-      if (one.to > owed.to) break;
-      successes += one.successes;
-      failures += one.successes == 0 && std::ranges::count(owed.nodes, one.node) > 0 ? 1U : 0U;
-      if (one.to - since < patience() || failures + successes < kMinOperations) continue;
-      if (failures > kFailuresPerSuccess * successes &&
-          unanswered_part({since, one.to}) >= patience()) {
-        found(kMostlyFails, owed, {since, one.to}, one.where, {},
-              fmt::format("{} of {} {}s failed within {:.1f} s", failures, failures + successes,
-                          kNouns.at(requests), in_seconds(one.to - since)));
-        return true;
+  // Short outages add up. One failover can fill at most half of the window.
+  bool judge_share(const Obligation& owed, Service::Requests requests,
+                   const std::vector<Service::Outage>& outages) {
+    const raft::Duration window = 2 * patience();
+    const raft::Duration limit = window * 7 / 10;
+    raft::Duration lost{};
+    auto first = outages.begin();
+    for (const Service::Outage& last : outages) {
+      for (lost += last.length(); first->to < last.to - window; ++first)
+        lost -= first->length();
+      const replay::Interval time{std::max(first->from, last.to - window), last.to};
+      const raft::Duration within = lost - (time.from - first->from);
+      if (within <= limit) continue;
+      if (run().service().was_overloaded(requests, time)) {
+        suspend(kMostlyFails, time.from, "answers came later than the clients would wait");
+        continue;
       }
-      since = one.to;
-      failures = successes = 0;
+      found(kMostlyFails, owed, time, last.where, {},
+            fmt::format("For {:.1f} s of {:.1f} s no {} succeeded", in_seconds(within),
+                        in_seconds(time.to - time.from), kNouns.at(requests)));
+      return true;
     }
     return false;
   }
 
   void judge_elections(const Obligation& owed) {
     constexpr std::ptrdiff_t kTooMany = 6;  // within a grace period
+    if (!run().incidents().elections().empty() && owed.to - owed.from > patience())
+      ledger().count(kEndlessElections);
     std::vector<raft::Time> times;
     std::pair<raft::NodeId, raft::Term> latest;
     for (const replay::Incidents::Election& election : run().incidents().elections()) {
@@ -170,10 +155,9 @@ class AnswersCome final : public Check {
       times.push_back(election.at);
       const raft::Time since = election.at - patience();
       const auto elections = times.end() - std::ranges::lower_bound(times, since);
-      // Each step may have moved the leadership.
-      const auto steps =
-          std::ranges::upper_bound(steps_, election.at) - std::ranges::lower_bound(steps_, since);
-      if (elections - 2 * steps < kTooMany) continue;
+      const auto moves =
+          std::ranges::upper_bound(moves_, election.at) - std::ranges::lower_bound(moves_, since);
+      if (elections - 2 * moves < kTooMany) continue;
       return found(kEndlessElections, owed, {since, election.at}, election.where, {},
                    fmt::format("{} leaders were elected within {:.1f} s", elections,
                                in_seconds(patience())));
@@ -199,10 +183,8 @@ class AnswersCome final : public Check {
   // A harm after which the cluster has served is no evidence of a cause.
   void cite_harm_since_last_write(raft::Time outage, Violation& violation) const {
     constexpr std::size_t kMaxLines = 4;
-    raft::Time served{};
-    for (const Service::Outcome& one : run().service().outcomes(Service::kWrites)) {
-      if (one.successes > 0 && one.to <= outage) served = one.last;
-    }
+    const raft::Time served =
+        run().service().last_success(Service::kWrites, outage).value_or(raft::Time{});
     std::set<raft::NodeId> cited;
     for (const replay::DiskHistory::Harm& harm : run().disks().harms()) {
       if (harm.at + replay::Incidents::kLogDelay < served || !harm.is_before(outage) ||
@@ -213,7 +195,7 @@ class AnswersCome final : public Check {
     }
   }
 
-  std::vector<raft::Time> steps_;
+  std::vector<raft::Time> moves_;  // the steps and actions that may have moved the leadership
   raft::Time reconfigured_at_ = raft::Time::max();  // by a kind that logs its configurations
   raft::Duration longest_{};
   raft::Time all_ready_{};

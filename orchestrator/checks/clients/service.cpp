@@ -97,9 +97,10 @@ class ServiceMetFaults final : public Check {
   void note(const evidence::DiskEvent& disk, raft::Time) {
     if (disk.report.effect == node::DiskEffect::halted) struck_at_a_call_ = true;
   }
-  void note(const evidence::AnsweredLate&, raft::Time at) {
+  void note(const evidence::AnsweredLate& late, raft::Time at) {
+    if (late.client == evidence::ServiceProbed::kClient) return;
     note_service(at);
-    answered_late_ = true;
+    answered_late_ = answered_late_ || late.reads != true;
   }
   void note(const evidence::Finishing& finishing, raft::Time at) {
     finishing_ = at;

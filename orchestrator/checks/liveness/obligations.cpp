@@ -21,8 +21,12 @@ class Health {
       : run_(run),
         incidents_(run.incidents()),
         changes_(run.course().changes()),
-        network_(std::min(run.course().settings().shortest_timeout, incidents_.election_timeout()) /
-                 10) {
+        harmless_delay_(incidents_.promises().own_election_timeout.count() > 0
+                            ? incidents_.promises().own_election_timeout / 20
+                            : std::min(run.course().settings().shortest_timeout,
+                                       incidents_.election_timeout()) /
+                                  10),
+        network_(harmless_delay_) {
     for (const Incidents::Fault& fault : incidents_.faults()) {
       if (fault.is_maintenance && !fault.hits_one_process &&
           fault.to - fault.from < incidents_.election_timeout())
@@ -111,6 +115,7 @@ class Health {
     if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail))
       beyond_nodes_.erase(ended->id);
     const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
+    if (fault != nullptr && delays_nothing(*fault)) return;
     if (fault != nullptr && fault->traits().acts_on == squall::ActsOn::connections)
       was_reset_ = true;
     if (fault != nullptr && (!fault->process.empty() || hits_clients(*fault))) {
@@ -118,6 +123,14 @@ class Health {
     } else {
       network_.on_fault(event);
     }
+  }
+
+  // The original of a duplicate arrives in time.
+  bool delays_nothing(const evidence::FaultStarted& fault) const {
+    if (!fault.rule) return false;
+    const auto* reorder = std::get_if<proxy::Reorder>(&fault.rule->fault);
+    return std::holds_alternative<proxy::Duplicate>(fault.rule->fault) ||
+           (reorder != nullptr && reorder->latency <= harmless_delay_);
   }
 
   bool hits_clients(const evidence::FaultStarted& fault) const {
@@ -166,6 +179,7 @@ class Health {
   const replay::Replay& run_;
   const Incidents& incidents_;
   const std::vector<const replay::Change*> changes_;
+  const raft::Duration harmless_delay_;
   replay::Connectivity network_;
   std::set<std::uint32_t> instant_actions_;  // their lines
   std::vector<Incidents::Outage> disk_errors_;

@@ -57,6 +57,8 @@ class Workload {
   std::optional<raft::Time> wake_at() const;
 
   bool idle() const { return open_ == 0; }
+  // Clients may start further operations now.
+  bool is_at_work() const { return running_ && holds_ == 0 && !is_finished(); }
   void reseed(std::uint64_t seed) { random_ = raft::Random(seed); }
   // No operation is open, and no client will start one.
   bool is_finished() const;

@@ -7,10 +7,16 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds/kinds.h"
+
 namespace run {
 
 Measurements::Measurements(const scenario::Scenario& scenario)
-    : is_needed_(scenario.thresholds.judge_times()) {
+    : is_needed_(scenario.thresholds.judge_times()),
+      has_remote_clients_(scenario::has_remote_clients(scenario)),
+      max_pause_(scenario::promises_of(scenario).service_grace(
+                     scenario.cluster.settings.raft.election_timeout_max) /
+                 4) {
   for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
     for (const scenario::Condition* condition : scenario::conditions_of(*step)) {
       is_needed_ = is_needed_ || std::holds_alternative<scenario::LatencyCondition>(*condition) ||
@@ -21,6 +27,7 @@ Measurements::Measurements(const scenario::Scenario& scenario)
 
 void Measurements::on_history(const evidence::Operation& event) {
   if (!is_needed_) return;
+  service_.on_operation(event);
   if (event.phase == evidence::Operation::Phase::invoke) {
     invoked_[event.client] = event.at;
     return;
@@ -49,12 +56,14 @@ Durations Measurements::latencies(raft::Time from) const {
 
 Durations Measurements::gaps(raft::Time from, raft::Time now) const {
   Durations all;
-  for (const Answer& answer : answers_) {
-    if (answer.at < from) continue;
-    all.push_back(answer.at - from);
-    from = answer.at;
+  using replay::Service;
+  for (const auto requests : {Service::kAny, Service::kWrites, Service::kReads}) {
+    // An outage of all requests is also one of the writes, and must not count again.
+    const raft::Duration known = all.empty() ? raft::Duration{} : std::ranges::max(all);
+    for (const Service::Outage& outage : service_.outages(requests, {{from, now}, max_pause_}))
+      if (outage.length() > known) all.push_back(outage.length());
   }
-  all.push_back(now - from);
+  if (all.empty()) all.push_back(now - from);
   return all;
 }
 

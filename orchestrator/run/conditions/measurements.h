@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "orchestrator/evidence/run_events.h"
+#include "orchestrator/replay/service.h"
 #include "orchestrator/run/view.h"
 
 namespace run {
@@ -20,12 +21,15 @@ class Measurements {
   explicit Measurements(const scenario::Scenario& scenario);
 
   void on_history(const evidence::Operation& event);
+  void on_fault(const evidence::FaultEvent& event) {
+    if (is_needed_ && !has_remote_clients_) service_.on_fault(event);
+  }
   // Call after every event, from the first step on.
   void look(const ClusterView& view, raft::Time now);
 
   // Of the operations that succeeded at or after `from`.
   Durations latencies(raft::Time from) const;
-  // The times between `from`, each successful answer, and `now`.
+  // The times without service between `from` and `now`. If nobody asked, that is all of it.
   Durations gaps(raft::Time from, raft::Time now) const;
   // The periods in which a quorum was connected and no connected node led. The last may last still.
   Durations elections(raft::Time now) const;
@@ -37,6 +41,9 @@ class Measurements {
   };
 
   bool is_needed_;
+  bool has_remote_clients_;  // a probe does not pass the faults of their links
+  raft::Duration max_pause_;
+  replay::Service service_{/*precise=*/true};
   std::map<std::string, raft::Time> invoked_;  // the open operations, by client
   std::vector<Answer> answers_;
   Durations elections_;

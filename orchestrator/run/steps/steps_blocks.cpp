@@ -94,12 +94,17 @@ class Turn final : public Chain {
     if (enters(Stage::unless) && step_.unless) return begin_look(*step_.unless, 0, context);
     if (enters(Stage::when)) {
       context.latest_step = &step_;
-      context.record(StepFired{number, describe(step_)});
+      context.record(StepFired{number, describe(step_), moves_leader()});
       if (step_.when) return begin_when(*step_.when, number, context);
     }
     if (!enters(Stage::action)) return nullptr;
     return std::visit([&](const auto& action) { return begin(action, number, context); },
                       step_.action);
+  }
+
+  bool moves_leader() const {
+    return std::holds_alternative<scenario::TransferStep>(step_.action) ||
+           std::holds_alternative<scenario::MembersStep>(step_.action);
   }
 
   // False if the step has been there.

@@ -7,6 +7,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/meaning.h"
+#include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/writer.h"
 
 namespace scenario {
@@ -347,6 +348,24 @@ bool is_refused_setting(const NodeKind& kind, const YamlNode& setting) {
   return lists(settings, key) && !lists(kind.settings, key) && !ignored;
 }
 
+// A server that is told only one end of the range spreads its timeouts by itself.
+bool draws_own_timeouts(const NodeKind* kind) {
+  return !understands(*kind, "election_timeout") ||
+         (kind->speaks.is_binary() &&
+          node::encode_server_spec(kind->server().spec).find("{election_timeout_max_ms}") ==
+              std::string::npos);
+}
+
+Duration own_election_timeout_of(const std::vector<const NodeKind*>& kinds) {
+  Duration longest{};
+  for (const NodeKind* kind : kinds) {
+    if (!kind->speaks.is_binary() || !kind->time_scale || understands(*kind, "election_timeout"))
+      return {};
+    longest = std::max<Duration>(longest, kUsualElectionTimeout * *kind->time_scale);
+  }
+  return longest;
+}
+
 // Calls visit(map, kind) for each map of settings below `node`, with the kind that it concerns.
 template <class Node, class Visit>
 void for_settings(Node& node, const Scenario& scenario, const Visit& visit) {
@@ -424,6 +443,8 @@ node::Promises promises_of(const Scenario& scenario) {
       return kind->server().available.empty() ? reports_roles(*kind) || scenario.fails_over
                                               : kind->server().available == "majority";
     });
+    weakest.draws_own_timeouts = std::ranges::all_of(kinds, draws_own_timeouts);
+    weakest.own_election_timeout = own_election_timeout_of(kinds) * scenario.time_scale;
     weakest.members_may_change =
         first_configuration(scenario.cluster).voters.size() != scenario.cluster.nodes ||
         std::ranges::any_of(all_steps(scenario.steps), [](const Step* step) {

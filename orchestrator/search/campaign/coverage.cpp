@@ -202,7 +202,6 @@ void Coverage::note_crash(const evidence::NodeEvent& event) {
 void Coverage::on_operation(const evidence::Operation& operation) {
   if (operation.phase != evidence::Operation::Phase::invoke) ++operations_;
   under_faults_.on_operation(operation);
-  gaps_.on_operation(operation);
   last_operation_ = operation.at;
 }
 
@@ -276,7 +275,6 @@ Activity Coverage::activity() const {
     all.try_emplace(name, 0);
   all["commits"] = commits_;
   all["operations"] = operations_;
-  all[kLongestOutage] = static_cast<std::uint64_t>(gaps_.longest() / std::chrono::milliseconds(1));
   const OperationsUnderFaults::Counts under_faults = under_faults_.counts();
   all["ended_under_faults"] = under_faults.ended;
   all["succeeded_under_faults"] = under_faults.succeeded;

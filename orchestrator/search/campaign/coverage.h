@@ -21,7 +21,6 @@
 #include <vector>
 
 #include "orchestrator/evidence/events.h"
-#include "orchestrator/replay/service_gaps.h"
 #include "orchestrator/search/campaign/under_faults.h"
 
 namespace search {
@@ -87,7 +86,6 @@ class Coverage : public evidence::Observer {
   raft::Time now_{};
   raft::Time start_{};
   raft::Time last_operation_{};
-  replay::ServiceGaps gaps_;
   Activity activity_;
   OperationsUnderFaults under_faults_;
   std::uint64_t commits_ = 0;

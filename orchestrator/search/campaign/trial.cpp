@@ -209,6 +209,8 @@ Trial run_trial(const TrialRequest& request, Coverage* coverage) {
   trial.sometimes = observers.sometimes();
   if (!coverage) return trial;
   trial.activity = coverage->activity();
+  trial.activity[kLongestOutage] =
+      static_cast<std::uint64_t>(1000 * trial.recoveries.longest.seconds);
   trial.events = observers.events().counts(scenario::kind_of(request.scenario.cluster.settings));
   trial.points.assign(coverage->points().begin(), coverage->points().end());
   return trial;

@@ -49,6 +49,8 @@ export function verdictOf(panel) {
   const capped = marks.find(({event}) => event === "capped");
   const notes = [result.error, ...data.damage.map((text) => `A log is damaged: ${text}`),
     ...checks.filter(({verdict}) => verdict === "unknown" && !violations.length).map(({name, message}) => `${name}: ${message}`),
+    result.longest_outage?.seconds >= 0.1 && `Longest outage: ${result.longest_outage.seconds.toFixed(1)} s from ${result.longest_outage.from.toFixed(1)} s` +
+      (result.longest_outage.fault && `, after ${result.longest_outage.fault}`),
     ...suspensionNotes(result.ledger ?? []),
     ...data.server_errors ?? [],
     ...(result.growth ?? []).map(({text}) => text.replace(/^./, (letter) => letter.toUpperCase())),

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/run/service_probe.h"
+
+#include <algorithm>
+
+#include "node/protocol/requests.h"
+#include "orchestrator/run/run_context.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+
+namespace run {
+namespace {
+
+constexpr const char* kProbeClient = evidence::ServiceProbed::kClient;
+constexpr int kProbesPerGrace = 8;
+constexpr int kRoundsPerPeriod = 4;  // once a probe has failed
+
+// The checks would take a probe in a log that they see for an entry that nobody asked for.
+bool can_be_probed(const scenario::Scenario& scenario) {
+  return scenario::offers(scenario, "requests") && !scenario::offers(scenario, "applied") &&
+         !scenario::has_clerks(scenario) &&
+         (scenario.checks.empty() || std::ranges::count(scenario.checks, "liveness") > 0);
+}
+
+// It resembles the workload's requests, since a server may fail only those. Each node gets its own
+// key, so that the probes of one round do not conflict.
+node::Operation probe_like(node::OpKind kind, bool reads, raft::NodeId node, std::uint64_t number) {
+  using node::OpKind;
+  const std::string key = "squall_probe_" + node::node_name(node);
+  const std::string value = reads ? "" : "p" + std::to_string(number);
+  if (kind == OpKind::txn)
+    return {kind, {}, node::text_of(kind, node::RequestFields{.txn = {{!reads, key, value}}}), {}};
+  if (kind == OpKind::add || kind == OpKind::read_set)
+    return {kind, key, node::text_of(kind, node::RequestFields{.element = value}), {}};
+  if (kind == OpKind::append) return {kind, key + "_value", ".", {}};
+  return {reads ? OpKind::get : OpKind::put, key + "_value", value, {}};
+}
+
+}  // namespace
+
+ServiceProbe::ServiceProbe(RunContext& run)
+    : run_(run),
+      can_probe_(can_be_probed(run.scenario())),
+      period_(scenario::promises_of(run.scenario())
+                  .service_grace(run.scenario().cluster.settings.raft.election_timeout_max) /
+              kProbesPerGrace) {}
+
+void ServiceProbe::set_active(bool is_active) {
+  is_active_ = is_active && can_probe_;
+  for (Requests& requests : requests_)
+    requests.served_at = run_.now();
+}
+
+void ServiceProbe::on_request(raft::NodeId node, const node::ClientRequest& request) {
+  constexpr std::size_t kMaxOpen = 50'000;  // a node need not answer
+  const node::OpKind kind = request.operation.kind;
+  if (shape_of(kind).reply == node::Returns::events) return;
+  const bool reads = node::only_reads(request.operation);
+  if (open_.size() == kMaxOpen) open_.erase(open_.begin());
+  open_.try_emplace({request.request, request.client}, Sent{reads, run_.now(), kind});
+  if (run_.workload() == nullptr || !run_.workload()->has_client(request.client)) return;
+  Requests& requests = requests_.at(reads ? 1 : 0);
+  requests.kind = kind;
+  requests.asked[node] = run_.now();
+}
+
+void ServiceProbe::on_reply(raft::NodeId node, const node::ClientReply& reply,
+                            bool has_ended_operation) {
+  const auto open = open_.extract({reply.request, reply.client});
+  const bool is_probe = reply.client == kProbeClient;
+  const bool is_of_workload =
+      run_.workload() != nullptr && run_.workload()->has_client(reply.client);
+  if (!open || (!is_probe && !is_of_workload)) return;
+  const Sent& sent = open.mapped();
+  Requests& requests = requests_.at(sent.reads ? 1 : 0);
+  const raft::Duration waited = run_.now() - sent.at;
+  const bool is_late =
+      is_probe ? waited > period_ / kRoundsPerPeriod
+               : !has_ended_operation || waited > run_.scenario().workload.value().request_timeout;
+  const auto* error = std::get_if<node::ClientError>(&reply.outcome);
+  if (error == nullptr) return on_served(node, reply.client, sent, is_late);
+  if (is_probe || (*error != node::ClientError::mismatch && *error != node::ClientError::malformed))
+    return;
+  if (sent.kind != node::OpKind::txn && is_late) return on_served(node, reply.client, sent, true);
+  requests.asked.erase(node);
+  // An abort without a rival's commit is the answer of the whole cluster.
+  if (sent.kind != node::OpKind::txn || run_.now() < requests_[0].served_at + period_ / 2) return;
+  for (const raft::NodeId each : run_.view().all())
+    requests.asked[each] = run_.now();
+}
+
+void ServiceProbe::on_served(raft::NodeId node, const std::string& client, const Sent& sent,
+                             bool is_late) {
+  Requests& requests = requests_.at(sent.reads ? 1 : 0);
+  if (is_late && run_.now() >= requests.next_late_line) {
+    requests.next_late_line = run_.now() + std::chrono::seconds(1);
+    run_.record(evidence::AnsweredLate{node, client, sent.reads});
+  } else if (client == kProbeClient && requests.round) {
+    run_.record(evidence::ServiceProbed{sent.reads, sent.at, true});
+  }
+  requests.served_at = run_.now();
+  requests.asked.clear();
+  requests.round.reset();
+}
+
+// A scenario whose clients rest may count on unchanged logs, so it gets only a rare read.
+std::optional<raft::Time> ServiceProbe::due_at(const Requests& requests) const {
+  const bool is_in_use = requests.kind && run_.workload()->is_at_work();
+  if (!is_active_ || (!is_in_use && !requests.reads)) return std::nullopt;
+  if (!is_in_use) {
+    const raft::Time quiet_until =
+        std::max(requests_[0].served_at, requests_[1].served_at) + kProbesPerGrace / 2 * period_;
+    return std::max(quiet_until, requests.round.value_or(raft::Time{}) + period_);
+  }
+  if (!requests.round && requests.served_at >= requests.wary_until)
+    return requests.served_at + period_;
+  return requests.round.value_or(requests.served_at) + period_ / kRoundsPerPeriod;
+}
+
+void ServiceProbe::begin_round(Requests& requests) {
+  // After a rest of the clients, the last round says nothing about the time since.
+  if (requests.round && run_.now() < *requests.round + 2 * period_) {
+    run_.record(evidence::ServiceProbed{requests.reads, *requests.round, false});
+    requests.wary_until = run_.now() + 2 * period_;
+  }
+  requests.round = run_.now();
+  for (const raft::NodeId node : run_.view().all()) {
+    const bool was_asked =
+        requests.asked.contains(node) && run_.now() < requests.asked[node] + period_ / 2;
+    if (was_asked || !run_.view().is_running(node) || !run_.view().at(node).ready ||
+        run_.faults().is_paused(node))
+      continue;
+    ++probes_;
+    const node::OpKind kind = requests.kind.value_or(node::OpKind::get);
+    const node::ClientRequest probe{
+        kProbeClient, probes_, probe_like(kind, requests.reads, node, probes_), {}};
+    on_request(node, probe);
+    run_.send(node, probe);
+  }
+}
+
+void ServiceProbe::run_due() {
+  for (Requests& requests : requests_)
+    if (due_at(requests).value_or(raft::Time::max()) <= run_.now()) begin_round(requests);
+}
+
+std::optional<raft::Time> ServiceProbe::wake_at() const {
+  return earlier(due_at(requests_[0]), due_at(requests_[1]));
+}
+
+}  // namespace run

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gives replay/service.h the evidence that the history lacks, for kinds that are judged by their
+// answers alone. It logs the answers that came too late for their clients. And when nothing has
+// succeeded for a while, it sends a probe to each node that the workload has not asked lately.
+// Probes have their own keys and client, and are not part of the history.
+#pragma once
+
+#include <array>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "node/protocol/protocol.h"
+
+namespace run {
+
+class RunContext;
+
+class ServiceProbe {
+ public:
+  explicit ServiceProbe(RunContext& run);
+
+  // Probes are sent only while the steps run.
+  void set_active(bool is_active);
+  void on_request(raft::NodeId node, const node::ClientRequest& request);
+  void on_reply(raft::NodeId node, const node::ClientReply& reply, bool has_ended_operation);
+
+  void run_due();
+  std::optional<raft::Time> wake_at() const;
+
+ private:
+  // The writes, or the reads.
+  struct Requests {
+    bool reads = false;
+    std::optional<node::OpKind> kind{};  // that the workload has used last
+    raft::Time served_at{};
+    raft::Time next_late_line{};
+    raft::Time wary_until{};  // after a failed round, the next outage may be near
+    std::map<raft::NodeId, raft::Time> asked{};  // by the workload, since the last success
+    std::optional<raft::Time> round{};           // when all were asked, while none has served
+  };
+  struct Sent {
+    bool reads = false;
+    raft::Time at{};
+    node::OpKind kind{};
+  };
+
+  std::optional<raft::Time> due_at(const Requests& requests) const;
+  void begin_round(Requests& requests);
+  void on_served(raft::NodeId node, const std::string& client, const Sent& sent, bool is_late);
+
+  RunContext& run_;
+  const bool can_probe_;
+  const raft::Duration period_;
+  bool is_active_ = false;
+  std::array<Requests, 2> requests_{Requests{.reads = false}, Requests{.reads = true}};
+  std::map<std::pair<std::uint64_t, std::string>, Sent> open_;  // by number and client
+  std::uint64_t probes_ = 0;
+};
+
+}  // namespace run
