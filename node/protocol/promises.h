@@ -49,6 +49,8 @@ struct Promises {
 
   // A timer of the server that delays its recovery beyond the usual grace.
   std::chrono::microseconds recovers_within{};
+  bool leader_resigns = false;  // when it no longer hears a quorum; a kind must say so
+
   // These four come from the kind and the scenario together, and older runs lack them.
   bool majority_serves = false;  // false: service is owed only while all nodes are healthy
   bool members_may_change = false;

@@ -43,12 +43,11 @@
 #include "orchestrator/checks/liveness/throughput.h"
 #include "orchestrator/checks/liveness/waits.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/policy/shared_rules.h"
 
 namespace checks {
 namespace {
 
-const Rule kLeaderStays{"liveness.leader_stays", Rule::timing, "Dissertation, 6.2",
-                        "a leader that no quorum can answer steps down."};
 const Rule kNoElection{"liveness.no_election", Rule::timing, "Figure 2",
                        "a node that hears from no leader starts an election."};
 const Rule kLeaderResigns{"liveness.leader_resigns", Rule::timing, "Section 5.6",
@@ -130,6 +129,11 @@ class Liveness final : public Check {
     judge_throughput();
     Conclusion conclusion;
     conclusion.applies = judged_;
+    if (!can_elect()) {
+      for (const Rule* rule : {&kNoLeader, &kNoAnswer, &kNoCommit})
+        suspend(*rule, {}, "votes may split for ever with these election timeouts");
+      ledger().count(kNoElection, judged_ ? 1 : 0);
+    }
     conclusion.saw =
         fmt::format("{} with a connected quorum, {}, the slowest after {}", seconds(connected_),
                     evidence::count(elections_, "election"), seconds(slowest_));

@@ -109,6 +109,7 @@ void write_promises(JsonLine& line, const node::Promises& promises) {
       .field("events", words_of(promises.events).at(static_cast<std::size_t>(promises.events)));
   if (!promises.departs_from.empty())
     write_array(line, "departs_from", promises.departs_from, std::identity{});
+  if (promises.leader_resigns) line.field("leader_resigns", true);
   if (promises.draws_own_timeouts) line.field("draws_own_timeouts", true);
   if (promises.own_election_timeout.count() > 0)
     line.field("own_election_timeout_us", promises.own_election_timeout.count());
@@ -144,6 +145,7 @@ node::Promises read_promises(Fields&& f) {
       promises.*time = f.time(name);
   }
   if (f.has("departs_from")) promises.departs_from = f.texts("departs_from");
+  promises.leader_resigns = f.has("leader_resigns") && f.flag("leader_resigns");
   promises.draws_own_timeouts = f.has("draws_own_timeouts") && f.flag("draws_own_timeouts");
   if (f.has("own_election_timeout_us"))
     promises.own_election_timeout = f.time("own_election_timeout_us");

@@ -71,6 +71,8 @@ inline const Rule kCommitFell{"commit_safety.commit_fell", Rule::safety, "Figure
 inline const Rule kBeyondLog{"commit_safety.beyond_log", Rule::safety, "Figure 2",
                              "in another tool's trace, a node commits only within its log."};
 
+inline const Rule kLeaderStays{"liveness.leader_stays", Rule::timing, "Dissertation, 6.2",
+                               "a leader that no quorum can answer steps down."};
 inline const Rule kHung{"no_crash.hung", Rule::timing, "Robustness",
                         "a node stops when it is asked to.",
                         by::kWipe | by::kDiskFault | by::kSlowNode};

@@ -32,7 +32,7 @@ ready: {text: Consul agent running}
 driver: [/usr/bin/python3, -SB, "{here}/consul_driver.py"]
 operations: [read, put, cas, append]
 workloads: [set]
-promises: {clocks: [jump, rate]}
+promises: {clocks: [jump, rate], leader_resigns: true}
 # Consul's own RPCs share the port. A connection for Raft begins with the byte 1.
 wire: {protocol: hashicorp, port: 8300, first_byte: 1, log_files: ["raft/raft.db", "raft/wal/*"]}
 options:

@@ -43,12 +43,12 @@ driver: [/usr/bin/python3, -SB, "{here}/etcd_driver.py"]
 operations: [read, put, cas, append, delete]
 watches: [any_revision, progress, slow_reads]
 workloads: [set, transactions, locks, watch]
-promises: {clocks: [jump, rate]}
+promises: {clocks: [jump, rate], leader_resigns: true}
 wire: {protocol: etcd, port: 2380, log_files: ["*.wal"]}
 options:
   WIRE=off: {wire: []}
   # `stale` leaves out `read`: with registers, this option is there to show a stale read fail.
-  READS=serializable: {promises: {stale: [read_set], isolation: serializable, clocks: [jump, rate]}}
+  READS=serializable: {promises: {stale: [read_set], isolation: serializable, clocks: [jump, rate], leader_resigns: true}}
   TLS=peers:
     # The first member makes the certificate that all share.
     setup:

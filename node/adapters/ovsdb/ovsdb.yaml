@@ -50,13 +50,13 @@ driver: [/usr/bin/python3, -SB, "{here}/ovsdb_driver.py", "{config}"]
 operations: [read, put, cas, append]
 # No locks: ovsdb's have no time limit and no token. No watch: a monitor may merge changes.
 workloads: [set, transactions]
-promises: {clocks: [jump, rate]}
+promises: {clocks: [jump, rate], leader_resigns: true}
 wire: {protocol: ovsdb, port: 6644}
 options:
   WIRE=off: {wire: []}
   # `stale` leaves out `read`: ovsdb(7) promises that a leader's reads are fresh, and they are not.
-  READS=local: {promises: {stale: [read_set], isolation: serializable, clocks: [jump, rate]}}
-  ADDS=plain: {promises: {writes: at_least_once, clocks: [jump, rate]}}
+  READS=local: {promises: {stale: [read_set], isolation: serializable, clocks: [jump, rate], leader_resigns: true}}
+  ADDS=plain: {promises: {writes: at_least_once, clocks: [jump, rate], leader_resigns: true}}
 data_files: [squall.db]
 # By itself the server takes no snapshot in its first ten minutes. The driver can ask for them.
 environment: {COMPACT_SECONDS: 0}

@@ -7,6 +7,7 @@
 
 #include "orchestrator/checks/clients/from_clients.h"
 #include "orchestrator/checks/liveness/obligations.h"
+#include "orchestrator/checks/servers/resignations.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks::from_clients {
@@ -23,20 +24,19 @@ class AnswersCome final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
     const auto* step = std::get_if<evidence::StepFired>(&event.detail);
-    const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
-    if ((step != nullptr && step->moves_leader) || (fault != nullptr && !fault->action.empty()))
-      moves_.push_back(event.at);
+    if (step != nullptr && step->moves_leader) moves_.push_back(event.at);
     note_start_up(event);
   }
 
   void on_node(const evidence::NodeEvent& event) override {
+    resignations_.on_node(event);
     if (std::holds_alternative<evidence::ConfigChanged>(event.detail))
       reconfigured_at_ = std::min(reconfigured_at_, event.at);
   }
 
  private:
   using Service = replay::Service;
-  static constexpr std::array kNouns{"write", "read"};
+  static constexpr std::array kNouns{"write", "read", "operation"};
 
   static double in_seconds(raft::Duration time) {
     return std::chrono::duration<double>(time).count();
@@ -53,6 +53,8 @@ class AnswersCome final : public Check {
 
   Conclusion conclude(const Ending& ending) override {
     if (!ending.whole) return cannot_tell("the evidence is incomplete");
+    for (Violation& violation : resignations_.judge(run(), ledger()))
+      report(std::move(violation));
     const raft::Time until = suspend_where_unsound();
     raft::Duration degraded{};
     for (Obligation owed : obligations_in(run())) {
@@ -60,12 +62,10 @@ class AnswersCome final : public Check {
       if (owed.to <= owed.from) continue;
       if (!owed.is_of_all) degraded = std::max(degraded, owed.to - owed.from);
       judge_elections(owed);
-      if (!judge_outages(owed, Service::kWrites)) judge_outages(owed, Service::kReads);
+      judge_service(owed);
     }
-    const Service& service = run().service();
-    const bool has_served =
-        service.last_success(Service::kWrites) || service.last_success(Service::kReads);
-    if (!has_served || until == run().incidents().start()) return {.applies = false};
+    if (!run().service().last_success(Service::kAny) || until == run().incidents().start())
+      return {.applies = false};
     return having_seen(
         fmt::format("while service was owed, clients waited at most {:.1f} s of the {:.1f} s "
                     "allowed; a majority owed it for up to {:.1f} s",
@@ -93,9 +93,23 @@ class AnswersCome final : public Check {
     return since;
   }
 
+  // Only the broadest violation is reported.
+  void judge_service(const Obligation& owed) {
+    constexpr std::array kAll{Service::kAny, Service::kWrites, Service::kReads};
+    for (const Service::Requests requests : kAll)
+      if (judge_outages(owed, requests)) return;
+    for (const Service::Requests requests : kAll)
+      if (judge_share(owed, requests)) return;
+  }
+
+  std::vector<Service::Outage> outages_in(const Obligation& owed,
+                                          Service::Requests requests) const {
+    return run().service().outages(requests, {owed, patience() / 4, owed.nodes});
+  }
+
   // Returns whether it has found a violation.
   bool judge_outages(const Obligation& owed, Service::Requests requests) {
-    const auto outages = run().service().outages(requests, {owed, patience() / 4, owed.nodes});
+    const auto outages = outages_in(owed, requests);
     if (owed.to - owed.from > patience() &&
         (!outages.empty() || run().service().last_success(requests, owed.to) > owed.from)) {
       ledger().count(kUnavailable);
@@ -110,12 +124,12 @@ class AnswersCome final : public Check {
             fmt::format("For {:.1f} s no {} succeeded", in_seconds(outage.length()),
                         kNouns.at(requests)));
     }
-    return has_failed || judge_share(owed, requests, outages);
+    return has_failed;
   }
 
   // Short outages add up. One failover can fill at most half of the window.
-  bool judge_share(const Obligation& owed, Service::Requests requests,
-                   const std::vector<Service::Outage>& outages) {
+  bool judge_share(const Obligation& owed, Service::Requests requests) {
+    const auto outages = outages_in(owed, requests);
     const raft::Duration window = 2 * patience();
     const raft::Duration limit = window * 7 / 10;
     raft::Duration lost{};
@@ -138,6 +152,14 @@ class AnswersCome final : public Check {
     return false;
   }
 
+  bool follows_action(raft::Time election) const {
+    const replay::Incidents& incidents = run().incidents();
+    return std::ranges::any_of(incidents.faults(), [&](const replay::Incidents::Fault& fault) {
+      return fault.is_maintenance && fault.from <= election &&
+             election - incidents.election_timeout() <= fault.to;
+    });
+  }
+
   void judge_elections(const Obligation& owed) {
     constexpr std::ptrdiff_t kTooMany = 6;  // within a grace period
     if (!run().incidents().elections().empty() && owed.to - owed.from > patience())
@@ -150,7 +172,7 @@ class AnswersCome final : public Check {
       if (election.at > owed.to) break;
       if (election.at < owed.from + patience() ||
           std::ranges::count(owed.nodes, election.winner) == 0 ||
-          std::exchange(latest, leadership) == leadership)
+          std::exchange(latest, leadership) == leadership || follows_action(election.at))
         continue;
       times.push_back(election.at);
       const raft::Time since = election.at - patience();
@@ -195,8 +217,9 @@ class AnswersCome final : public Check {
     }
   }
 
-  std::vector<raft::Time> moves_;  // the steps and actions that may have moved the leadership
+  std::vector<raft::Time> moves_;                   // the steps that may have moved the leadership
   raft::Time reconfigured_at_ = raft::Time::max();  // by a kind that logs its configurations
+  from_servers::Resignations resignations_;
   raft::Duration longest_{};
   raft::Time all_ready_{};
   std::optional<raft::Time> first_step_;

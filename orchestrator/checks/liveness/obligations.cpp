@@ -97,6 +97,23 @@ class Health {
     return owes ? healthy : NodeList{};
   }
 
+  // Nothing if the node may hear a quorum. Otherwise, when the last delayed message has reached it.
+  std::optional<raft::Time> isolated_from(raft::NodeId node) const {
+    if (!is_steady(node) || has_given_up(node) || !beyond_nodes_.empty()) return std::nullopt;
+    NodeList voters = voters_.contains(node) ? voters_.at(node) : NodeList{};
+    if (voters.empty() && !incidents_.promises().members_may_change) voters = network_.nodes();
+    std::size_t heard = 0;
+    raft::Time quiet = now_;
+    for (const raft::NodeId voter : voters) {
+      if (voter.value > network_.nodes().size()) return std::nullopt;
+      // A server may talk to its peers long before it is ready.
+      const bool speaks = network_.runs(voter) || starting_.contains(voter);
+      heard += voter == node || (speaks && !network_.is_cut(voter, node)) ? 1U : 0U;
+      quiet = std::max(quiet, network_.arrives_by(voter, node, now_));
+    }
+    return voters.empty() || 2 * heard > voters.size() ? std::nullopt : std::optional(quiet);
+  }
+
   // Messages that an earlier fault has delayed may arrive until then.
   raft::Time settled_at(const NodeList& nodes) const {
     raft::Time settled = now_;
@@ -110,8 +127,12 @@ class Health {
  private:
   void on_fault(const evidence::FaultEvent& event) {
     if (instant_actions_.contains(event.where.line)) return;
-    if (const auto* started = std::get_if<evidence::NodeStarted>(&event.detail))
+    if (const auto* started = std::get_if<evidence::NodeStarted>(&event.detail)) {
       stuck_.erase(started->node);
+      starting_.insert(started->node);
+    }
+    if (const auto* ready = std::get_if<evidence::NodeReady>(&event.detail))
+      starting_.erase(ready->node);
     if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail))
       beyond_nodes_.erase(ended->id);
     const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
@@ -189,6 +210,7 @@ class Health {
   std::size_t next_notice_ = 0;
   bool was_reset_ = false;
   std::set<std::string> beyond_nodes_;  // active faults of clients, or of one process of a node
+  std::set<raft::NodeId> starting_;
   std::set<raft::NodeId> stuck_;
   std::map<raft::NodeId, NodeList> voters_;  // as each node names them
   NodeList newest_voters_;
@@ -211,6 +233,23 @@ std::vector<Obligation> obligations_in(const replay::Replay& run) {
     before = nodes;
   }
   std::erase_if(all, [](const Obligation& one) { return one.to <= one.from; });
+  return all;
+}
+
+std::vector<Isolation> isolations_in(const replay::Replay& run) {
+  std::vector<Isolation> all;
+  std::map<raft::NodeId, std::size_t> open;
+  Health health(run);
+  for (const raft::Time now : health.moments()) {
+    health.advance_to(now);
+    for (raft::NodeId node{1}; node.value <= run.incidents().nodes(); ++node) {
+      if (const std::optional<raft::Time> from = health.isolated_from(node)) {
+        if (open.try_emplace(node, all.size()).second) all.push_back({{*from, run.now()}, node});
+      } else if (const auto ended = open.extract(node)) {
+        all[ended.mapped()].to = now;
+      }
+    }
+  }
   return all;
 }
 

@@ -18,4 +18,10 @@ struct Obligation : replay::Interval {
 // In their order. A new one begins whenever the healthy nodes change.
 std::vector<Obligation> obligations_in(const replay::Replay& run);
 
+// A node ran normally, and no quorum of its voters could reach it.
+struct Isolation : replay::Interval {
+  raft::NodeId node;
+};
+std::vector<Isolation> isolations_in(const replay::Replay& run);
+
 }  // namespace checks

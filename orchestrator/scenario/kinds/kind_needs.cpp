@@ -443,6 +443,8 @@ node::Promises promises_of(const Scenario& scenario) {
       return kind->server().available.empty() ? reports_roles(*kind) || scenario.fails_over
                                               : kind->server().available == "majority";
     });
+    weakest.leader_resigns = std::ranges::all_of(
+        kinds, [](const NodeKind* kind) { return kind->server().promises.leader_resigns; });
     weakest.draws_own_timeouts = std::ranges::all_of(kinds, draws_own_timeouts);
     weakest.own_election_timeout = own_election_timeout_of(kinds) * scenario.time_scale;
     weakest.members_may_change =

@@ -52,6 +52,7 @@ void fields_of_promises(Form& f, ServerKind& kind) {
   f.optional("clocks", any_of_words(kind.tolerated_clocks, {"jump", "rate"}));
   f.optional("disk_model", word<bool>(kind.survives_posix, {{"linux", false}, {"posix", true}}));
   f.optional("available", word(kind.available, {"majority", "all"}));
+  f.optional("leader_resigns", flag(promises.leader_resigns));
   for (const auto& [key, time] : node::kPromisedTimes)
     f.optional(key, duration(promises.*time, Duration{}, std::chrono::hours(1)));
   f.optional("by_default", flag(kind.promises_by_default));
@@ -78,7 +79,7 @@ squall::Result<void> combine_promises(ServerKind& kind, const ServerKind& plain,
   using node::Promises;
   for (bool Promises::*flag :
        {&Promises::fresh_reads, &Promises::fresh_set_reads, &Promises::survives_power_loss,
-        &Promises::survives_failover, &Promises::writes_once}) {
+        &Promises::survives_failover, &Promises::writes_once, &Promises::leader_resigns}) {
     kind.promises.*flag = combined([flag](const ServerKind& one) { return one.promises.*flag; });
   }
   for (const auto& [key, time] : node::kPromisedTimes)

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/servers/resignations.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/checks/liveness/obligations.h"
+#include "orchestrator/policy/shared_rules.h"
+
+namespace checks::from_servers {
+
+void Resignations::on_node(const evidence::NodeEvent& event) {
+  const bool has_changed = std::holds_alternative<evidence::RoleChanged>(event.detail);
+  if (!has_changed && !std::holds_alternative<evidence::Started>(event.detail)) return;
+  std::vector<Claim>& claims = claims_[event.node];
+  if (!claims.empty()) claims.back().to = std::min(claims.back().to, event.at);
+  if (has_changed && event.role == raft::Role::leader) claims.push_back({{event.at}, event.where});
+}
+
+std::vector<Violation> Resignations::judge(const replay::Replay& run, Ledger& ledger) const {
+  const replay::Incidents& incidents = run.incidents();
+  if (!incidents.promises().leader_resigns) return {};
+  ledger.list(kLeaderStays);
+  if (!incidents.reports_leader()) ledger.suspend(kLeaderStays, {}, "the driver names no leader");
+  if (incidents.promises().members_may_change && incidents.member_lists().empty())
+    ledger.suspend(kLeaderStays, {}, "the voters were not known");
+  // It takes one or two election timeouts. The rest is for a driver's cached status.
+  const raft::Duration limit = incidents.service_grace() / 2;
+  std::vector<Violation> found;
+  for (const Isolation& isolation : isolations_in(run)) {
+    if (!claims_.contains(isolation.node)) continue;
+    for (const Claim& claim : claims_.at(isolation.node)) {
+      const raft::Time from = std::max(claim.from, isolation.from);
+      const raft::Time to = std::min(claim.to, isolation.to);
+      if (to > from && isolation.to - from > limit) ledger.count(kLeaderStays);
+      if (to - from <= limit) continue;
+      found.push_back({.broken = {kLeaderStays},
+                       .account = fmt::format(
+                           "{} But {} still led at {}, and no quorum had reached it since {}.",
+                           kLeaderStays.with_source(), node::node_name(isolation.node),
+                           incidents.clock(to), incidents.clock(from)),
+                       .lines = {claim.where},
+                       .seen = to,
+                       .nodes = {{isolation.node, to}},
+                       .late = Timing{from, to - from - limit}});
+    }
+  }
+  return found;
+}
+
+}  // namespace checks::from_servers
