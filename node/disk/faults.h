@@ -56,16 +56,18 @@ enum class DiskEffect : std::uint8_t {
   unsynced,   // a power loss met changes, but no sync since squall made the first files durable
   preempted,  // the scheduler has interrupted a thread at a point that a replay may not hit
   outside,    // a write beyond the state folder, if all calls are reported
+  held,       // the simulator keeps a ready thread waiting, as a busy machine would
 };
-constexpr std::array<std::string_view, 17> words_of(DiskEffect) {
+constexpr std::array<std::string_view, 18> words_of(DiskEffect) {
   return {"called",  "delayed",  "failed",    "full",      "halted",  "lost",
           "damaged", "torn",     "undamaged", "unseen",    "refused", "unwritten",
-          "idle",    "differed", "unsynced",  "preempted", "outside"};
+          "idle",    "differed", "unsynced",  "preempted", "outside", "held"};
 }
 
 // Whether no fault has caused the report.
 constexpr bool is_only_traced(DiskEffect effect) {
-  return effect == DiskEffect::called || effect == DiskEffect::outside;
+  return effect == DiskEffect::called || effect == DiskEffect::outside ||
+         effect == DiskEffect::held;
 }
 
 // The errors that a failing disk can give. A scenario that names none gets EIO.

@@ -8,6 +8,7 @@
 
 #include "orchestrator/cluster/log_syncs.h"
 #include "orchestrator/cluster/node_dirs.h"
+#include "orchestrator/cluster/scheduled/max_hold.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "raft/random.h"
 
@@ -82,8 +83,7 @@ ScheduledNode::ScheduledNode(supervisor::SerialSupervisor& supervisor,
             folder.node_output(settings.raft.self)),
       paths_(made_state_folder(folder, settings.raft.self)),
       stop_limit_(kind_at(scenario, settings.raft.self).process().stop_timeout) {
-  // A longer one would be a fault, which only the scenario may inject.
-  supervisor_.boot(settings.seed, settings.raft.election_timeout_min / 2);
+  supervisor_.boot(settings.seed, max_hold_in(scenario, settings.raft.election_timeout_min));
   node::Launch how =
       launch_of(scenario.cluster, settings, {std::filesystem::absolute(folder.root)},
                 scenario.log_network == scenario::Scenario::LogNetwork::pcap, &paths_);

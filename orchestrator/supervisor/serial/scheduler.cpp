@@ -26,12 +26,13 @@ Scheduler::Scheduler(std::uint64_t seed, Nanos max_starvation)
     : random_(seed),
       calls_per_switch_(std::uint64_t{2} << 2 * random_.below(4)),
       is_chaotic_(random_.below(kSeedsPerChaos) == 0),
-      max_hold_(is_chaotic_ ? std::max<Nanos>(max_starvation, kMaxHold) : kMaxHold),
+      max_hold_(is_chaotic_ ? max_starvation : std::min<Nanos>(max_starvation, kMaxHold)),
       priorities_(random_.next()) {}
 
-void Scheduler::make_ready(ThreadId id, int program, Nanos now) {
+Nanos Scheduler::make_ready(ThreadId id, int program, Nanos now) {
   RAFT_ASSERT(std::ranges::count(ready_, id, &Ready::id) == 0);
   ready_.push_back({id, program, now + draw_hold(now)});
+  return ready_.back().from - now;
 }
 
 Nanos Scheduler::draw_hold(Nanos now) {

@@ -51,8 +51,8 @@ class Scheduler {
   explicit Scheduler(std::uint64_t seed, Nanos max_starvation = kMaxHold);
   void reseed(std::uint64_t seed) { random_ = raft::Random(seed); }
 
-  // Precondition: the thread is not ready yet.
-  void make_ready(ThreadId id, int program, Nanos now);
+  // Returns how long the thread is held. Precondition: it is not ready yet.
+  Nanos make_ready(ThreadId id, int program, Nanos now);
   void remove(ThreadId id);
   // The threads of a paused program stay ready.
   void pause(int program, bool is_paused);

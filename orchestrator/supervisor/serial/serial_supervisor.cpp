@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -152,7 +153,12 @@ class SerialSupervisor::Session {
 
   void make_ready(const Thread& thread) {
     end_go_idleness(clock.held, thread, mono());
-    scheduler.make_ready(thread.id, thread.process->family->number, mono());
+    const Nanos hold = scheduler.make_ready(thread.id, thread.process->family->number, mono());
+    // A shorter one is within a time slice of Linux.
+    if (hold < Scheduler::kMaxHold / 4) return;
+    machine_.disk.model.report({node::DiskEffect::held, node::DiskCall::any, "",
+                                fmt::format("scheduler holds a ready thread for {} ms",
+                                            hold / std::chrono::milliseconds(1))});
   }
 
   void take_woken() {
