@@ -154,6 +154,7 @@ Answer SerialCalls::serve_descriptor_change(const Thread& thread, const TimedCal
   const bool sets_async = call.syscall == Syscall::set_flags && call.integer(1) == F_SETFL &&
                           (call.integer(2) & O_ASYNC) != 0;
   may_signal_on_io_ = may_signal_on_io_ || sets_async || call.syscall == Syscall::signal_on_io;
+  if (call.syscall == Syscall::close) parts_.sockets.note_linger(call);
   SignalFiles& signal_files = parts_.processes.signal_files();
   if (call.syscall == Syscall::epoll_ctl && !signal_files.is_empty()) {
     if (const SharedOpenFile file = call.caller.open_file(call.integer(2)))

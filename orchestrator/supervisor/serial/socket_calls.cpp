@@ -179,6 +179,7 @@ std::optional<Handle> SocketCalls::fetch(const KnownSocket& socket) const {
 }
 
 Served SocketCalls::serve_accept(Thread& thread, const TimedCall& call) {
+  note_linger(call);
   const SharedOpenFile& listener = thread.progress.file;
   if (!listener->blocks()) return Answer::pass();
   const Blocking wait = until_ready(call, listener, POLLIN);
@@ -260,6 +261,13 @@ std::optional<Nanos> SocketCalls::next_retransmit() const {
   return std::ranges::min(dropped_syns_, {}, &DroppedSyn::retransmit_at).retransmit_at;
 }
 
+void SocketCalls::note_linger(const TimedCall& call) {
+  if (lingering_.empty()) return;
+  const SharedOpenFile socket = call.caller.open_file(call.integer(0));
+  if (socket && socket->is_internet_socket() && lingering_.erase(socket->handle.id()) > 0)
+    unmodelled_.note(call.caller, "SO_LINGER with a timeout");
+}
+
 Answer SocketCalls::serve_setsockopt(const TimedCall& call, const OpenFile& socket) {
   const int level = call.integer(1);
   const int option = call.integer(2);
@@ -274,7 +282,7 @@ Answer SocketCalls::serve_setsockopt(const TimedCall& call, const OpenFile& sock
     // close() would wait in the kernel. Without the option, it sends the data all the same.
     const linger given = call.caller.load<linger>(call.argument(3)).value_or(linger{});
     if (given.l_onoff == 0 || given.l_linger == 0) return Answer::pass();
-    unmodelled_.note(call.caller, "SO_LINGER with a timeout");
+    lingering_.insert(socket.handle.id());
     return result_of(0);
   }
   const bool is_low_water_mark = level == SOL_SOCKET && option == SO_RCVLOWAT;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <tuple>
 #include <vector>
 
@@ -22,6 +23,9 @@ class SocketCalls {
 
   // For the calls of Handler::sockets.
   Served serve(Thread& thread, const TimedCall& call);
+  // SO_LINGER is ignored. That can matter once its socket is closed, or accepts a connection, which
+  // inherits it.
+  void note_linger(const TimedCall& call);
   // Binds an internet socket that has no port yet.
   void give_port(const OpenFile& socket);
 
@@ -77,6 +81,7 @@ class SocketCalls {
   std::uint64_t listen_calls_ = 0;
   std::vector<KnownSocket> listeners_;
   std::vector<DroppedSyn> dropped_syns_;
+  std::set<node::FileId> lingering_;
   std::map<std::tuple<node::FileId, int, int>, int> idle_options_;  // by socket, level and option
   bool may_pass_credentials_ = false;
   bool may_stamp_packets_ = false;
