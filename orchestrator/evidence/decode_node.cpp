@@ -262,7 +262,8 @@ MessageSent message_sent(Fields& f) {
   return {f.text("to"), f.number("number"), f.text("type"), f.text("body")};
 }
 ReplicaSample replica_sample(Fields& f) {
-  return {f.number("position"), f.text("content"), f.has("from_files") && f.flag("from_files")};
+  return {f.number("position"), f.text("content"), f.has("from_files") && f.flag("from_files"),
+          f.has("members_confirmed") && f.flag("members_confirmed")};
 }
 NamedMembers named_members(Fields& f) {
   return {f.nodes("voters"), f.nodes("learners")};

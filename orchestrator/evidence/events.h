@@ -155,8 +155,9 @@ struct MessageSent {         // by a program
 // A server's driver reports the content of its own replica.
 struct ReplicaSample {
   std::uint64_t position = 0;
-  std::string content;       // a digest
-  bool is_of_files = false;  // the driver read them itself, without the server's checksums
+  std::string content;            // a digest
+  bool is_of_files = false;       // the driver read them itself, without the server's checksums
+  bool confirms_members = false;  // the server has named them since its previous sample
 };
 // A server reports who leads a term.
 struct NamedLeader {

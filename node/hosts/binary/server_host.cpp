@@ -292,6 +292,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     evidence_.set_known({.term = term != raft::Term{}, .role = status.leader != raft::NodeId{}});
     log_role(status.leader == status_.node ? raft::Role::leader : raft::Role::follower, term, {},
              nullptr);
+    has_fresh_members_ = status.configuration.has_value();
     if (spec_.tells_terms) log_named_leader(status.leader, status.term);
     if (status.configuration || status.leader != raft::NodeId{})
       log_named_members(status.configuration.value_or(raft::Configuration{}));
@@ -324,6 +325,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
       auto text = line("replica", "reports its replica at position ", *position);
       text.field("position", *position).field("content", sample.digest);
       if (sample.is_of_files) text.field("from_files", true);
+      if (std::exchange(has_fresh_members_, false)) text.field("members_confirmed", true);
       text.end_line();
     }
     on_answer(sample.answer);
@@ -345,6 +347,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   std::optional<WireLog> wire_;
   std::pair<raft::NodeId, raft::Term> named_leader_;  // the last one in the log
   raft::Configuration named_members_;
+  bool has_fresh_members_ = false;  // the driver has named them since the last sample
   raft::Time pulse_at_{};
   Transcript transcript_;
   std::exception_ptr failure_;

@@ -10,6 +10,7 @@
 #include "orchestrator/checks/clients/from_clients.h"
 #include "orchestrator/checks/clients/node_exits.h"
 #include "orchestrator/checks/clients/written_values.h"
+#include "orchestrator/checks/servers/member_lists.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks::from_clients {
@@ -32,9 +33,6 @@ const Rule kRepeatedWrite{"only_written_values.repeated_write", Rule::safety, "R
 const Rule kAnswersDiffer{"convergence.answers_differ", Rule::safety, "Section 2",
                           "in the end all nodes return the same value for a register.",
                           by::kLossOnNode};
-const Rule kMembersDiffer{"convergence.members_differ", Rule::timing, "Membership (section 6)",
-                          "in the end all members name the same members.",
-                          by::kWipe | by::kOwnDamage};
 const Rule kNoService{"convergence.no_service", Rule::timing, "Section 2",
                       "the cluster serves clients after the faults have ended."};
 
@@ -386,52 +384,7 @@ class SameEverywhere final : public ByValues {
     if (std::holds_alternative<evidence::RunEnded>(event.detail)) ended_at_ = event.at;
   }
 
-  // A removed node may never learn of its removal, so only those count that the others name.
-  void compare_member_lists() {
-    std::map<raft::NodeId, const replay::Incidents::Report<evidence::NamedMembers>*> latest;
-    for (const auto& list : run().incidents().member_lists())
-      if (list.at <= ended_at_) latest[list.node] = &list;
-    const auto names = [](const evidence::NamedMembers& list, raft::NodeId node) {
-      return std::ranges::count(list.voters, node) + std::ranges::count(list.learners, node) > 0;
-    };
-    const auto text = [](const evidence::NamedMembers& list) {
-      return "the voters " + evidence::names_of_nodes(list.voters) +
-             (list.learners.empty()
-                  ? ""
-                  : " and the learners " + evidence::names_of_nodes(list.learners));
-    };
-    // A server that has forgotten a member is wrong as well, if most others still name that.
-    const auto is_named_by_most = [&](raft::NodeId member) {
-      std::ptrdiff_t balance = 0;
-      for (const auto& [node, list] : latest) {
-        if (answering_.contains(node) && !list->detail.voters.empty())
-          balance += names(list->detail, member) ? 1 : -1;
-      }
-      return balance > 0;
-    };
-    const auto counts = [&](raft::NodeId member, const evidence::NamedMembers& other) {
-      return names(other, member) || (!other.voters.empty() && is_named_by_most(member) &&
-                                      !latest.at(member)->detail.voters.empty());
-    };
-    for (const auto& [node, own] : latest) {
-      for (const auto& [peer, newer] : latest) {
-        const raft::Time since = std::max(newer->at, run().end().at());
-        if (own->at > newer->at || own->detail == newer->detail || !counts(node, newer->detail) ||
-            !counts(peer, own->detail) || !answering_.contains(node) ||
-            !answering_.contains(peer) || ended_at_ - since < run().incidents().grace())
-          continue;
-        return report(
-            {.broken = {kMembersDiffer},
-             .account = fmt::format("{} But {} names {}, and {} names {}.",
-                                    kMembersDiffer.with_source(), node::node_name(node),
-                                    text(own->detail), node::node_name(peer), text(newer->detail)),
-             .lines = {own->where, newer->where},
-             .seen = ended_at_,
-             .nodes = {{node, own->at}},
-             .late = Timing{since, (ended_at_ - since) / 2}});
-      }
-    }
-  }
+  void on_node(const evidence::NodeEvent& event) override { members_.on_node(event); }
 
   void compare(const Answer& before, const Answer& after) {
     if (before.read.value == after.read.value) return;
@@ -464,12 +417,15 @@ class SameEverywhere final : public ByValues {
 
   Conclusion conclude(const Ending&) override {
     const replay::RunEnd& end = run().end();
+    if (auto difference = members_.difference_in_step(run().incidents()))
+      report(*std::move(difference));
     if (end.convergence_not_wanted()) return {{}, {}, false};
     Conclusion conclusion;
     conclusion.tallies = {{kDiffer, reads_}};
     if (end.converged()) {
       compare_repeated_reads();
-      compare_member_lists();
+      if (auto difference = from_servers::final_difference_of_members(run(), answering_, ended_at_))
+        report(*std::move(difference));
       conclusion.saw = fmt::format("{}, answered by {}", evidence::count(reads_, "final read"),
                                    evidence::count(answering_.size(), "node"));
     } else if (!end.not_converged()) {
@@ -497,6 +453,7 @@ class SameEverywhere final : public ByValues {
   }
 
   raft::Time ended_at_{};
+  from_servers::MemberLists members_;
   Answer last_;
   std::map<std::string, std::map<raft::NodeId, Answer>> repeated_reads_;  // the last ones, by key
   std::set<raft::NodeId> answering_;
