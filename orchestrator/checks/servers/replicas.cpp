@@ -219,6 +219,10 @@ class ReplicasAgree final : public Check {
       }
       if (findings.unknown.empty())
         findings.unknown = record_.gap_in_comparisons(run().incidents());
+      const raft::Time moved_at = record_.last_advance();
+      if (run().service().last_success(replay::Service::kWrites) >
+          moved_at + run().incidents().grace())
+        suspend(kReplicasDiffer, moved_at, "writes succeeded, but no replica's position advanced");
       return findings;
     }
     if (!record_.has_converged() || run().incidents().nodes() == 1 || record_.has_one_member())
@@ -249,6 +253,18 @@ void ReplicaRecord::on_fault(const evidence::FaultEvent& event) {
   const node::DiskEffect effect = disk->report.effect;
   if (effect == node::DiskEffect::damaged || effect == node::DiskEffect::torn)
     damaged_at_.try_emplace(disk->node, event.at);
+}
+
+raft::Time ReplicaRecord::last_advance() const {
+  std::map<std::uint64_t, raft::Time> first_seen;  // by position
+  for (const Sample& sample : samples_) {
+    raft::Time& first = first_seen.try_emplace(sample.position, sample.at).first->second;
+    first = std::min(first, sample.at);
+  }
+  raft::Time last{};
+  for (const auto& [position, at] : first_seen)
+    last = std::max(last, at);
+  return last;
 }
 
 bool ReplicaRecord::is_of_damaged_files(const Sample& sample) const {
@@ -332,6 +348,8 @@ std::string ReplicaRecord::gap_in_comparisons(const replay::Incidents& incidents
     positions.insert(sample.position);
     has_one_digest = has_one_digest && sample.content == samples_.front().content;
   }
+  if (positions == std::set<std::uint64_t>{0})
+    return "no replica ever left position 0, so nothing was compared";
   if (has_one_digest && positions.size() >= kEnoughPositions)
     return fmt::format("the drivers reported one digest for {} positions, which compares nothing",
                        positions.size());

@@ -31,6 +31,8 @@ class ReplicaRecord final : public evidence::Observer {
   bool has_converged() const { return converged_at_.has_value(); }
   // The servers that were up at the finish, and have never reported their replica.
   std::vector<raft::NodeId> silent_servers(const replay::Incidents& incidents) const;
+  // When a sample last had a position that no earlier one had.
+  raft::Time last_advance() const;
   // Why the comparisons would have missed a replica that a fault had damaged; empty if not.
   std::string gap_in_comparisons(const replay::Incidents& incidents) const;
   // The picture has a lane for each node, and its shapes have lines of that node's log.
