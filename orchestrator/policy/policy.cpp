@@ -258,7 +258,7 @@ std::optional<replay::Wipe> Policy::wipe_before(raft::Time seen) const {
 
 // Raft assumes stable storage (replay/amnesia.h).
 std::optional<Excuse> Policy::lost_storage(const Violation& violation) const {
-  if (violation.is_of_one_step) return std::nullopt;
+  if (violation.is_of_one_step || violation.broken.rule->is_of_invented_data()) return std::nullopt;
   const std::optional<replay::Wipe> wipe = wipe_before(violation.seen);
   if (wipe && violation.broken.rule->permits(by::kWipe)) {
     const std::string name = node::node_name(wipe->node);

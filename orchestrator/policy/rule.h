@@ -52,6 +52,8 @@ struct Rule {
   Rule& operator=(const Rule&) = delete;
 
   std::string_view check() const { return id.substr(0, id.find('.')); }
+  // It is broken by data that no client wrote. A loss cannot invent that.
+  bool is_of_invented_data() const { return id.ends_with(".never_written"); }
   bool permits(unsigned excuse) const { return (excuses & excuse) != 0; }
   std::string with_source() const;
 

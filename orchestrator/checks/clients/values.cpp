@@ -319,13 +319,14 @@ class OnceInValues final : public ByValues {
   Conclusion conclude(const Ending&) override { return judged_reads(); }
 };
 
-// Under a weaker model, the check `linearizable` leaves out some reads. No model allows a value
-// that nobody wrote.
+// Under a weaker model, the check `linearizable` leaves out some reads, and damage to a server's
+// files may excuse it. Nothing allows a value that nobody wrote.
 class OnlyWrittenValues final : public ByValues {
   static constexpr Metric kRepeated{
       &kRepeatedWrite, {}, "writes took effect twice, or although they had failed"};
 
   void on_read(const evidence::Operation& read, const Parts& parts, const ValueWrite*) override {
+    if (!has_weaker_model() && !has_damage_) return;
     if (parts.is_garbage || !parts.writes.empty()) ++reads_;
     if (parts.is_garbage) {
       Violation garbage =
@@ -334,12 +335,23 @@ class OnlyWrittenValues final : public ByValues {
       garbage.needs_whole_evidence = true;
       return report(std::move(garbage));
     }
+    if (!has_weaker_model()) return;
     judge_extra_effects(
         kRepeated, "Repeated write: a write takes effect at most once, and a failed one never.",
         read, parts);
   }
 
+  void on_fault(const evidence::FaultEvent& event) override {
+    const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail);
+    if (killed != nullptr &&
+        (killed->how == node::ProcessEnd::damaged || killed->how == node::ProcessEnd::wiped))
+      has_damage_ = true;
+  }
+
   bool applies() const override {
+    return has_weaker_model() || run().offers(evidence::offer::kCreates);
+  }
+  bool has_weaker_model() const {
     return !model().fresh_reads || !model().writes_once || !model().keeps_writes;
   }
 
@@ -348,6 +360,8 @@ class OnlyWrittenValues final : public ByValues {
     conclusion.tallies = {{kRepeated, writes()}};
     return conclusion;
   }
+
+  bool has_damage_ = false;
 };
 
 class SameEverywhere final : public ByValues {
