@@ -26,6 +26,13 @@ const Rule kNeedlessExit{"no_crash.needless_exit", Rule::timing, "The kind",
                          "a server does not exit by design while the whole cluster is healthy.",
                          by::kWipe | by::kOwnDamage};
 
+// The runtimes of Go and Java catch the signal, and name it in their report of the crash.
+bool is_memory_fault(const evidence::NodeExited& exited) {
+  return exited.signal == SIGSEGV || exited.signal == SIGILL || exited.signal == SIGFPE ||
+         exited.reason.find("SIGSEGV") != std::string::npos ||
+         exited.reason.find("nil pointer dereference") != std::string::npos;
+}
+
 class NoCrash final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
@@ -138,7 +145,8 @@ class NoCrash final : public Check {
         .seen = event.at,
         .nodes = {{exited.node, event.at}},
         .stopped_by = exited.disk,
-        .server_said = exited.reason};
+        .server_said = exited.reason,
+        .is_memory_fault = is_memory_fault(exited)};
     if (exited.hung) {
       violation.broken = {kHung};
       const raft::Time since = killed_at_.try_emplace(exited.node, event.at).first->second;

@@ -79,6 +79,29 @@ bool still_acts(const Incidents::Fault& fault, const Violation& violation,
   return has_damage || violation.seen - incidents.grace() <= over;
 }
 
+// A disk logs only the first two errors of a fault for certain, so more may have come until its
+// end.
+raft::Time last_disk_error(raft::NodeId node, raft::Time by, const replay::Replay& run) {
+  std::vector<raft::Time> errors;
+  for (const replay::DiskHistory::Harm& harm : run.disks().harms()) {
+    const bool is_error =
+        harm.effect == node::DiskEffect::failed || harm.effect == node::DiskEffect::full;
+    if (harm.node == node && is_error && harm.is_before(by)) errors.push_back(harm.at);
+  }
+  raft::Time last = errors.empty() ? raft::Time{} : errors.back();
+  for (const Incidents::Fault& fault : run.incidents().faults()) {
+    if (fault.from - Incidents::kLogDelay > by || std::ranges::count(fault.nodes, node) == 0)
+      continue;
+    const bool fails =
+        fault.name == node::FailingDisk::kName || fault.name == node::FullDisk::kName;
+    const auto logged =
+        errors.end() - std::ranges::lower_bound(errors, fault.from - Incidents::kLogDelay);
+    if (fault.name == node::SlowDisk::kName || (fails && logged >= 2))
+      last = std::max(last, std::min(fault.to, by));
+  }
+  return last;
+}
+
 // The deadline of a start or a stop holds only for a node that can run. A kind's `ready` should not
 // depend on the other nodes, but a correct server is not accused if it does.
 std::optional<Excuse> hindrance_of(const Violation& violation, const Incidents& incidents) {
@@ -235,7 +258,17 @@ std::optional<Excuse> Policy::stop_on_disk_fault(const Violation& violation) con
   const auto cause = run_.disks().reason_to_stop(violation.nodes.front().node, violation.stopped_by,
                                                  violation.seen);
   if (!cause) return std::nullopt;
-  return Excuse{"disk_fault", cause->sentence, cause->where};
+  Excuse excuse{"disk_fault", cause->sentence, cause->where};
+  const raft::NodeId node = violation.nodes.front().node;
+  if (violation.broken.rule != &kCrashed ||
+      run_.disks().reason_to_stop(node, node::DiskExcuse::damage, violation.seen))
+    return excuse;
+  // A server that has survived an error may still give up when it next needs that file. But it does
+  // not do so by a segfault.
+  const raft::Duration survived = violation.seen - last_disk_error(node, violation.seen, run_);
+  if (violation.is_memory_fault && survived > std::chrono::seconds(1)) return std::nullopt;
+  if (survived > run_.incidents().grace()) excuse.doubt = "Long before, " + cause->sentence;
+  return excuse;
 }
 
 std::optional<Excuse> Policy::unsound_evidence(const Violation& violation) const {

@@ -66,6 +66,7 @@ struct Violation {
   bool misses_only_that = false;  // the loss of later writes than `missing` would not explain it
   bool is_of_local_copy = false;  // of the first of `nodes`
   bool is_of_one_step = false;    // which is wrong whatever any disk has lost before
+  bool is_memory_fault = false;   // the process ended by SIGSEGV or the like
   std::optional<raft::Time> acknowledged{};  // when `missing` was
 };
 
