@@ -192,6 +192,14 @@ void RunContext::ask_to_join(raft::NodeId node, const node::Join& join) {
   if (view_.at(node).ready) send(node, join);
 }
 
+void RunContext::update_joins() {
+  const raft::Configuration& latest = view_.configuration();
+  for (const auto& [node, join] : joins_) {
+    if (latest.contains(node) && join.members != latest.members())
+      ask_to_join(node, node::Join{latest.members()});
+  }
+}
+
 void RunContext::withdraw_join(raft::NodeId node) {
   if (joins_.erase(node) > 0 && view_.at(node).ready) send(node, node::Join{});
 }

@@ -133,6 +133,8 @@ class RunContext {
   void on_disk_report(raft::NodeId node, const node::DiskReport& report);
   // Later processes of the node get the request too, since it may be down now.
   void ask_to_join(raft::NodeId node, const node::Join& join);
+  // Tells the nodes that were asked to join if the members have changed since.
+  void update_joins();
   void withdraw_join(raft::NodeId node);
   void on_ready(raft::NodeId node);
   void on_exited(raft::NodeId node);

@@ -75,6 +75,12 @@ void ServerLifecycle::begin() {
 
 void ServerLifecycle::join(const std::vector<raft::NodeId>& members) {
   if (phase_ != Phase::idle) members_to_join_ = members;
+  // A server may refuse to join with an outdated list, so its next attempt gets the new one.
+  if (phase_ != Phase::idle && is_joining_ && !members.empty() && members != commands_.members() &&
+      folder_.standing().stage == Standing::Stage::joining) {
+    folder_.store({Standing::Stage::joining, members});
+    commands_.configure(members);
+  }
   if (phase_ != Phase::idle || members.empty()) return;
   resumes_join_ = false;
   folder_.empty_work();
