@@ -17,7 +17,7 @@ void measure_outages(const replay::Replay& run, Operations& operations) {
   const Incidents& incidents = run.incidents();
   const std::vector<Incidents::Fault>& faults = incidents.faults();
   std::vector<raft::Duration> longest(faults.size());
-  for (const Service::Requests requests : {Service::kWrites, Service::kReads}) {
+  for (const Service::Requests requests : {Service::kAny, Service::kWrites, Service::kReads}) {
     for (const Service::Outage& gap :
          run.service().outages(requests, {.max_pause = incidents.service_grace() / 4})) {
       // Its first request may have been in flight when the fault struck.
@@ -47,6 +47,8 @@ void count_actions(const replay::Incidents& incidents, Operations& operations) {
     count.worked += action.error.empty() ? 1U : 0U;
     if (action.error.empty()) continue;
     count.error = action.error;
+    count.misaimed += action.is_misaimed ? 1U : 0U;
+    if (action.is_misaimed) continue;
     const auto hinders = [&](const replay::Interval& other) {
       return &other != &action && other.from <= action.to &&
              other.to >= action.from - incidents.grace();

@@ -27,6 +27,7 @@ struct ActionCount {
   std::uint64_t worked = 0;
   std::uint64_t failed_unhindered = 0;  // while the cluster was undisturbed
   std::string error{};                  // the latest one
+  std::uint64_t misaimed = 0;  // failures on a node with another role than the action needs
 
   std::string text(const std::string& name) const;
 };

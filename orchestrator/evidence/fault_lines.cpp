@@ -331,10 +331,12 @@ void read(Fields& f, FaultStarted& e) {
 void write(JsonLine& line, const FaultEnded& e) {
   line.field("id", e.id);
   if (!e.error.empty()) line.field("error", e.error);
+  if (e.misaimed) line.field("misaimed", true);
 }
 void read(Fields& f, FaultEnded& e) {
   e.id = f.text("id");
   if (f.has("error")) e.error = f.text("error");
+  e.misaimed = f.has("misaimed") && f.flag("misaimed");
 }
 
 constexpr std::array<std::string_view, 3> kAbout{"time", "safety", "scenario"};

@@ -152,7 +152,8 @@ struct FaultStarted {
 struct FaultEnded {
   static constexpr std::string_view kName = "fault_ended";
   std::string id;
-  std::string error{};  // of a maintenance that did not succeed
+  std::string error{};    // of a maintenance that did not succeed
+  bool misaimed = false;  // it was an action for another role than its node may have had
 };
 // The outcome of a step that waits for or expects something. A failed expectation about time may be
 // the machine's fault, if processes ran late; one about safety never is. One about the scenario

@@ -32,7 +32,10 @@ void Incidents::on_fault(const evidence::FaultEvent& event) {
   } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&detail)) {
     begin_fault(*fault, event);
   } else if (const auto* healed = std::get_if<evidence::FaultEnded>(&detail)) {
-    if (open_faults_.contains(healed->id)) faults_[open_faults_[healed->id]].error = healed->error;
+    if (const auto open = open_faults_.find(healed->id); open != open_faults_.end()) {
+      faults_[open->second].error = healed->error;
+      faults_[open->second].is_misaimed = healed->misaimed;
+    }
     end_fault(healed->id, event.at);
   } else if (const auto* killed = std::get_if<evidence::NodeKilled>(&detail)) {
     begin_outage({{event.at}, event.where, killed->node, killed->how});

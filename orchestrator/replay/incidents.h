@@ -36,6 +36,7 @@ class Incidents {
     raft::Time backed_up_at{};          // if it came from a backup
     bool is_maintenance = false;
     std::string error{};  // of a maintenance
+    bool is_misaimed = false;
   };
   // From a process exit or a disk error until the next process is ready. A server may refuse writes
   // after such an error.

@@ -42,6 +42,10 @@ std::uint64_t Maintenance::begin(raft::NodeId node, node::Maintain order, const 
                                         : node::ServerAction{order.command};
   work.began = run_.now();
   work.stops = action.stops;
+  if (const auto use = kind.server().actions.find(order.action);
+      use != kind.server().actions.end() && use->second.target != scenario::ActionUse::On::one)
+    work.needs_leader = use->second.target == scenario::ActionUse::On::leader;
+  work.is_misaimed = is_misaimed(work);
   if (action.stops)
     work.restart_due =
         work.deadline + kind.process().stop_timeout + kind.server().spec.ready_timeout;
@@ -62,6 +66,11 @@ std::uint64_t Maintenance::begin(raft::NodeId node, node::Maintain order, const 
   return id;
 }
 
+bool Maintenance::is_misaimed(const Work& work) const {
+  const std::optional<raft::NodeId> leader = run_.view().leader();
+  return work.needs_leader && (!leader || (*leader == work.node) != *work.needs_leader);
+}
+
 std::optional<node::Maintained> Maintenance::take_end(std::uint64_t id) {
   auto end = ended_.extract(id);
   return end ? std::optional(std::move(end.mapped())) : std::nullopt;
@@ -78,7 +87,9 @@ void Maintenance::on_maintained(const node::Maintained& end) {
   const Work& over = work.mapped();
   const bool is_done = end.outcome == node::Maintained::Outcome::done;
   const std::string error = is_done ? "" : end.text.empty() ? "it failed" : end.text;
-  if (!over.fault_id.empty()) run_.record(FaultEnded{over.fault_id, error});
+  if (!over.fault_id.empty())
+    run_.record(
+        FaultEnded{over.fault_id, error, !is_done && (over.is_misaimed || is_misaimed(over))});
   if (is_done && !over.backup.empty()) backups_[over.backup] = over.began;
   ended_[end.id] = end;
 }

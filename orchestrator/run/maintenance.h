@@ -42,7 +42,11 @@ class Maintenance {
     bool stops = false;
     std::string backup{};  // its name, if it may write one
     raft::Time began{};
+    std::optional<bool> needs_leader{};  // false: a follower
+    bool is_misaimed = false;
   };
+
+  bool is_misaimed(const Work& work) const;
 
   template <class Predicate>
   void abort_if(const Predicate& is_it, const char* why);

@@ -42,8 +42,8 @@ void list_fields(Io& io, RecoveryCount& r) {
 
 template <class Io>
 void list_fields(Io& io, checks::ActionCount& a) {
-  io("tried", a.tried)("worked", a.worked)("failed_unhindered", a.failed_unhindered)("error",
-                                                                                     a.error);
+  io("tried", a.tried)("worked", a.worked)("failed_unhindered", a.failed_unhindered);
+  io("error", a.error).optional("misaimed", a.misaimed);
 }
 
 template <class Io>

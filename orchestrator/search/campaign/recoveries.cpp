@@ -56,7 +56,7 @@ void Recoveries::add(const Recoveries& more) {
     checks::ActionCount& sum = actions[name];
     sum = {sum.tried + count.tried, sum.worked + count.worked,
            sum.failed_unhindered + count.failed_unhindered,
-           count.error.empty() ? sum.error : count.error};
+           count.error.empty() ? sum.error : count.error, sum.misaimed + count.misaimed};
   }
 }
 
@@ -64,7 +64,8 @@ bool Recoveries::has_broken_action() const {
   constexpr std::uint64_t kChancesUnderFaults = 3;
   return std::ranges::any_of(actions, [](const auto& action) {
     const checks::ActionCount& count = action.second;
-    return count.worked == 0 && (count.failed_unhindered > 0 || count.tried >= kChancesUnderFaults);
+    return count.worked == 0 &&
+           (count.failed_unhindered > 0 || count.tried - count.misaimed >= kChancesUnderFaults);
   });
 }
 

@@ -121,6 +121,18 @@ bool drop_refused(Tree& root) {
   return dropped > 0;
 }
 
+// A motif chooses its node before its action. An action for one role goes to that role all the
+// same.
+void aim_actions(std::vector<scenario::Step>& steps, const scenario::NodeKind& kind) {
+  for (scenario::Step& step : steps) {
+    if (std::vector<scenario::Step>* inner = scenario::inner_steps(step)) aim_actions(*inner, kind);
+    auto* run = std::get_if<scenario::RunStep>(&step.action);
+    if (run != nullptr && !run->action.empty() &&
+        kind.server().actions.at(run->action).target != scenario::ActionUse::On::one)
+      run->target.reset();
+  }
+}
+
 class Generator {
  public:
   Generator(const Grammar& grammar, const Limits& limits, Plan plan)
@@ -420,6 +432,7 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
     throw GrammarError(errors->front().at, errors->front().message);
   }
   auto& drawn = std::get<scenario::Scenario>(read);
+  if (grammar.is_built_in) aim_actions(drawn.steps, scenario::kind_of(drawn.cluster.settings));
   if (limits.fails_over) drawn.fails_over = true;
   if (limits.time_scale) drawn = scenario::fitted_to_time_scale(drawn, *limits.time_scale);
   if (limits.length) set_loop_length(drawn, *limits.length);
