@@ -17,17 +17,18 @@ using evidence::ResourceSample;
 using SampleSpan = std::span<const ResourceSample>;
 
 constexpr std::size_t kFewestSamples = 10;
+constexpr std::int64_t kFewestFaults = 8;  // after fewer, a pool of connections may have grown
 
 struct GrowthRule {
-  enum class Follows : std::uint8_t { nothing, data, load };
+  enum class Follows : std::uint8_t { connections, data, load };
   evidence::ResourceColumn resource;
   std::int64_t least;  // pools and heaps vary by less
   Follows follows;     // in a correct server
 };
 constexpr auto kGrowthRules = std::to_array<GrowthRule>({
     {evidence::kMemoryUse, 48'000'000, GrowthRule::Follows::data},
-    {evidence::kDescriptorUse, 10, GrowthRule::Follows::nothing},
-    {evidence::kThreadUse, 10, GrowthRule::Follows::nothing},
+    {evidence::kDescriptorUse, 10, GrowthRule::Follows::connections},
+    {evidence::kThreadUse, 10, GrowthRule::Follows::connections},
     {evidence::kDiskUse, 8'000'000, GrowthRule::Follows::data},
     {evidence::kTrafficUse, 50'000, GrowthRule::Follows::load},
 });
@@ -92,6 +93,10 @@ std::optional<Rise> rise_in(SampleSpan series, const GrowthRule& rule) {
 
   std::int64_t explained = 0;
   if (rule.follows == GrowthRule::Follows::data) explained = room_for_data(rise.from, rise.to);
+  // A driver opens more connections while requests hang, and keeps them in its pool.
+  if (rule.follows == GrowthRule::Follows::connections)
+    explained =
+        std::max<std::int64_t>(rise.to.driver_descriptors - rise.from.driver_descriptors, 0);
   if (rule.follows == GrowthRule::Follows::load) {
     // Faults move traffic between the nodes, so that a few samples may rise by chance.
     const bool is_noisy = series.back().faults > 0 && series.size() < 6 * kFewestSamples;
@@ -109,14 +114,16 @@ std::optional<Rise> rise_with_faults(SampleSpan series, const GrowthRule& rule) 
       std::ranges::find(first, series.end(), series.back().faults, &ResourceSample::faults);
   if (last == series.end()) return std::nullopt;
   const auto rise = rise_in({first - 1, last + 1}, rule);
+  if (rise && rule.follows == GrowthRule::Follows::connections &&
+      rise->to.faults - rise->from.faults < kFewestFaults && rise->amount < 2 * rule.least)
+    return std::nullopt;
   const auto value = rule.resource.value;
   return rise && series.back().*value >= rise->to.*value ? rise : std::nullopt;
 }
 
 // A leak of one fault is lost among the others, unless a burst of that fault is judged alone.
 std::optional<Rise> rise_in_a_burst(SampleSpan life, const GrowthRule& rule) {
-  constexpr std::size_t kCalmSamples = 2;    // without a new fault; they end a burst
-  constexpr std::int64_t kFewestFaults = 8;  // after fewer, a pool of connections may have grown
+  constexpr std::size_t kCalmSamples = 2;  // without a new fault; they end a burst
   const auto value = rule.resource.value;
   for (std::size_t first = 0, end = 1; end + kCalmSamples <= life.size(); ++end) {
     if (life[end + kCalmSamples - 1].faults != life[end - 1].faults) continue;
@@ -125,6 +132,24 @@ std::optional<Rise> rise_in_a_burst(SampleSpan life, const GrowthRule& rule) {
         std::ranges::min(life.subspan(end), {}, value).*value >= rise->to.*value)
       return rise;
     first = end;
+  }
+  return std::nullopt;
+}
+
+// A fault may start a leak at any time. The shorter the time, the more easily a few steps look like
+// one, so the rise must be larger.
+std::optional<Rise> late_rise_in(SampleSpan life, GrowthRule rule) {
+  if (rule.follows == GrowthRule::Follows::load) return std::nullopt;
+  rule.least *= 2;
+  for (std::size_t count = life.size() * 2 / 3; count >= std::max(kFewestSamples, life.size() / 8);
+       count = count * 2 / 3) {
+    const auto rise = rise_in(life.last(count), rule);
+    if (!rise) continue;
+    // Garbage rises only up to its earlier peak, and the tail of a warm-up by less than before.
+    const auto value = rule.resource.value;
+    const std::int64_t peak = std::ranges::max(life.first(life.size() - count), {}, value).*value;
+    const std::int64_t earlier_rise = rise->from.*value - life[life.size() / 5].*value;
+    if (rise->to.*value > peak && rise->amount > earlier_rise) return rise;
   }
   return std::nullopt;
 }
@@ -139,7 +164,8 @@ std::optional<Rise> rise_of_node(const evidence::ResourceSamples& series, const 
     if (const auto rise = rise_in(span, rule)) return rise;
     if (const auto rise = rise_with_faults(span, rule)) return rise;
   }
-  if (rule.follows != GrowthRule::Follows::nothing) return std::nullopt;
+  if (const auto rise = late_rise_in(lives.back(), rule)) return rise;
+  if (rule.follows != GrowthRule::Follows::connections) return std::nullopt;
   for (const SampleSpan life : lives) {
     if (const auto rise = rise_in_a_burst(life, rule)) return rise;
   }

@@ -17,7 +17,8 @@ std::optional<ResourceSample> sample_in_row(std::string_view row) {
   constexpr std::int64_t kLargest = std::int64_t{1} << 53;  // so that no sum overflows
   ResourceSample sample;
   for (const ResourceColumn& column : kResourceColumns) {
-    if (row.empty()) return std::nullopt;
+    // The rows of 0.2.0 end before that column.
+    if (row.empty() && column.value != &ResourceSample::driver_descriptors) return std::nullopt;
     const std::string_view cell = row.substr(0, row.find(','));
     row.remove_prefix(std::min(row.size(), cell.size() + 1));
     std::int64_t& value = sample.*column.value;

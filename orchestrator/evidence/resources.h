@@ -29,6 +29,8 @@ struct ResourceSample {
   std::int64_t operations = 0;
   std::int64_t payload = 0;  // the bytes of keys and values in the history
   std::int64_t faults = 0;
+  // Each connection of the node's driver takes a descriptor of the server, too.
+  std::int64_t driver_descriptors = kUnmeasured;
 
   raft::NodeId node_id() const { return {static_cast<std::uint64_t>(node)}; }
   friend bool operator==(const ResourceSample&, const ResourceSample&) = default;
@@ -60,6 +62,7 @@ inline constexpr auto kResourceColumns = std::to_array<ResourceColumn>({
     {"operations", &ResourceSample::operations},
     {"payload", &ResourceSample::payload},
     {"faults", &ResourceSample::faults},
+    {"driver_descriptors", &ResourceSample::driver_descriptors},
 });
 
 std::string resources_heading();

@@ -93,13 +93,25 @@ std::vector<Inspector::Program> Inspector::programs_of(raft::NodeId node) const 
   return programs;
 }
 
+namespace {
+
+// Of the programs of a server's node, only the driver gets requests on stdin.
+bool is_driver(const Process& first, const scenario::NodeKind& kind) {
+  return kind.speaks.has_driver && proc_link(first.pid, "fd/0").starts_with("pipe:");
+}
+
+}  // namespace
+
+std::vector<Process> Inspector::driver_of(raft::NodeId node) const {
+  for (const Program& program : programs_of(node))
+    if (!program.empty() && is_driver(program.front(), kind_of(node))) return program;
+  return {};
+}
+
 std::vector<Process> Inspector::processes_of(raft::NodeId node, std::size_t programs) const {
   std::vector<Process> processes;
   for (const Program& program : programs_of(node)) {
-    // Of the programs of a server's node, only the driver gets requests on stdin.
-    const bool is_driver = kind_of(node).speaks.has_driver && !program.empty() &&
-                           proc_link(program.front().pid, "fd/0").starts_with("pipe:");
-    if (is_driver || program.empty()) continue;
+    if (program.empty() || is_driver(program.front(), kind_of(node))) continue;
     processes.insert(processes.end(), program.begin(), program.end());
     if (--programs == 0) break;
   }

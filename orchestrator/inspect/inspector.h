@@ -40,6 +40,7 @@ class Inspector {
   // Those of the system under test, without hosts and drivers. Parents come first.
   // `programs` limits them to the node's oldest programs.
   std::vector<Process> processes_of(raft::NodeId node, std::size_t programs = SIZE_MAX) const;
+  std::vector<Process> driver_of(raft::NodeId node) const;
   // Call it often while a debugger is attached to one of them.
   void attend_debugger(raft::NodeId node);
   void signal(raft::NodeId node, const Process& process, int number);

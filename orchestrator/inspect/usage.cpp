@@ -109,6 +109,8 @@ void measure_usage(const Inspector& inspector, evidence::ResourceSample& sample)
     disk.add_deleted_files(process.pid);
   }
   sample.disk = disk.bytes();
+  for (const Process& process : inspector.driver_of(node))
+    add(sample.driver_descriptors, open_descriptors(process.pid));
 }
 
 }  // namespace inspect
