@@ -181,7 +181,6 @@ void Interpreter::on_node_message(const cluster::NodeMessage& event) {
       context_.view().set_sees_members(polled_roles_->knows_members());
     }
     if (context_.view().on_status(*status)) context_.record(LeaderSeen{event.node, status->term});
-    context_.update_joins();
   } else if (const auto* logged = std::get_if<node::Logged>(&event.message)) {
     context_.view().events().on_logged(event.node, *logged);
   } else if (const auto* answer = std::get_if<node::Answer>(&event.message)) {

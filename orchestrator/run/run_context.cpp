@@ -187,23 +187,6 @@ void RunContext::on_disk_report(raft::NodeId node, const node::DiskReport& repor
   record(evidence::DiskEvent{node, report, missed && disk_may_not_match_.contains(node)});
 }
 
-void RunContext::ask_to_join(raft::NodeId node, const node::Join& join) {
-  joins_[node] = join;
-  if (view_.at(node).ready) send(node, join);
-}
-
-void RunContext::update_joins() {
-  const raft::Configuration& latest = view_.configuration();
-  for (const auto& [node, join] : joins_) {
-    if (latest.contains(node) && join.members != latest.members())
-      ask_to_join(node, node::Join{latest.members()});
-  }
-}
-
-void RunContext::withdraw_join(raft::NodeId node) {
-  if (joins_.erase(node) > 0 && view_.at(node).ready) send(node, node::Join{});
-}
-
 // The new process learns of its machine's faults before it gets any other message, and of the
 // events to report before its timers start.
 void RunContext::on_ready(raft::NodeId node) {
@@ -212,7 +195,7 @@ void RunContext::on_ready(raft::NodeId node) {
   if (starts_as_.contains(node) && starts_as_.at(node).has_begun) starts_as_.erase(node);
   if (sampler_) sampler_->hurry(now_);  // a snapshot may soon erase what the restart got wrong
   if (watch_) send(node, *watch_);
-  if (const auto join = joins_.find(node); join != joins_.end()) send(node, join->second);
+  joins_.on_ready(node);
 }
 
 void RunContext::on_exited(raft::NodeId node) {
@@ -227,6 +210,7 @@ void RunContext::on_exited(raft::NodeId node) {
 void RunContext::run_due() {
   faults_.run_due();
   maintenance_.run_due();
+  joins_.run_due();
   if (tests_) tests_->run_due();
   if (probe_) probe_->run_due();
   if (sampler_) sample_replicas();
@@ -248,6 +232,7 @@ void RunContext::sample_replicas() {
 
 std::optional<raft::Time> RunContext::wake_at() const {
   std::optional<raft::Time> next = earlier(faults_.wake_at(), maintenance_.wake_at());
+  next = earlier(next, joins_.wake_at());
   if (probe_) next = earlier(next, probe_->wake_at());
   if (tests_) next = earlier(next, tests_->wake_at());
   if (sampler_) next = earlier(next, sampler_->wake_at());

@@ -18,6 +18,7 @@
 #include "orchestrator/run/conditions/measurements.h"
 #include "orchestrator/run/faults/faults.h"
 #include "orchestrator/run/interpreter_output.h"
+#include "orchestrator/run/joins.h"
 #include "orchestrator/run/leader_guess.h"
 #include "orchestrator/run/maintenance.h"
 #include "orchestrator/run/replica_sampler.h"
@@ -131,11 +132,7 @@ class RunContext {
   void order_disk(raft::NodeId node, const node::DiskOrder& order, bool may_not_match = false);
   void write_back() { out_.actions.emplace_back(WriteBack{}); }
   void on_disk_report(raft::NodeId node, const node::DiskReport& report);
-  // Later processes of the node get the request too, since it may be down now.
-  void ask_to_join(raft::NodeId node, const node::Join& join);
-  // Tells the nodes that were asked to join if the members have changed since.
-  void update_joins();
-  void withdraw_join(raft::NodeId node);
+  Joins& joins() { return joins_; }
   void on_ready(raft::NodeId node);
   void on_exited(raft::NodeId node);
 
@@ -223,7 +220,7 @@ class RunContext {
   std::map<raft::NodeId, raft::Duration>
       restart_after_;                              // its exit; of nodes that are about to exit
   std::map<raft::NodeId, raft::Time> restart_at_;  // of nodes that are down
-  std::map<raft::NodeId, node::Join> joins_;
+  Joins joins_{*this};
   std::set<raft::NodeId> disk_may_not_match_;
   Faults faults_{*this};
   Maintenance maintenance_{*this};

@@ -168,7 +168,7 @@ class RunningMembers final : public LeaderRequest {
       return step_.replacing && std::binary_search(nodes.begin(), nodes.end(), node);
     });
     for (const raft::NodeId node : removed_)
-      context.withdraw_join(node);
+      context.joins().withdraw(node);
   }
 
   node::ToNode request(std::uint64_t id) const override {
@@ -202,7 +202,7 @@ class RunningMembers final : public LeaderRequest {
       if (!contains(removed_, member)) members.insert(member);
     }
     for (const raft::NodeId node : added)
-      context.ask_to_join(node, node::Join{{members.begin(), members.end()}});
+      context.joins().ask(node, node::Join{{members.begin(), members.end()}});
   }
 
   bool is_observable(const ClusterView& view) const override { return view.sees_members(); }

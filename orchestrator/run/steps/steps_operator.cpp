@@ -109,7 +109,7 @@ class RunningRecovery final : public RunningStep {
     for (const raft::NodeId node : members)
       member.members.push_back(node.value);
     for (const raft::NodeId node : context.view().all()) {
-      context.withdraw_join(node);
+      context.joins().withdraw(node);
       context.start_next_as(node, contains(members, node) ? member : node::StartAs{true});
       if (context.view().is_running(node)) context.kill(node, {}, node::ProcessEnd::killed);
     }
