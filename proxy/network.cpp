@@ -52,6 +52,7 @@ Decision Network::on_message(const Envelope& envelope, std::uint64_t bytes, Time
     decision.dropped = touch.effect.dropped;
     if (decision.dropped) {
       drop(decision.flight, *decision.dropped, touch.rule, now);
+      if (touch.is_by_content) break_connection(envelope);
       return decision;
     }
     apply_effect(touch, decision, now);
@@ -267,12 +268,23 @@ void Network::tell_reset(Address dead, Address peer, Ports ports) {
   if (machine.up || !machine.keeps_machine_up || !node_at(peer).up ||
       rules_.is_partitioned({dead, peer}))
     return;
-  Envelope& notice = notices_.emplace_back(Envelope{.src = dead,
-                                                    .src_incarnation = machine.incarnation,
-                                                    .dst = peer,
-                                                    .dst_incarnation = node_at(peer).incarnation,
-                                                    .id = kNoticeOfReset});
-  notice.ports = ports;
+  notify_reset(dead, peer, ports);
+}
+
+// TCP would retransmit a lost segment. It loses a message only together with its connection.
+void Network::break_connection(const Envelope& packet) {
+  notify_reset(packet.src, packet.dst, packet.ports);
+  notify_reset(packet.dst, packet.src, {.src = packet.ports.dst, .dst = packet.ports.src});
+}
+
+void Network::notify_reset(Address from, Address to, Ports ports) {
+  if (!node_at(to).up) return;
+  notices_.push_back({.src = from,
+                      .src_incarnation = node_at(from).incarnation,
+                      .dst = to,
+                      .dst_incarnation = node_at(to).incarnation,
+                      .id = kNoticeOfReset,
+                      .ports = ports});
 }
 
 void Network::reset_connections_of(Address dead) {

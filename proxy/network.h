@@ -113,6 +113,8 @@ class Network {
   void tell_loss(const Flight& flight);
   void tell(Address caller, Incarnation incarnation, Address callee, MessageId request);
   void tell_reset(Address dead, Address peer, Ports ports);
+  void break_connection(const Envelope& packet);
+  void notify_reset(Address from, Address to, Ports ports);
   void reset_connections_of(Address dead);
 
   Settings settings_;

@@ -160,10 +160,11 @@ const std::vector<RuleSet::Touch>& RuleSet::judge(const Envelope& envelope, std:
   bool held = false;
   bool damaged = false;
   for (const Candidate& candidate : candidates({envelope.src, envelope.dst})) {
+    const bool is_by_content =
+        envelope.ports != Ports{} && candidate.rule->selection.reads_content();
     const bool is_selected =
-        envelope.ports != Ports{} && candidate.rule->selection.reads_content()
-            ? selects_by_content(candidate, envelope)
-            : (candidate.messages & message) != 0 && selects(candidate, envelope);
+        is_by_content ? selects_by_content(candidate, envelope)
+                      : (candidate.messages & message) != 0 && selects(candidate, envelope);
     if (!is_selected) continue;
     Record& rule = *candidate.rule;
     OnLink& link = *candidate.link;
@@ -180,7 +181,7 @@ const std::vector<RuleSet::Touch>& RuleSet::judge(const Envelope& envelope, std:
         (effect.damage != 0 && std::exchange(damaged, true))) {
       continue;
     }
-    touches_.push_back({rule.id, effect});
+    touches_.push_back({rule.id, effect, is_by_content});
     touching_.push_back(&rule);
   }
   for (Record* rule : touching_)

@@ -46,6 +46,7 @@ class RuleSet {
   struct Touch {
     std::string_view rule;  // its id; valid as long as the RuleSet
     Effect effect;
+    bool is_by_content = false;  // it has selected a message in a TCP segment
   };
   // Judges a message that enters the network. Returns the rules that affect it, in the order in
   // which they were added; if one drops the message, that one alone. The reference is valid until

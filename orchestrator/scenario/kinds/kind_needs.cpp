@@ -241,13 +241,14 @@ bool selects_by_content(const YamlNode& map, const YamlNode& entry) {
 void refuse_for_tcp(const YamlNode& map, const YamlNode& entry, const NodeKind& kind,
                     Reading& reading) {
   const YamlNode* fault = map.find("fault");
-  if (fault == nullptr || fault->text == proxy::Hold::kName || fault->text == proxy::Delay::kName)
+  if (fault == nullptr || fault->text == proxy::Hold::kName || fault->text == proxy::Delay::kName ||
+      fault->text == proxy::Loss::kName)
     return;
   if (entry.key != "messages" && map.find("messages") != nullptr) return;  // one error is enough
   reading.fail_for_kind(
       entry.key_at, fmt::format("'fault: {}' with '{}'", fault->text, entry.key), kind,
-      "uses TCP, which cannot lose, repeat or reorder one message. 'fault: hold' stalls the "
-      "connection at the message, and a 'fault: reset' then loses it");
+      "uses TCP, which cannot repeat or reorder one message. 'fault: hold' stalls the "
+      "connection at the message, and 'fault: loss' breaks it there");
 }
 
 enum class Guess : std::uint8_t { nowhere, in_aims, here };
