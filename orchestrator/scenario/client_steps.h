@@ -27,6 +27,7 @@ struct OperationStep {
   unsigned times = 1;
   Duration timeout{10'000'000};  // then the clerk gives up
   bool may_fail = false;
+  unsigned value_bytes = 0;  // put: a unique value is padded to this size
   friend bool operator==(const OperationStep&, const OperationStep&) = default;
 };
 

@@ -91,6 +91,8 @@ class RunningOperation final : public RunningStep {
     if (step_.kind != node::OpKind::get) {
       operation.value =
           step_.value.value_or(fmt::format("{}.{} ", step_.client, clerk_.client.request() + 1));
+      if (const std::size_t size = operation.value.size(); size < step_.value_bytes)
+        operation.value.insert(size - 1, step_.value_bytes - size, '_');
     }
     // Without sessions, a put is repeated as a new operation, and a cas not at all.
     const bool session =
