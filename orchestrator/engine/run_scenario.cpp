@@ -131,6 +131,7 @@ int play(const ResolvedScenario& resolved, const ScenarioRunOptions& options,
   const int signal = runner.run(options.fork);
   run.tally = runner.tally();
   run.unmet_line = watcher.unmet_line();
+  run.is_beyond_kind = watcher.is_beyond_kind();
   run.result = watcher.result();
   run.result.growth = checks::growth_in(runner.resources());
   return signal;

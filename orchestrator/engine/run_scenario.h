@@ -78,7 +78,8 @@ struct FinishedRun {
   std::string stuck;              // see stuck_nodes.h and report/server_errors.h
   std::string error;              // the harness error; empty if there was none
   bool has_endless_step = false;  // the error is a node::EndlessStep
-  int unmet_line = 0;  // in the scenario file, of an expectation that was not met; 0: none
+  int unmet_line = 0;           // in the scenario file, of an expectation that was not met; 0: none
+  bool is_beyond_kind = false;  // the nodes cannot do what a premise asks
 };
 
 // Reports failures of the environment in FinishedRun::error and throws nothing for them.

@@ -172,6 +172,8 @@ struct Expectation {
   // If the interpreter has waited in vain for what a server owes: the rule's id, and the node.
   std::string rule{};
   raft::NodeId node{};
+  // The nodes cannot do what this premise asks. Like `line`, it is not part of the evidence.
+  bool is_beyond_kind = false;
 
   // Before the finish, it says that a cluster of servers serves its first clients.
   bool ends_forming() const { return number == 0 && met && about == About::scenario; }

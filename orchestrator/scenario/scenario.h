@@ -338,6 +338,8 @@ struct Step {
   // The place in the seed's sequence of random numbers from which the step draws. Without it, the
   // step goes on where the previous one has stopped.
   std::optional<unsigned> random_offset{};
+  // The step only sets up the situation that the scenario tests, so its failure accuses nobody.
+  bool is_premise = false;
 };
 // Ignores the line.
 bool operator==(const Step& a, const Step& b);

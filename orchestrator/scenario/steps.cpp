@@ -325,6 +325,7 @@ Value step_value(Step& step) {
     f.optional("unless", as_criterion(maybe<Condition>(step.unless, [](Condition& c) {
                  return condition_value("unless", c);
                })));
+    if (step.is_premise || !f.writing()) f.optional("premise", as_criterion(flag(step.is_premise)));
     f.optional("when", maybe<WaitForStep>(step.when, when_value));
     f.one_key_of("step actions", step_actions(step));
   });

@@ -25,6 +25,7 @@ class Watcher final : public run::RunObserver {
     console_.event(event, since_start, wall_offset, at, history_lines_);
     const auto* expectation = run::get_event<run::Expectation>(event);
     if (expectation && !expectation->met) unmet_line_ = expectation->line;
+    if (expectation && expectation->is_beyond_kind) is_beyond_kind_ = true;
     if (progress_) show(event);
     if (stacks_) stacks_->on_event(event, since_start);
   }
@@ -79,6 +80,7 @@ class Watcher final : public run::RunObserver {
     progress_ = progress;
     view_ = &view;
   }
+  bool is_beyond_kind() const { return is_beyond_kind_; }
   int unmet_line() const { return unmet_line_; }
 
   // Call it once, after the run.
@@ -137,6 +139,7 @@ class Watcher final : public run::RunObserver {
   raft::Duration next_poll_{};
   raft::Time next_judgement_{};
   int unmet_line_ = 0;
+  bool is_beyond_kind_ = false;
   std::uint64_t history_lines_ = 0;
   std::optional<ReadAhead> judge_;
   std::optional<std::clock_t> cpu_deadline_;

@@ -14,6 +14,7 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/raft_words.h"
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
@@ -134,8 +135,22 @@ class Rounds {
   }
 
   RunRecord perform(std::uint64_t task, RunProgress* progress) const {
+    constexpr unsigned kMaxSeeds = 3;
+    const ScenarioFile& file = files_[task % files_.size()];
     RunRecord record = *plan(task);
-    scenario::Scenario scenario = files_[task % files_.size()].scenario;
+    // The command that repeats a run names one file and its seed, and must get that seed.
+    const bool may_retry = scenario::has_premise(file.scenario) && (!options_.seed || plan(1));
+    for (unsigned tried = 1;; ++tried) {
+      if (auto done = perform_seed(record, file.scenario, may_retry && tried < kMaxSeeds, progress))
+        return *done;
+      record.seed += options_.repeat;  // those in between belong to the other rounds
+      record.run_again = command_for(options_, file, record.seed);
+    }
+  }
+
+  // Nothing if another seed shall be tried.
+  std::optional<RunRecord> perform_seed(RunRecord record, scenario::Scenario scenario,
+                                        bool may_retry, RunProgress* progress) const {
     scenario.seed = record.seed;
     ScenarioRunOptions how{options_.simulate, options_.encoded, options_.out,
                            options_.keep,     record.run_again, options_.commit};
@@ -144,7 +159,14 @@ class Rounds {
     const auto began = proxy::monotonic_now();
     const FinishedRun run = run_scenario(scenario, how, console);
     const std::chrono::duration<double> wall = proxy::monotonic_now() - began;
+    if (may_retry && run.exit_code == kUnknown && !run.is_beyond_kind) {
+      console.prose(
+          fmt::format("\nSeed {} gave no verdict, so the next one is tried.\n\n", record.seed));
+      return std::nullopt;
+    }
     record.figures = {run.exit_code, run.unmet_line, wall.count(), run.result.numbers};
+    record.figures.is_skipped =
+        run.exit_code == kUnknown && run.is_beyond_kind && files_.size() > 1;
     record.broken = rules_broken_in(run.result, run.reason.check);
     record.figures.is_known =
         run.exit_code == kFail &&

@@ -57,8 +57,8 @@ struct WorkerReport {
   std::string errors{};
 
   auto texts() {
-    std::vector<std::string*> all{&run.check,   &run.message, &run.folder, &run.documented,
-                                  &run.caveats, &out,         &errors};
+    std::vector<std::string*> all{&run.run_again,  &run.check,   &run.message, &run.folder,
+                                  &run.documented, &run.caveats, &out,         &errors};
     for (checks::BrokenRule& broken : run.broken)
       all.insert(all.end(), {&broken.rule, &broken.detail});
     for (node::TestCase& test : run.tests)
@@ -71,6 +71,7 @@ struct WorkerReport {
     const auto put = [&bytes](const auto& value) {
       bytes.append(reinterpret_cast<const char*>(&value), sizeof value);
     };
+    put(run.seed);
     put(run.figures);
     put(run.broken.size());
     put(run.tests.size());
@@ -91,6 +92,7 @@ struct WorkerReport {
       bytes.remove_prefix(size);
       return true;
     };
+    if (!get(&run.seed, sizeof run.seed)) return false;
     std::size_t rules = 0;
     if (!get(&run.figures, sizeof run.figures) || !get(&rules, sizeof rules)) return false;
     run.broken.resize(rules);

@@ -103,6 +103,7 @@ std::string_view junit_element(const RunRecord& run) {
 }
 
 const char* word_of_run(const RunRecord& run) {
+  if (run.figures.is_skipped) return "SKIPPED";
   return run.figures.is_known ? "KNOWN" : word_for(run.figures.exit_code);
 }
 
@@ -187,9 +188,10 @@ std::string lab_line(const RunRecord& run, bool with_seed) {
   const checks::Numbers& n = run.figures.numbers;
   const std::string head = fmt::format(
       "{:>7} -- {:5.1f} {:2} {:7} {:9} {:6}  ",
-      run.figures.is_known ? "Known"
-                           : by_exit_code(run.figures.exit_code,
-                                          {"Passed", "FAILED", "Unknown", "Error", "Stopped"}),
+      run.figures.is_skipped ? "Skipped"
+      : run.figures.is_known ? "Known"
+                             : by_exit_code(run.figures.exit_code,
+                                            {"Passed", "FAILED", "Unknown", "Error", "Stopped"}),
       n.seconds, n.peers, n.messages, n.bytes, n.committed);
   const std::string seed = with_seed ? fmt::format(", seed {}", run.seed) : "";
   const std::size_t used = std::min(head.size() + seed.size(), report::kPageWidth - 6);

@@ -26,6 +26,7 @@ struct RunRecord {
     checks::Numbers numbers{};
     bool is_known = false;  // it failed, and the user has listed all that it broke
     bool has_endless_step = false;
+    bool is_skipped = false;  // the nodes have refused a premise as something that they cannot do
   } figures{};
   std::string check{};       // that decided the verdict; empty after a pass or a harness error
   std::string message{};     // of that check, or the harness error
@@ -38,7 +39,9 @@ struct RunRecord {
 
   bool passed() const { return figures.exit_code == kPass; }
   // What the run adds to the exit code of the command.
-  int exit_code() const { return figures.is_known ? kPass : figures.exit_code; }
+  int exit_code() const {
+    return figures.is_known || figures.is_skipped ? kPass : figures.exit_code;
+  }
 };
 using RunRecords = std::vector<RunRecord>;
 

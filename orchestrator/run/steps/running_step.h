@@ -25,6 +25,8 @@ struct StepResult {
   raft::Duration span{};                 // the time before now that the expectation judges
   const scenario::Step* step = nullptr;  // the innermost one, once a failure has left it
   std::string identity{};                // as in Expectation
+  bool is_unsupported = false;  // the nodes have answered that they cannot do what the step asks
+  bool is_premise = false;
 };
 // The scenario asks for something that cannot happen now, for example to kill a node that is down.
 // This says nothing about the system under test.

@@ -141,6 +141,11 @@ class Turn final : public Chain {
         result.about = Expectation::About::scenario;
       }
     }
+    if (!result.met && step_.is_premise && result.about != Expectation::About::safety &&
+        !std::exchange(result.is_premise, true)) {
+      result.observed += "; the run did not reach this premise";
+      result.about = Expectation::About::scenario;
+    }
     if (result.met) {
       record_outcome(result, context);
     } else {
@@ -374,9 +379,17 @@ Running begin_choice(const std::vector<scenario::Step>& steps, int number, RunCo
 }  // namespace
 
 void record_outcome(const StepResult& outcome, RunContext& context) {
-  context.record(Expectation{context.number_of(outcome.step), outcome.step ? outcome.step->line : 0,
-                             outcome.text, outcome.met, outcome.observed, outcome.about,
-                             outcome.span.count(), outcome.identity});
+  context.record(Expectation{context.number_of(outcome.step),
+                             outcome.step ? outcome.step->line : 0,
+                             outcome.text,
+                             outcome.met,
+                             outcome.observed,
+                             outcome.about,
+                             outcome.span.count(),
+                             outcome.identity,
+                             {},
+                             {},
+                             outcome.is_premise && outcome.is_unsupported});
 }
 
 Running begin_steps(std::span<const scenario::Step> steps) {

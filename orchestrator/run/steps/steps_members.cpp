@@ -65,7 +65,9 @@ class LeaderRequest : public RunningStep {
     }
     if (answer.refusal == Refusal::no_change) no_change_left_ = true;
     if (answer.refusal == Refusal::invalid) {
-      end(impossible(expected(), "the change is impossible" + last_answer_));
+      StepResult refused = impossible(expected(), "the change is impossible" + last_answer_);
+      refused.is_unsupported = context.wire() != nullptr;
+      end(std::move(refused));
     }
     next_ask_ = context.now() + kAskPause;
   }

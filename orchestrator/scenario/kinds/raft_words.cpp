@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/kinds/raft_words.h"
+
+#include <algorithm>
+
+#include "orchestrator/scenario/kinds/kinds.h"
+
+namespace scenario {
+namespace {
+
+template <class... Types, class Variant>
+bool holds_any_of(const Variant& value) {
+  return (std::holds_alternative<Types>(value) || ...);
+}
+
+bool asks_about_raft(const Condition* condition) {
+  if (const auto* leader = std::get_if<LeaderCondition>(condition))
+    return leader->kind == LeaderCondition::Kind::two || leader->term;
+  if (const auto* count = std::get_if<MessagesCondition>(condition))
+    return count->word == MessagesCondition::Word::messages;
+  return holds_any_of<TermsEqualCondition, AppliedCondition, EntryCondition,
+                      StartedElectionCondition, TermAtMostCondition, RoleCondition, VoteCondition,
+                      GaugeCondition, TermChangedCondition>(*condition);
+}
+
+bool speaks_of_raft(const Step* step) {
+  return step->is_premise || controls_timers(*step) ||
+         holds_any_of<AgreeStep, StartStep>(step->action) ||
+         std::ranges::any_of(conditions_of(*step), asks_about_raft);
+}
+
+}  // namespace
+
+bool controls_timers(const Step& step) {
+  const auto* fault = std::get_if<FaultStep>(&step.action);
+  const auto* machine = fault != nullptr ? std::get_if<MachineFault>(&fault->fault) : nullptr;
+  return std::holds_alternative<ElectStep>(step.action) ||
+         (machine != nullptr && std::holds_alternative<node::FreezeTimers>(machine->effect));
+}
+
+bool is_steered_by_wire(const Scenario& scenario) {
+  return kind_of(scenario.cluster.settings).has_wire() && offers(scenario, "wire") &&
+         (!scenario.thresholds.election_duration.empty() ||
+          std::ranges::any_of(all_steps(scenario.steps), speaks_of_raft));
+}
+
+bool has_premise(const Scenario& scenario) {
+  return is_steered_by_wire(scenario) ||
+         std::ranges::any_of(all_steps(scenario.steps), &Step::is_premise);
+}
+
+}  // namespace scenario

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// Scenarios that speak of Raft's roles, terms and entries. On an unmodified server these words are
+// answered from its decoded messages, and carried out through its clock and its driver.
+#pragma once
+
+#include "orchestrator/scenario/scenario.h"
+
+namespace scenario {
+
+// Whether the nodes are such servers, and the scenario has such a word.
+bool is_steered_by_wire(const Scenario& scenario);
+
+// Whether a run can miss the situation that the scenario tests.
+bool has_premise(const Scenario& scenario);
+
+// `elect` and `freeze_timers`.
+bool controls_timers(const Step& step);
+
+}  // namespace scenario
