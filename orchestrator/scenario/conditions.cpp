@@ -93,7 +93,14 @@ void fields(Form& f, EntryCondition& c) {
                inside.optional("log_index", nonzero_number(c.log_index, 1, kMostNumber));
                inside.optional("in", maybe<Target>(c.in, fixed_target));
                inside.optional("committed", maybe<bool>(c.committed, flag));
-               inside.check(c.in || (c.committed && c.log_index != raft::Index{}), {"committed"},
+               inside.optional("commands", start_id(c.commands));
+               if (!c.client.empty() || !inside.writing())
+                 inside.optional("client", clerk_name(c.client, /*is_known=*/true));
+               inside.check(
+                   int{inside.has("log_index")} + inside.has("commands") + inside.has("client") < 2,
+                   {"client", "commands"},
+                   "entry takes one of 'log_index', 'commands' and 'client'");
+               inside.check(c.in || (c.committed && c.names_entry()), {"committed"},
                             "entry needs 'in', or 'log_index' and 'committed'");
              }));
 }

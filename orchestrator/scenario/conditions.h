@@ -69,6 +69,12 @@ struct EntryCondition {
   raft::Index log_index{};  // 0: the last entry of each node in `in`
   std::optional<Target> in{};
   std::optional<bool> committed{};
+  // In place of an index: the last accepted command of a `start`, or the write of a clerk.
+  std::string commands{};
+  std::string client{};
+  bool names_entry() const {
+    return log_index != raft::Index{} || !commands.empty() || !client.empty();
+  }
 
   Targets targets() const { return in ? Targets{&*in} : Targets{}; }
   friend bool operator==(const EntryCondition&, const EntryCondition&) = default;

@@ -69,6 +69,18 @@ unsigned applied_commands(const std::string& start, const Facts& facts) {
   return facts.view.applied_by(last);
 }
 
+std::optional<node::Accepted> entry_meant_by(const scenario::EntryCondition& c,
+                                             const Facts& facts) {
+  if (!c.client.empty()) {
+    const Clerk* clerk = facts.bound.run->clerks().find(c.client);
+    return clerk != nullptr ? clerk->accepted : std::nullopt;
+  }
+  if (c.commands.empty()) return node::Accepted{{}, 0, c.log_index, {}};
+  const Moment* moment = facts.bound.run->moment(c.commands);
+  if (moment == nullptr || moment->commands.empty()) return std::nullopt;
+  return facts.bound.run->submissions().at(moment->commands.back()).accepted;
+}
+
 }  // namespace
 
 std::string clause(const scenario::LeaderCondition& c, const BoundCondition& bound) {
@@ -172,8 +184,8 @@ ConditionResult judge(const scenario::AppliedCondition& c, const Facts& facts) {
 }
 
 std::string clause(const scenario::EntryCondition& c, const BoundCondition& bound) {
-  const std::string entry =
-      c.log_index == raft::Index{} ? "the last entry" : fmt::format("entry {}", c.log_index.value);
+  std::string entry = c.names_entry() ? "the entry of " + c.commands + c.client : "the last entry";
+  if (c.log_index != raft::Index{}) entry = fmt::format("entry {}", c.log_index.value);
   std::string text = entry + " is";
   if (c.in) text += fmt::format(" in the log of {}", subject(*c.in, bound));
   if (c.in && c.committed) text += " and";
@@ -182,18 +194,21 @@ std::string clause(const scenario::EntryCondition& c, const BoundCondition& boun
 }
 
 ConditionResult judge(const scenario::EntryCondition& c, const Facts& facts) {
+  const std::optional<node::Accepted> meant = entry_meant_by(c, facts);
+  if (!meant) return {false, "no leader has accepted it", About::scenario};
   const raft::Index commit = facts.view.commit_index();
   const auto as_wanted = [&](raft::Index entry) {
     return !c.committed || (entry <= commit) == *c.committed;
   };
   std::string observed;
-  bool met = c.in || as_wanted(c.log_index);
+  bool met = c.in || as_wanted(meant->log_index);
   for (const raft::NodeId node : c.in ? facts.nodes_of(*c.in) : Nodes{}) {
     const node::Status* status = facts.status(node);
     if (!status) return no_answer(node);
-    const raft::Index entry = std::max(c.log_index, raft::Index{1});
-    const bool has = status->log_index >= entry;
-    met = met && has && as_wanted(c.log_index == raft::Index{} ? status->log_index : entry);
+    const raft::Index entry = std::max(meant->log_index, raft::Index{1});
+    const bool has =
+        status->log_index >= entry && status->log_term.value_or(meant->term) >= meant->term;
+    met = met && has && as_wanted(c.names_entry() ? entry : status->log_index);
     append(observed,
            fmt::format("the log of {} ends at {}", node::node_name(node), status->log_index.value));
   }
