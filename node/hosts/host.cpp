@@ -113,6 +113,7 @@ void Host::on_control_message(Control& input) {
   } else if (auto* watch = std::get_if<Watch>(&input.message)) {
     reports_output_ = std::erase(watch->events, kPrinted) > 0;
     reports_at_once_ = watch->progress;
+    reports_wire_ = watch->wire;
     evidence_.watch(watch->events);
   } else if (const auto* reset = std::get_if<ResetConnections>(&input.message)) {
     on_reset(*reset);

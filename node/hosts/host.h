@@ -110,6 +110,7 @@ class Host : public Node {
   std::string message_fields_;  // of the received message, if the kind has reported them
   std::optional<std::uint64_t> checkpoint_;  // the state digest for the next `applied` line
   std::optional<raft::Time> kind_wake_at_;
+  bool reports_wire_ = false;
   bool reports_output_ = false;  // a step waits for a line, so it needs the text too
   Instant now_{};
   Output out_;

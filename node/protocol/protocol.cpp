@@ -187,7 +187,23 @@ std::string encode_one(const MachineChanged& changed) {
 }
 
 std::string encode_one(const Watch& watch) {
-  return Writer("watch").field("progress", watch.progress).field("events", watch.events).finish();
+  Writer writer("watch");
+  writer.field("progress", watch.progress).field("events", watch.events);
+  if (watch.wire) writer.field("wire", true);
+  return writer.finish();
+}
+
+std::string encode_one(const WireSeen& seen) {
+  return Writer("wire_seen")
+      .field("peer", seen.peer.value)
+      .field("sent", seen.is_sent)
+      .field("message", std::uint64_t{seen.type})
+      .field("success", seen.success)
+      .field("term", seen.term.value)
+      .field("last_index", seen.last_index.value)
+      .field("last_term", seen.last_term.value)
+      .field("commit_index", seen.commit_index.value)
+      .finish();
 }
 
 std::string encode_one(const Logged& logged) {
@@ -360,7 +376,8 @@ ToNode read_to_node(Reader& in) {
     return Maintain{in.number("id"), in.text("action"), in.texts("command"), in.nodes("states"),
                     raft::Duration(in.number("timeout_us", INT64_MAX))};
   }
-  if (type == "watch") return Watch{in.flag("progress"), in.texts("events")};
+  if (type == "watch")
+    return Watch{in.flag("progress"), in.texts("events"), in.has("wire") && in.flag("wire")};
   if (type == FreezeTimers::kName) {
     return ChangeMachine{in.number("id"), FreezeTimers{in.flag("frozen")}};
   }
@@ -468,6 +485,16 @@ FromNode read_from_node(Reader& in) {
         in.flag("reached_no_node"),
         {in.text("name"), in.one_of("outcome", TestCase::Outcome::failed), in.text("output")},
         in.number("idle_us")};
+  }
+  if (type == "wire_seen") {
+    return WireSeen{{in.number("peer")},
+                    in.flag("sent"),
+                    static_cast<std::uint8_t>(in.number("message")),
+                    in.flag("success"),
+                    {in.number("term")},
+                    {in.number("last_index")},
+                    {in.number("last_term")},
+                    {in.number("commit_index")}};
   }
   if (type == "logged") return Logged{in.text("event"), in.has("text") ? in.text("text") : ""};
   in.fail("unknown type");

@@ -309,11 +309,24 @@ struct MachineChanged {
 struct Watch {
   bool progress = false;
   std::vector<std::string> events;  // of logged_events()
+  bool wire = false;                // a server's host reports each Raft message
 };
 inline constexpr std::string_view kPrinted = "printed";
 struct Logged {
   std::string event;
   std::string text{};  // of kPrinted
+};
+
+// What the steps need to know of a WireMessage. A number that it lacks is 0.
+struct WireSeen {
+  raft::NodeId peer;
+  bool is_sent = false;
+  std::uint8_t type = 0;  // a WireType
+  bool success = false;
+  raft::Term term;
+  raft::Index last_index;  // of its entries, or else the one that it names
+  raft::Term last_term;
+  raft::Index commit_index;
 };
 
 struct Go {};
@@ -334,7 +347,7 @@ using ToNode =
                                  SetProcess, SampleReplica, Maintain>>;
 using FromNode =
     proxy::Outlined<std::variant<Ready, Accepted, ClientReply, Status, Answer, MachineChanged,
-                                 Logged, Sampled, Maintained, TestReport>>;
+                                 Logged, Sampled, Maintained, TestReport, WireSeen>>;
 
 inline constexpr std::size_t kMaxClientName = 64;
 inline constexpr std::size_t kMaxKey = 4096;

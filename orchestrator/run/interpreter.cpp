@@ -175,12 +175,9 @@ void Interpreter::on_node_message(const cluster::NodeMessage& event) {
   } else if (const auto* reply = std::get_if<node::ClientReply>(&event.message)) {
     on_client_reply(event.node, *reply);
   } else if (const auto* status = std::get_if<node::Status>(&event.message)) {
-    std::optional<node::Status> numbered;
-    if (polled_roles_) {
-      status = &numbered.emplace(polled_roles_->numbered(*status));
-      context_.view().set_sees_members(polled_roles_->knows_members());
-    }
-    if (context_.view().on_status(*status)) context_.record(LeaderSeen{event.node, status->term});
+    polled_roles_ ? on_polled_status(*status) : on_status(*status);
+  } else if (const auto* seen = std::get_if<node::WireSeen>(&event.message)) {
+    on_wire_message(event, *seen);
   } else if (const auto* logged = std::get_if<node::Logged>(&event.message)) {
     context_.view().events().on_logged(event.node, *logged);
   } else if (const auto* answer = std::get_if<node::Answer>(&event.message)) {
@@ -192,6 +189,31 @@ void Interpreter::on_node_message(const cluster::NodeMessage& event) {
   } else if (const auto* maintained = std::get_if<node::Maintained>(&event.message)) {
     if (phase_ != Phase::over) context_.maintenance().on_maintained(*maintained);
   }
+}
+
+void Interpreter::on_status(const node::Status& status) {
+  if (context_.view().on_status(status)) context_.record(LeaderSeen{status.node, status.term});
+}
+
+void Interpreter::on_polled_status(const node::Status& polled) {
+  const node::Status numbered = polled_roles_->numbered(polled);
+  context_.view().set_sees_members(polled_roles_->knows_members());
+  if (context_.wire() == nullptr) return on_status(numbered);
+  context_.wire()->on_status(polled);
+  context_.view().on_configuration(numbered);
+  on_status(context_.wire()->completed(numbered));
+}
+
+void Interpreter::on_wire_message(const cluster::NodeMessage& event, const node::WireSeen& seen) {
+  const NodeView& known = context_.view().at(event.node);
+  if (context_.wire() == nullptr || !known.up || known.incarnation != event.incarnation) return;
+  context_.wire()->on_message(event.node, seen);
+  node::Status status;
+  status.node = event.node;
+  status.incarnation = event.incarnation;
+  status.configuration =
+      known.status ? known.status->configuration : context_.view().configuration();
+  on_status(context_.wire()->completed(std::move(status)));
 }
 
 // `go` arms the node's timers. At the beginning all nodes get it at the same time, once all are
@@ -224,7 +246,9 @@ void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& re
     if (context_.workload()) context_.workload()->on_reply(node, reply, context_.now(), out);
     if (context_.probe()) context_.probe()->on_reply(node, reply, !out.history.empty());
     context_.clerks().on_reply(node, reply, context_.now(), out);
-    context_.submissions().on_reply(node, reply, context_.now(), out);
+    context_.submissions().on_reply(
+        node, reply, context_.now(), out,
+        context_.wire() ? std::optional(context_.wire()->last_index_of_leader()) : std::nullopt);
   });
   if (running_) running_->on_reply(node, reply, context_);
 }
@@ -293,7 +317,8 @@ void Interpreter::check_invariants() {
   // A scenario that leaves out election_safety wants to see the consequences of two leaders.
   const std::vector<std::string>& checks = context_.scenario().checks;
   const auto& two = context_.view().two_leaders();
-  if (two && (checks.empty() || std::count(checks.begin(), checks.end(), "election_safety") > 0)) {
+  if (two && context_.wire() == nullptr &&
+      (checks.empty() || std::count(checks.begin(), checks.end(), "election_safety") > 0)) {
     violated("no term has two leaders", *two);
   } else if (workload && workload->model().violation()) {
     violated(workload->model().invariant(), *workload->model().violation());
@@ -358,6 +383,11 @@ bool Interpreter::advance_forming() {
   if (!running_->advance(context_)) return false;
   const Running over = std::move(running_);
   if (over->outcome) conclude(*over->outcome);
+  // The cluster has replicated a write, so its messages must have shown an entry.
+  if (phase_ != Phase::over && context_.wire() && scenario::offers(scenario_, "requests") &&
+      context_.view().configuration().voters.size() > 1 &&
+      context_.wire()->last_index_of_leader() == raft::Index{})
+    conclude(impossible("the steps can follow Raft on the wire", "no entry was decoded"));
   if (phase_ == Phase::over) return false;
   if (!over->outcome) context_.formed.took = context_.now() - started_at_;
   // In production a cluster is days old when it loses power, and the kernel has long written its

@@ -76,6 +76,9 @@ class Interpreter {
   // Returns false if the event is not of the client host.
   bool on_client_host_event(const cluster::Event& event);
   void on_node_message(const cluster::NodeMessage& event);
+  void on_status(const node::Status& status);
+  void on_polled_status(const node::Status& polled);
+  void on_wire_message(const cluster::NodeMessage& event, const node::WireSeen& seen);
   void on_node_exited(const cluster::NodeExited& event);
   void on_network_report(const cluster::NetworkReport& event);
   void on_ready(raft::NodeId node, const node::Ready& ready);

@@ -7,6 +7,7 @@
 #include "orchestrator/run/conditions/watched.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/raft_words.h"
 
 namespace run {
 namespace {
@@ -34,6 +35,7 @@ RunContext::RunContext(const scenario::Scenario& scenario)
                       scenario::has_clerks(scenario));
   }
   if (!scenario::offers(scenario, "causes")) probe_.emplace(*this);
+  if (scenario::is_steered_by_wire(scenario)) wire_.emplace(scenario::offers(scenario, "terms"));
   if (scenario.tests) tests_.emplace(*this, *scenario.tests, scenario.seed);
   if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
   const bool checks_agreement =
@@ -103,9 +105,23 @@ void RunContext::append(ClientOutput out) {
       continue;
     }
     if (refuse_for_absent_node(request)) continue;
+    if (wire_) presume_acceptance(request);
     out_.actions.push_back(
         SendToNode{request.to, std::move(request.request), request.through_proxy});
   }
+}
+
+// A server does not say when it has appended a command, but a leader does so at once.
+void RunContext::presume_acceptance(const Request& request) {
+  if (request.request.operation.kind != node::OpKind::put ||
+      (workload_ && workload_->has_client(request.request.client)))
+    return;
+  std::optional<node::Accepted> accepted = wire_.value().on_write(request.to, request.request);
+  if (!accepted) return;
+  submissions_.on_accepted(*accepted);
+  if (const Clerk* clerk = clerks_.find(accepted->client))
+    accepted->request = clerk->client.request();
+  clerks_.on_accepted(*accepted);
 }
 
 // A clerk without sessions waits long for an answer, and cannot tell a lost write from a slow one.
@@ -200,6 +216,7 @@ void RunContext::on_ready(raft::NodeId node) {
 
 void RunContext::on_exited(raft::NodeId node) {
   view_.on_exited(node);
+  if (wire_) wire_->on_exited(node);
   faults_.on_exited(node);
   maintenance_.on_exited(node);
   if (sampler_) sampler_->on_exited(node);
@@ -255,7 +272,11 @@ void RunContext::request_network_totals() {
 }
 
 void RunContext::on_network_totals(const proxy::Totals& totals) {
-  if (guess_commands_.erase(totals.id) == 0) return view_.set_network_totals(totals.sums);
+  if (guess_commands_.erase(totals.id) == 0) {
+    proxy::Sums sums = totals.sums;
+    if (wire_) wire_->count_messages_in(sums);
+    return view_.set_network_totals(std::move(sums));
+  }
   view_.set_suspects(guess_->rank(totals.sums, view_.all()));
 }
 

@@ -26,6 +26,7 @@
 #include "orchestrator/run/service_probe.h"
 #include "orchestrator/run/step_random.h"
 #include "orchestrator/run/tests/test_runner.h"
+#include "orchestrator/run/wire_view.h"
 #include "orchestrator/scenario/time_scale.h"
 
 namespace run {
@@ -65,6 +66,9 @@ class RunContext {
   Maintenance& maintenance() { return maintenance_; }
   // Null if the nodes log every step, so that their answers are not the only evidence.
   ServiceProbe* probe() { return probe_ ? &*probe_ : nullptr; }
+  // Null unless the scenario speaks of Raft, and the nodes are servers.
+  WireView* wire() { return wire_ ? &*wire_ : nullptr; }
+  const WireView* wire() const { return wire_ ? &*wire_ : nullptr; }
   // Null if the scenario has no tests.
   TestRunner* tests() { return tests_ ? &*tests_ : nullptr; }
   const TestRunner* tests() const { return tests_ ? &*tests_ : nullptr; }
@@ -188,6 +192,7 @@ class RunContext {
  private:
   void append(ClientOutput out);
   bool refuse_for_absent_node(const Request& request);
+  void presume_acceptance(const Request& request);
   void look_for_lost_writes();
   const scenario::NodeSettings* settings_for_start(raft::NodeId node);
   void sample_replicas();
@@ -226,6 +231,7 @@ class RunContext {
   Maintenance maintenance_{*this};
   std::optional<TestRunner> tests_;
   std::optional<ServiceProbe> probe_;
+  std::optional<WireView> wire_;
   std::optional<ReplicaSampler> sampler_;
   std::optional<LeaderGuess> guess_;        // if the kinds report no roles
   std::set<std::uint64_t> guess_commands_;  // that ask for its totals

@@ -51,12 +51,7 @@ bool ClusterView::on_status(const node::Status& status) {
     view.status = status;
     if (status.id != 0) view.answer = status;
   }
-  // A committed configuration is never undone, so the one with the highest index is the latest.
-  if (status.configuration_index <= status.commit_index &&
-      status.configuration_index > configuration_index_) {
-    configuration_ = status.configuration;
-    configuration_index_ = status.configuration_index;
-  }
+  on_configuration(status);
   if (status.role == raft::Role::follower || status.role == raft::Role::pre_candidate) return false;
   candidates_.emplace(status.term, status.node);
   if (status.role == raft::Role::candidate) return false;
@@ -66,6 +61,15 @@ bool ClusterView::on_status(const node::Status& status) {
                                node::node_name(status.node), status.term.value);
   }
   return is_new;
+}
+
+// A committed configuration is never undone, so the one with the highest index is the latest.
+void ClusterView::on_configuration(const node::Status& status) {
+  if (status.configuration_index <= status.commit_index &&
+      status.configuration_index > configuration_index_) {
+    configuration_ = status.configuration;
+    configuration_index_ = status.configuration_index;
+  }
 }
 
 void ClusterView::on_acknowledged(raft::NodeId node, raft::Time now) {

@@ -57,6 +57,8 @@ class ClusterView {
   void on_disk_error(raft::NodeId node) { of(node).met_disk_error = true; }
   // Returns true if the status reports the first leader of a term.
   bool on_status(const node::Status& status);
+  // The part of on_status() that concerns the members.
+  void on_configuration(const node::Status& status);
   void on_acknowledged(raft::NodeId node, raft::Time now);
   void on_error_reply(node::ClientError error) { ++error_replies_[error]; }
   // The proxy has seen the message of this watch.

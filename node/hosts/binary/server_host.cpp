@@ -148,6 +148,9 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     if (!failure_ && now_.mono >= pulse_at_) guarded([this] { on_pulse(); });
     if (!failure_) kind_wake_at_ = needs_pulse() ? std::optional(pulse_at_) : std::nullopt;
     pump_.flush();
+    // The run asks for these when the node is ready, and then gets the earlier ones too.
+    for (; wire_ && reports_wire_ && !wire_->seen().empty(); wire_->seen().pop_front())
+      on_answer(wire_->seen().front());
   }
 
   // In real time, a late pulse is what shows a stall. In virtual time, the pulses would take most

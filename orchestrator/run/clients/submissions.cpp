@@ -52,7 +52,7 @@ void Submissions::on_accepted(const node::Accepted& accepted) {
 }
 
 void Submissions::on_reply(raft::NodeId from, const node::ClientReply& reply, raft::Time now,
-                           ClientOutput& out) {
+                           ClientOutput& out, std::optional<raft::Index> presumed_index) {
   const auto found = submissions_.find(reply.client);
   if (found == submissions_.end()) return;
   known_ = std::max(known_, reply.log_index);
@@ -65,8 +65,8 @@ void Submissions::on_reply(raft::NodeId from, const node::ClientReply& reply, ra
     end.phase = node::is_certain(*error) ? Phase::fail : Phase::info;
     end.error = *error;
   } else {
-    command.applied_at = reply.log_index;
-    end.log_index = reply.log_index;
+    command.applied_at = presumed_index.value_or(reply.log_index);
+    if (!presumed_index) end.log_index = reply.log_index;
     end.term = reply.term;
   }
   if (!command.is_given_up) out.history.push_back(std::move(end));

@@ -31,10 +31,11 @@ class Submissions {
                   std::size_t bytes = 0);
   const Submission& at(const std::string& client) const { return submissions_.at(client); }
 
-  // Both ignore messages for other clients.
+  // Both ignore messages for other clients. A server's reply has no index, so the caller presumes
+  // one, which stays out of the history.
   void on_accepted(const node::Accepted& accepted);
   void on_reply(raft::NodeId from, const node::ClientReply& reply, raft::Time now,
-                ClientOutput& out);
+                ClientOutput& out, std::optional<raft::Index> presumed_index = {});
   // Ends as `info` the commands that have been open for a minute. A killed node never answers, and
   // the checks of a long run can forget nothing that came after an open request.
   void give_up_old(raft::Time now, ClientOutput& out);

@@ -38,7 +38,8 @@ std::string members_not_following(raft::NodeId leader, const Facts& facts) {
 // The terms of a server are squall's own numbers (polled_roles.h).
 std::string leadership_text(const node::Status& status, const Facts& facts) {
   const RunContext* run = facts.bound.run;
-  const bool is_polled = run != nullptr && scenario::offers(run->scenario(), "leader");
+  const bool is_polled =
+      run != nullptr && !run->wire() && scenario::offers(run->scenario(), "leader");
   if (is_polled || status.term == raft::Term{}) return node::node_name(status.node) + " leads";
   return fmt::format("{} leads term {}", node::node_name(status.node), status.term.value);
 }

@@ -39,6 +39,11 @@ ConditionResult judge(const scenario::OperationCondition& c, const Facts& facts)
   if (!clerk || clerk->client.request() == 0) {
     return {false, c.client + " has had no operation", Expectation::About::scenario};
   }
+  // A server ends a request by its own timeout. The write may take effect all the same.
+  if (c.is == State::open && facts.bound.run->wire() && clerk->end && !clerk->succeeded()) {
+    return {clerk->end->phase == evidence::Operation::Phase::info, clerk->state(),
+            Expectation::About::scenario};
+  }
   const bool in_state = c.is == State::open ? !clerk->end
                         : c.is == State::accepted
                             ? clerk->accepted.has_value()

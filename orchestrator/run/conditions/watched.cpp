@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "orchestrator/scenario/kinds/raft_words.h"
+
 namespace run {
 namespace {
 
@@ -31,7 +33,8 @@ std::optional<node::Watch> watched_by(const scenario::Scenario& scenario) {
     for (const scenario::Condition* condition : scenario::conditions_of(*step))
       add(*condition, step->when && condition == &step->when->condition, watch);
   }
-  if (!watch.progress && watch.events.empty()) return std::nullopt;
+  watch.wire = scenario::is_steered_by_wire(scenario);
+  if (!watch.wire && !watch.progress && watch.events.empty()) return std::nullopt;
   return watch;
 }
 

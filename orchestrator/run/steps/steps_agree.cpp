@@ -18,15 +18,29 @@ constexpr scenario::Duration kApplyTimeout{2'000'000};
 constexpr scenario::Duration kAcceptTimeout{500'000};
 // How many commands of `start` may wait for their answer at the same time.
 constexpr std::size_t kMostUnanswered = 1'000;
+constexpr scenario::Duration kTimeToAppend{40'000};
 // The pause after all connected nodes have refused.
 constexpr scenario::Duration kRetryInterval{50'000};
 
-std::string put(const char* client, raft::NodeId to, RunContext& context, std::size_t bytes = 0) {
+std::string put(const std::string& client, raft::NodeId to, RunContext& context,
+                std::size_t bytes = 0) {
   std::string name;
   context.with_clients([&](ClientOutput& out) {
     name = context.submissions().put(client, to, context.now(), out, bytes);
   });
   return name;
+}
+
+// Only a read shows that a server has lost a command, and the next write to its key would hide
+// that.
+std::string key_to_agree_on(RunContext& context) {
+  constexpr unsigned kKeys = 251;
+  return context.wire() != nullptr ? fmt::format("agree{}", context.new_id() % kKeys) : "agree";
+}
+
+// A server that does not lead may pass a command on, where Raft itself would refuse it.
+bool would_forward(raft::NodeId node, const RunContext& context) {
+  return context.wire() != nullptr && !contains(context.view().leading(), node);
 }
 
 class RunningAgree final : public RunningStep {
@@ -68,6 +82,7 @@ class RunningAgree final : public RunningStep {
     }
     if (to_ask_.empty()) {
       to_ask_ = context.view().connected();
+      std::erase_if(to_ask_, [&](raft::NodeId node) { return would_forward(node, context); });
       const auto leader = std::find(to_ask_.begin(), to_ask_.end(),
                                     context.view().leader().value_or(raft::NodeId{}));
       if (leader != to_ask_.end()) std::rotate(to_ask_.begin(), leader, to_ask_.end());
@@ -76,7 +91,7 @@ class RunningAgree final : public RunningStep {
     if (to_ask_.empty()) return retry_later(context);
     const raft::NodeId node = to_ask_.back();
     to_ask_.pop_back();
-    client_ = put("agree", node, context, step_.value_bytes);
+    client_ = put(key_to_agree_on(context), node, context, step_.value_bytes);
     attempt_deadline_ = context.now() + context.scaled(kAcceptTimeout);
     accepted_ = false;
     return Progress::proceed;
@@ -131,7 +146,10 @@ class RunningAgree final : public RunningStep {
                   submission.applied_at ? context.view().applied_by(*submission.applied_at) : 0,
                   step_.nodes, scenario::duration_text(context.scaled(kApplyTimeout)));
     last_failure_ = "; last attempt: " + detail;
-    if (!step_.retry) fail(detail + applied_so_far(context));
+    // A server may refuse clients for a moment after its election, and has then accepted nothing.
+    const bool was_refused =
+        context.wire() && submission.error && node::is_certain(*submission.error);
+    if (!step_.retry && !was_refused) fail(detail + applied_so_far(context));
     client_.clear();
     to_ask_.clear();
     return retry_later(context);
@@ -193,7 +211,8 @@ class RunningStart final : public RunningStep {
     if (outcome) return true;
     submit(context);
     if (!step_.wait && clients_.size() == commands()) return true;
-    if (settled_ < commands() && context.now() < answers_due_) return false;
+    if (!context.wire() && settled_ < commands() && context.now() < answers_due_) return false;
+    if (context.now() < appended_at_) return false;
     evaluate(context);
     if (step_.as.empty()) return true;
     save_accepted(context);
@@ -203,7 +222,8 @@ class RunningStart final : public RunningStep {
   }
 
   std::optional<raft::Time> wake_at() const override {
-    return fired_ ? answers_due_ : leader_deadline_;
+    if (!fired_) return leader_deadline_;
+    return appended_at_ == raft::Time{} ? answers_due_ : appended_at_;
   }
 
  private:
@@ -219,6 +239,13 @@ class RunningStart final : public RunningStep {
                                            ? describe(step_.target) + " matches no node"
                                            : describe(silent) + " cannot answer: down or paused");
     }
+    if (outcome || context.wire() == nullptr) return;
+    const bool has_follower =
+        std::erase_if(nodes_, [&](raft::NodeId node) { return would_forward(node, context); }) > 0;
+    if (has_follower && step_.accepted == true)
+      outcome = impossible(expected(), "it does not lead");
+    // Nothing shows when a leader that is cut off has appended them.
+    appended_at_ = context.now() + kTimeToAppend + kTimeToAppend / 100 * step_.count;
   }
 
   static bool answers(raft::NodeId node, const RunContext& context) {
@@ -234,7 +261,8 @@ class RunningStart final : public RunningStep {
       const Submission& submission = context.submissions().at(clients_[settled_]);
       if (!submission.is_answered() && answers(submission.to, context)) break;
     }
-    while (clients_.size() < std::min(commands(), settled_ + kMostUnanswered)) {
+    while (clients_.size() <
+           (context.wire() ? commands() : std::min(commands(), settled_ + kMostUnanswered))) {
       clients_.push_back(put("start", nodes_[clients_.size() / step_.count], context));
       answers_due_ = context.now() + context.scaled(kApplyTimeout);
     }
@@ -302,6 +330,7 @@ class RunningStart final : public RunningStep {
   std::vector<std::string> clients_;  // one for each command so far, node after node
   std::size_t settled_ = 0;           // the first so many have their answer, or will get none
   raft::Time answers_due_{};
+  raft::Time appended_at_{};  // by a server, presumably
 };
 
 }  // namespace

@@ -46,6 +46,20 @@ BoundCondition bind_condition(const scenario::Condition& condition, int number,
   return bound;
 }
 
+bool has_fixed_number(const scenario::Condition& condition) {
+  return std::visit(
+      []<class One>(const One& one) {
+        if constexpr (requires { one.log_index; }) {
+          return one.log_index != raft::Index{};
+        } else if constexpr (requires { one.term; }) {
+          return one.term > raft::Term{} && !std::is_same_v<One, scenario::TermAtMostCondition>;
+        } else {
+          return std::is_same_v<One, scenario::GaugeCondition>;
+        }
+      },
+      condition);
+}
+
 class RunningWait final : public RunningStep {
  public:
   // A `patience` of 0 evaluates the condition once. With `at_once`, every report counts.
@@ -116,6 +130,10 @@ class RunningWait final : public RunningStep {
     if (converging_ && !result.met && converging_->seen()) {
       outcome->observed += "; they were still catching up";
       if (result.about == Expectation::About::time) outcome->about = Expectation::About::scenario;
+    }
+    if (!result.met && context.wire() && has_fixed_number(*bound_.condition)) {
+      outcome->observed += "; a server numbers its entries and terms in its own way";
+      outcome->about = Expectation::About::scenario;
     }
     if (result.met && result.leader) context.remember(leader_id_, {*result.leader});
     if (!result.met && may_fail_ && result.about != Expectation::About::safety) outcome.reset();

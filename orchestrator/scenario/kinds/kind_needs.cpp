@@ -28,7 +28,17 @@ struct KindNeed {
   std::vector<std::string_view> words;
   bool guess_suffices = false;           // where the word aims a fault
   std::optional<FaultNeed> of_faults{};  // the faults whose traits state this need it, too
+  std::string_view key{};                // of a server's file, which would meet the need
 };
+
+constexpr std::string_view kWireKey = "`wire`";
+constexpr std::string_view kClockKeys =
+    "`wire`, `evidence: [leader]` and `promises: {clocks: [rate]}`";
+
+bool has_timers_in_clock(const NodeKind& kind) {
+  return kind.has_wire() && lists(kind.evidence, "leader") &&
+         lists(kind.server().tolerated_clocks, "rate");
+}
 
 bool reports_roles(const NodeKind& kind) {
   return lists(kind.evidence, "roles") || lists(kind.evidence, "leader");
@@ -65,7 +75,10 @@ const std::vector<KindNeed>& kind_needs() {
       {reports_roles,
        "reports no roles",
        {"=old_leader", "shape=primaries", "leader", "terms", "role", "term_changed",
-        "term_unchanged", "election_duration", "transfer"}},
+        "term_unchanged", "election_duration", "transfer"},
+       false,
+       {},
+       "`evidence: [leader]`"},
       {can_repeat_first_start,
        "forms its cluster by commands that run only once",
        {"while_starting"}},
@@ -74,18 +87,32 @@ const std::vector<KindNeed>& kind_needs() {
        {},
        false,
        FaultNeed::persistence},
+      {[](const NodeKind& k) {
+         return lists(k.evidence, "applied") || (k.has_wire() && k.takes_requests());
+       },
+       "reports no applied entries",
+       {"agree", "start", "submit", "applied", "applied_index", "commit_index"},
+       false,
+       {},
+       "`wire` and `driver`"},
       {[](const NodeKind& k) { return lists(k.evidence, "applied"); },
        "reports no applied entries",
-       {"agree", "start", "submit", "applied", "converged", "applied_index", "commit_index",
-        "is=accepted"}},
+       {"converged", "is=accepted", "only_if.accepted", "unless.accepted", "expect.accepted",
+        "wait_for.accepted", "when.accepted", "until.accepted"}},
       {[](const NodeKind& k) { return !k.has_clerks(); },
        "has clerks of its own, which choose the node and retry",
        {"agree", "start", "submit", "is=accepted", "retry=false", "session=false", "reads_from=any",
         "log_index"}},
+      {[](const NodeKind& k) { return k.has_store() || k.has_wire(); },
+       "keeps its log and its store to itself",
+       {"entry", "vote", "last_index", "last_term"},
+       false,
+       {},
+       kWireKey},
       {[](const NodeKind& k) { return k.has_store(); },
        "keeps its log and its store to itself",
-       {"entry", "vote", "last_index", "last_term", "log_entries", "state_bytes", "value.key",
-        "errors", "event", "=longest_log", "=shortest_log", "=oldest_log"}},
+       {"log_entries", "state_bytes", "value.key", "errors", "event", "=longest_log",
+        "=shortest_log", "=oldest_log"}},
       {[](const NodeKind& k) { return k.has_store() || lists(k.evidence, "sizes"); },
        "keeps its log and its store to itself",
        {"snapshot", "log_bytes", "snapshot_bytes"}},
@@ -126,17 +153,32 @@ const std::vector<KindNeed>& kind_needs() {
        {"swapped=false", "type=counter", "type=bank", "type=unique_ids"}},
       {[](const NodeKind& k) { return lists(k.serves, "members"); },
        "does not change its members",
-       {"add", "promote", "demote", "remove"}},
+       {"add", "promote", "demote", "remove"},
+       false,
+       {},
+       "`serves: [members]`"},
       {[](const NodeKind& k) { return lists(k.serves, "transfer"); },
        "does not transfer leadership",
-       {"transfer"}},
+       {"transfer"},
+       false,
+       {},
+       "`serves: [transfer]`"},
+      {[](const NodeKind& k) { return lists(k.serves, "message_types") || k.has_wire(); },
+       "does not label its messages",
+       {"messages"},
+       false,
+       {},
+       kWireKey},
       {[](const NodeKind& k) { return lists(k.serves, "message_types"); },
        "does not label its messages",
-       {"messages", "bytes.type"}},
-      {[](const NodeKind& k) { return lists(k.serves, "log_indexes"); },
+       {"bytes.type"}},
+      {[](const NodeKind& k) { return !k.has_wire(); },
+       "numbers its entries in its own way",
+       {"agree.log_index", "start.log_index", "operation.log_index"}},
+      {[](const NodeKind& k) { return lists(k.serves, "log_indexes") || k.has_wire(); },
        "numbers its entries in its own way",
        {"log_index", "applied_index", "commit_index", "last_index"}},
-      {[](const NodeKind& k) { return lists(k.serves, "terms"); },
+      {[](const NodeKind& k) { return lists(k.serves, "terms") || k.has_wire(); },
        "numbers its terms in its own way",
        {"term", "term_at_most", "current_term", "last_term"}},
       {[](const NodeKind& k) { return lists(k.settings, "pre_vote"); },
@@ -166,10 +208,13 @@ const std::vector<KindNeed>& kind_needs() {
       {[](const NodeKind& k) { return k.sessions || k.speaks.gets_requests_once; },
        "has no sessions, so it would execute a repeated request twice",
        {"put", "cas"}},
-      {[](const NodeKind& k) { return !k.speaks.is_polled; },
+      {[](const NodeKind& k) { return !k.speaks.is_polled || k.has_wire(); },
        "is a server, whose terms and messages squall does not see",
-       {"terms", "term_changed", "term_unchanged", "leader=two", "role", "election_duration"}},
-      {[](const NodeKind& k) { return !k.speaks.sends_packets; },
+       {"terms", "term_changed", "term_unchanged", "leader=two", "role", "election_duration"},
+       false,
+       {},
+       kWireKey},
+      {[](const NodeKind& k) { return !k.speaks.sends_packets || k.has_wire(); },
        "is a server, whose terms and messages squall does not see",
        {"kind=request", "kind=reply"}},
       {[](const NodeKind& k) { return lists(k.operations, "append"); },
@@ -183,6 +228,11 @@ const std::vector<KindNeed>& kind_needs() {
        {"cas", "mix.cas", "type=cas", "type=counter", "type=bank", "type=unique_ids"}},
   };
   return all;
+}
+
+std::string with_remedy(std::string_view lack, std::string_view key, const NodeKind& kind) {
+  if (key.empty() || !kind.speaks.is_binary()) return std::string(lack);
+  return fmt::format("{}; it takes {} in the kind's file", lack, key);
 }
 
 // `above` is the key of the nearest map around the node.
@@ -260,7 +310,8 @@ void refuse_needs(const YamlNode& node, const std::string& above, Guess guess, c
     const std::optional<std::string> shown = words_that_need(need, node, above);
     if (!shown) continue;
     return reading.fail_for_kind(node.key.empty() ? node.at : node.key_at,
-                                 fmt::format("'{}'", *shown), kind, need.lack);
+                                 fmt::format("'{}'", *shown), kind,
+                                 with_remedy(need.lack, need.key, kind));
   }
   for (const YamlNode& child : node.children) {
     if (kind.has_wire() && selects_by_content(node, child)) {
@@ -301,6 +352,17 @@ bool reports_acceptance(const NodeKind& kind) {
 // Empty if the kind meets the need. Any kind can have a time scale: squall measures it.
 std::string_view lack_for(std::string_view need, const NodeKind& kind) {
   if (need == "time_scale") return "";
+  const bool is_server = kind.speaks.is_binary();
+  if (need == "first_election")
+    return is_server ? "has elected a leader before the first step" : "";
+  if (need == "reordering") return is_server ? "uses TCP, which keeps its messages in order" : "";
+  if (need == "figure2")
+    return is_server ? "may have extensions, such as CheckQuorum, that squall cannot turn off" : "";
+  if (need == "squall_files")
+    return is_server ? "has its own files and its own way to recover them" : "";
+  if (need == "noop_on_election" && kind.has_wire()) return "";
+  if (need == "check_quorum" && is_server && !understands(kind, need))
+    return kind.server().promises.leader_resigns ? "" : "lacks `promises: {leader_resigns: true}`";
   if (need == "speed")
     return lists(kind.serves, "slowly") ? "may hold entries until its next heartbeat" : "";
   if (need == "accepted")
@@ -329,6 +391,11 @@ void refuse_workload(const YamlNode& file, const Scenario& scenario, const NodeK
   reading.fail_for_kind(
       given != nullptr ? given->key_at : workload->key_at, fmt::format("'type: {}'", type), kind,
       kind.speaks.has_driver ? "does not list it in its workloads" : "is no server with a driver");
+}
+
+bool has_placeholder(std::string_view setting) {
+  return lists({"election_timeout", "heartbeat_interval", "pre_vote", "snapshot_threshold"},
+               setting);
 }
 
 // A kind without a feature behaves as if it were off.
@@ -548,8 +615,10 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
   for_settings(file, scenario, [&](const YamlNode& settings, const NodeKind& kind) {
     for (const YamlNode& entry : settings.children) {
       if (!is_refused_setting(kind, entry)) continue;
-      reading.fail_for_kind(entry.key_at, fmt::format("'{}'", entry.key), kind,
-                            "has no such setting");
+      reading.fail_for_kind(
+          entry.key_at, fmt::format("'{}'", entry.key), kind,
+          with_remedy("has no such setting",
+                      has_placeholder(entry.key) ? "that word under `settings`" : "", kind));
     }
   });
   const Guess guess = expects_something(file) ? Guess::nowhere : Guess::in_aims;

@@ -4,6 +4,22 @@
 #include "proxy/wire/parameters.h"
 
 namespace node {
+namespace {
+
+constexpr std::size_t kMaxUnreported = 4096;
+
+WireSeen summary_of(const WireMessage& message, raft::NodeId peer, bool is_sent) {
+  return {peer,
+          is_sent,
+          static_cast<std::uint8_t>(message.type),
+          message.success == true,
+          {message.term},
+          {message.log_index ? *message.log_index + message.entries.size() : 0},
+          {message.entries.empty() ? message.log_term.value_or(0) : message.entries.back().term},
+          {message.commit_index.value_or(0)}};
+}
+
+}  // namespace
 
 WireLog::WireLog(raft::NodeId self, const ServerSpec& spec, const ServerFolder& folder,
                  const ServerCommands& commands, BeginLine begin_line)
@@ -36,6 +52,8 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
   for (const WireMessage& message : news.messages) {
     if (is_sent && (message.acknowledges() || message.grants_vote())) look_for_log();
     carried.add(label_of(message));
+    if (seen_.size() == kMaxUnreported) seen_.pop_front();
+    seen_.push_back(summary_of(message, is_sent ? packet.dst : packet.src, is_sent));
     proxy::JsonLine line = begin_line_("wire_message", squall::json_value(message.type));
     line.field(is_sent ? "dst" : "src", node_name(is_sent ? packet.dst : packet.src));
     line.field("connection", news.connection).field("number", ++number).begin_object("message");

@@ -4,10 +4,13 @@
 // sync that follows a sent message was not over when the server wrote it.
 #pragma once
 
+#include <deque>
+
 #include "node/hosts/binary/decoding/external_decoder.h"
 #include "node/hosts/binary/decoding/wire_tap.h"
 #include "node/hosts/binary/lifecycle/server_commands.h"
 #include "node/process/sync_counter.h"
+#include "node/protocol/protocol.h"
 
 namespace node {
 
@@ -20,6 +23,8 @@ class WireLog {
 
   // Returns what fault rules may know of the packet. Throws if an external decoder fails.
   proxy::Carried on_packet(const Packet& packet, std::string_view bytes, raft::Time now);
+  // The latest messages. The caller removes those that it has passed on.
+  std::deque<WireSeen>& seen() { return seen_; }
   // Logs the syncs and bytes that are not logged yet. Call it at the node's start and stop.
   void flush();
 
@@ -37,6 +42,7 @@ class WireLog {
   std::unique_ptr<const SyncCounter> syncs_;  // null if nobody counts them
   std::optional<ExternalDecoder> external_;
   WireTap tap_;
+  std::deque<WireSeen> seen_;
   bool has_looked_for_log_ = false;
   std::uint64_t logged_syncs_ = 0;
   std::uint64_t decoded_ = 0;  // bytes since the last totals
