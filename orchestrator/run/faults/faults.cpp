@@ -54,6 +54,11 @@ proxy::Match match_of(const scenario::LinkSelector& link,
 
 void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration) {
   heal(fault.id);
+  if (run_.wire() && fault.machine && std::holds_alternative<node::FreezeTimers>(*fault.machine)) {
+    // A server does all its work by its clock, so that cannot stand still.
+    fault.fault = node::SetClock::kName;
+    fault.machine = node::SetClock{squall::Rate{100'000}};
+  }
   if (!fault.process.empty()) return begin_for_process(std::move(fault), duration);
   if (fault.machine && std::holds_alternative<node::Pause>(*fault.machine)) {
     std::erase_if(fault.targets, [&](raft::NodeId node) { return !run_.view().is_running(node); });
@@ -173,6 +178,21 @@ bool Faults::loses_everything() const {
     const std::optional<proxy::Rule>& rule = active.second.fault.rule;
     const auto* loss = rule ? std::get_if<proxy::Loss>(&rule->fault) : nullptr;
     return loss && loss->percent >= 100 && rule->match == proxy::Match{};
+  });
+}
+
+bool Faults::disturbs(raft::NodeId one, raft::NodeId other) const {
+  const auto covers = [](const proxy::Match& match, raft::NodeId from, raft::NodeId to) {
+    const proxy::Link link{static_cast<proxy::Address>(from.value),
+                           static_cast<proxy::Address>(to.value)};
+    const auto allows = [](const auto& all, const auto& it) {
+      return all.empty() || std::ranges::count(all, it) > 0;
+    };
+    return allows(match.src, link.src) && allows(match.dst, link.dst) && allows(match.links, link);
+  };
+  return std::ranges::any_of(active_, [&](const auto& active) {
+    const std::optional<proxy::Rule>& rule = active.second.fault.rule;
+    return rule && (covers(rule->match, one, other) || covers(rule->match, other, one));
   });
 }
 

@@ -59,6 +59,8 @@ class Faults {
   bool is_active(const std::string& id) const { return active_.contains(id); }
   // A fault drops every message on every link.
   bool loses_everything() const;
+  // A fault may affect messages between the two nodes.
+  bool disturbs(raft::NodeId one, raft::NodeId other) const;
   // Ends all faults of machines without recording it, so that the nodes can stop in order.
   void abandon();
 

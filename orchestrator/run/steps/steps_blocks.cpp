@@ -94,7 +94,7 @@ class Turn final : public Chain {
     if (enters(Stage::unless) && step_.unless) return begin_look(*step_.unless, 0, context);
     if (enters(Stage::when)) {
       context.latest_step = &step_;
-      context.record(StepFired{number, describe(step_), moves_leader()});
+      context.record(StepFired{number, describe(step_), moves_leader(context)});
       if (step_.when) return begin_when(*step_.when, number, context);
     }
     if (!enters(Stage::action)) return nullptr;
@@ -102,8 +102,9 @@ class Turn final : public Chain {
                       step_.action);
   }
 
-  bool moves_leader() const {
-    return std::holds_alternative<scenario::TransferStep>(step_.action) ||
+  bool moves_leader(const RunContext& context) const {
+    return (context.wire() && std::holds_alternative<scenario::ElectStep>(step_.action)) ||
+           std::holds_alternative<scenario::TransferStep>(step_.action) ||
            std::holds_alternative<scenario::MembersStep>(step_.action);
   }
 

@@ -4,13 +4,11 @@
 
 #include "orchestrator/run/faults/partitions.h"
 #include "orchestrator/run/steps/describe.h"
+#include "orchestrator/run/steps/elections.h"
 #include "orchestrator/run/steps/running_step.h"
 
 namespace run {
 namespace {
-
-// A scenario cannot give an id with a dot.
-constexpr const char* kElectFault = "elect.others";
 
 class RunningMark final : public RunningStep {
  public:
@@ -33,17 +31,8 @@ class RunningElect final : public RunningStep {
  public:
   RunningElect(const scenario::ElectStep& step, raft::NodeId node, RunContext& context)
       : step_(step), node_(node), deadline_(context.now() + step.timeout) {
-    Nodes others = context.view().all();
-    std::erase(others, node);
     if (context.workload()) context.workload()->hold();
-    if (context.faults().move_to(kElectFault, others) || others.empty()) return;
-    context.faults().begin({kElectFault,
-                            std::string(node::FreezeTimers::kName),
-                            others,
-                            {},
-                            true,
-                            node::FreezeTimers::begun()},
-                           {}, {});
+    freeze_rivals(node, context);
   }
 
   bool advance(RunContext& context) override {
@@ -57,7 +46,7 @@ class RunningElect final : public RunningStep {
         status ? fmt::format("it is {} in term {}", raft::name_of(status->role), status->term.value)
                : "it has started no election",
         Expectation::About::time, true};
-    if (!leads && !could_win(context.view())) {
+    if (!leads && !could_win(node_, context.view())) {
       outcome->observed += "; it cannot win: it is cut off, no voter, or its log is behind";
       outcome->about = Expectation::About::scenario;
     } else if (!leads && !context.faults().is_active(kElectFault)) {
@@ -78,18 +67,6 @@ class RunningElect final : public RunningStep {
   }
 
  private:
-  // Section 5.4.1: a voter "denies its vote if its own log is more up-to-date".
-  bool could_win(const ClusterView& view) const {
-    const auto log_of = [&](raft::NodeId node) {
-      const node::Status status = view.at(node).status.value_or(node::Status{});
-      return std::pair(status.log_term.value_or(raft::Term{}), status.log_index);
-    };
-    return view.is_connected(node_) && contains(view.configuration().voters, node_) &&
-           raft::has_quorum(view.configuration(), [&](raft::NodeId voter) {
-             return view.is_connected(voter) && log_of(voter) <= log_of(node_);
-           });
-  }
-
   const scenario::ElectStep& step_;
   raft::NodeId node_;
   raft::Time deadline_;
@@ -107,6 +84,7 @@ Running begin(const scenario::MarkStep& step, int number, RunContext& context) {
 
 Running begin(const scenario::ElectStep& step, int number, RunContext&) {
   return begin_with_nodes(step.node, number, [&step](const Nodes& nodes, RunContext& then) {
+    if (nodes.size() == 1 && then.wire()) return begin_server_election(step, nodes[0], then);
     if (nodes.size() == 1) return Running(std::make_unique<RunningElect>(step, nodes[0], then));
     if (step.may_fail) return ended_with();
     return ended_with(impossible(fmt::format("'{}' matches one node", describe(step.node)),

@@ -5,6 +5,7 @@
 
 #include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/raft_words.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/meaning.h"
 #include "orchestrator/scenario/time_scale.h"
@@ -125,19 +126,25 @@ const std::vector<KindNeed>& kind_needs() {
        "does not report every event",
        {"type=timed_out", "type=vote_denied", "type=append_rejected", "type=progress_changed",
         "type=transfer", "type=refused", "entries"}},
-      {[](const NodeKind& k) { return k.speaks.takes_time; },
+      {[](const NodeKind& k) { return k.speaks.takes_time || has_timers_in_clock(k); },
        "is a program with its own clock",
        {},
        false,
-       FaultNeed::time_from_squall},
+       FaultNeed::time_from_squall,
+       kClockKeys},
       {[](const NodeKind& k) { return k.speaks.takes_time || is_scheduled(k); },
        "is a program with its own clock",
        {},
        false,
        FaultNeed::clock_from_squall},
-      {[](const NodeKind& k) { return k.speaks.takes_time && lists(k.serves, "elect"); },
+      {[](const NodeKind& k) {
+         return (k.speaks.takes_time && lists(k.serves, "elect")) || has_timers_in_clock(k);
+       },
        "may not vote while its timers are frozen",
-       {"elect"}},
+       {"elect"},
+       false,
+       {},
+       kClockKeys},
       {[](const NodeKind& k) { return k.speaks.has_texts || k.speaks.has_driver; },
        "speaks lin-kv, whose values are integers",
        {"value_size"}},
@@ -542,6 +549,7 @@ node::Promises promises_of(const Scenario& scenario) {
 
 bool may_get_wrong_clock(const Scenario& scenario, raft::NodeId node) {
   return std::ranges::any_of(all_steps(scenario.steps), [node](const Step* step) {
+    if (controls_timers(*step)) return true;
     const auto* fault = std::get_if<FaultStep>(&step->action);
     const auto* machine = fault != nullptr ? std::get_if<MachineFault>(&fault->fault) : nullptr;
     if (machine == nullptr || !std::holds_alternative<node::SetClock>(machine->effect))

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/run/steps/elections.h"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/kinds/kinds.h"
+
+namespace run {
+namespace {
+
+constexpr const char* kFastClock = "elect.clock";
+constexpr const char* kMutedRivals = "elect.mute";
+
+std::vector<raft::NodeId> rivals_of(raft::NodeId node, const ClusterView& view) {
+  std::vector<raft::NodeId> others = view.all();
+  std::erase(others, node);
+  return others;
+}
+
+// Slowing the rivals down does not work: a server denies its vote until its own clock says that the
+// leader is gone. So their clocks run on, their requests are lost, and the node's clock runs fast.
+// No entry moves meanwhile, so the logs stay as the scenario has made them.
+class ServerElection final : public RunningStep {
+ public:
+  ServerElection(const scenario::ElectStep& step, raft::NodeId node, RunContext& context)
+      : step_(step),
+        node_(node),
+        round_(2 * context.scenario().cluster.settings.raft.election_timeout_max),
+        deadline_(context.now() + step.timeout),
+        next_try_(context.now()) {
+    if (context.workload()) context.workload()->hold();
+    context.faults().heal(kElectFault);
+  }
+
+  bool advance(RunContext& context) override {
+    const bool is_late = context.now() >= deadline_;
+    if (!leads(context.view())) {
+      if (is_late) return end(context);
+      if (std::exchange(has_won_, false) || context.now() >= next_try_) try_again(context);
+      return false;
+    }
+    if (!std::exchange(has_won_, true)) {
+      stop_trying(context);
+      next_try_ = context.now() + 2 * round_;
+    }
+    return (is_late || context.now() >= next_try_ || is_established(context)) && end(context);
+  }
+
+  std::optional<raft::Time> wake_at() const override { return std::min(next_try_, deadline_); }
+
+  void give_up(RunContext& context) override {
+    stop_trying(context);
+    if (context.workload()) context.workload()->release(context.now());
+  }
+
+ private:
+  bool leads(const ClusterView& view) const {
+    const std::optional<node::Status>& status = view.at(node_).status;
+    return status && status->role == raft::Role::leader &&
+           status->term == view.leaders().rbegin()->first;
+  }
+
+  // A server takes some time to connect again, and would take ten times as long with frozen timers.
+  bool is_established(const RunContext& context) const {
+    const ClusterView& view = context.view();
+    const node::Status& own = view.at(node_).status.value();
+    return std::ranges::all_of(
+        view.connected(view.configuration().members()), [&](raft::NodeId peer) {
+          const std::optional<node::Status>& status = view.at(peer).status;
+          return peer == node_ || context.faults().disturbs(node_, peer) ||
+                 (status && status->leader == node_ && status->log_term == own.term);
+        });
+  }
+
+  // It breaks no connection. Without a fault, it moves no entry that would not have moved anyway.
+  bool may_transfer(const RunContext& context) const {
+    const std::optional<raft::NodeId> leader = context.view().leader();
+    const auto& serves = scenario::kind_of(context.scenario().cluster.settings).serves;
+    return leader && std::ranges::count(serves, "transfer") > 0 &&
+           !context.faults().disturbs(*leader, node_);
+  }
+
+  void try_again(RunContext& context) {
+    // On a slow network a fast candidate gives up before its votes arrive.
+    constexpr std::array<std::uint32_t, 3> kSpeeds{6, 3, 1};
+    next_try_ = context.now() + round_;
+    if (!std::exchange(has_tried_, true) && may_transfer(context))
+      return context.send(context.view().leader().value(),
+                          node::TransferLeadership{context.new_id(), node_});
+    const node::SetClock clock{
+        squall::Rate{squall::Rate{}.ppm * kSpeeds.at(rounds_++ % kSpeeds.size())}};
+    context.faults().begin(
+        {kFastClock, std::string(node::SetClock::kName), {node_}, {}, true, clock}, {}, {});
+    const std::vector<raft::NodeId> rivals = rivals_of(node_, context.view());
+    if (rivals.empty() || context.faults().is_active(kMutedRivals)) return;
+    scenario::LinkSelector requests{.src = scenario::Target{}};
+    requests.selection.messages = {proxy::MessageName::pre_vote, proxy::MessageName::request_vote,
+                                   proxy::MessageName::append_entries};
+    const proxy::Rule rule{kMutedRivals, match_of(requests, {rivals}), proxy::Loss{100}};
+    context.faults().begin({kMutedRivals, std::string(proxy::Loss::kName), {}, rule, true}, {}, {});
+  }
+
+  static void stop_trying(RunContext& context) {
+    context.faults().heal(kFastClock);
+    context.faults().heal(kMutedRivals);
+  }
+
+  // A failure accuses nobody: squall's own means may be to blame.
+  bool end(RunContext& context) {
+    give_up(context);
+    const bool is_elected = leads(context.view());
+    const std::string text = fmt::format("{} is elected within {}", node::node_name(node_),
+                                         scenario::duration_text(step_.timeout));
+    if (is_elected) {
+      outcome = StepResult{
+          true, text,
+          fmt::format("it leads term {}", context.view().leaders().rbegin()->first.value)};
+    } else if (!step_.may_fail) {
+      outcome =
+          impossible(text, could_win(node_, context.view())
+                               ? "no quorum has voted for it"
+                               : "it cannot win: it is cut off, no voter, or its log is behind");
+    }
+    if (is_elected && step_.keep) freeze_rivals(node_, context);
+    return true;
+  }
+
+  const scenario::ElectStep& step_;
+  raft::NodeId node_;
+  raft::Duration round_;
+  raft::Time deadline_;
+  raft::Time next_try_;  // after a win: when the wait for the followers ends
+  std::size_t rounds_ = 0;
+  bool has_tried_ = false;
+  bool has_won_ = false;
+};
+
+}  // namespace
+
+void freeze_rivals(raft::NodeId node, RunContext& context) {
+  const std::vector<raft::NodeId> others = rivals_of(node, context.view());
+  if (context.faults().move_to(kElectFault, others) || others.empty()) return;
+  context.faults().begin({kElectFault,
+                          std::string(node::FreezeTimers::kName),
+                          others,
+                          {},
+                          true,
+                          node::FreezeTimers::begun()},
+                         {}, {});
+}
+
+// Section 5.4.1: a voter "denies its vote if its own log is more up-to-date".
+bool could_win(raft::NodeId node, const ClusterView& view) {
+  const auto log_of = [&](raft::NodeId one) {
+    const node::Status status = view.at(one).status.value_or(node::Status{});
+    return std::pair(status.log_term.value_or(raft::Term{}), status.log_index);
+  };
+  return view.is_connected(node) && contains(view.configuration().voters, node) &&
+         raft::has_quorum(view.configuration(), [&](raft::NodeId voter) {
+           return view.is_connected(voter) && log_of(voter) <= log_of(node);
+         });
+}
+
+Running begin_server_election(const scenario::ElectStep& step, raft::NodeId node,
+                              RunContext& context) {
+  return std::make_unique<ServerElection>(step, node, context);
+}
+
+}  // namespace run
