@@ -7,6 +7,7 @@
 
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/suite/suite.h"
+#include "orchestrator/engine/suite/topics.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/console_log.h"
 #include "orchestrator/report/terminal.h"
@@ -15,6 +16,7 @@
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/campaign/calibration.h"
 #include "orchestrator/search/campaign/user_tests.h"
+#include "orchestrator/text/printable.h"
 
 namespace commands {
 namespace {
@@ -122,12 +124,33 @@ search::Baseline try_tests(const std::vector<engine::ScenarioFile>& files,
 
 // Returns the exit code of the command.
 int write_junit(const fs::path& file, const engine::SuiteResult& result,
-                const std::vector<engine::SkippedScenario>& skipped, report::ConsoleLog& console) {
+                const std::vector<engine::SkippedScenario>& skipped, report::ConsoleLog& console,
+                const std::string& summary = {}) {
   if (file.empty()) return result.exit_code;
   const squall::Result<void> written =
-      engine::write_output(file, engine::junit_xml(result.runs, skipped));
+      engine::write_output(file, engine::junit_xml(result.runs, skipped, summary));
   if (!written) console.warn("--junit: " + written.error());
   return written || result.exit_code != engine::kPass ? result.exit_code : engine::kHarnessError;
+}
+
+// A suite on another kind gets its table on the console and as a page. Returns the exit code.
+int report_suite(engine::SuiteResult result, const std::vector<engine::SkippedScenario>& skipped,
+                 bool is_suite, const engine::RunOptions& options, report::ConsoleLog& console) {
+  const engine::TopicTable table(result.runs, skipped);
+  if (is_suite && !options.quiet) console.prose("\n" + table.text());
+  if (const fs::path page = options.out / "suite.html";
+      is_suite && options.keep != engine::Keep::never) {
+    engine::make_folder_among_runs(page, options.out);
+    if (engine::write_output(page, table.html()) && !options.quiet)
+      console.prose("with the reasons: " + report::printable(page.string()) + '\n');
+  }
+  if (!options.markdown.empty()) {
+    engine::make_folder_among_runs(options.markdown, options.out);
+    const squall::Result<void> written = engine::write_output(options.markdown, table.markdown());
+    if (!written) console.warn("--markdown: " + written.error());
+    if (!written && result.exit_code == engine::kPass) result.exit_code = engine::kHarnessError;
+  }
+  return write_junit(options.junit, result, skipped, console, is_suite ? table.text() : "");
 }
 
 }  // namespace
@@ -135,10 +158,13 @@ int write_junit(const fs::path& file, const engine::SuiteResult& result,
 int run(const engine::RunOptions& options) {
   const report::ConsoleStyle style = report::console_style(options.no_color, options.json);
   report::ConsoleLog console(style);
-  engine::make_folder_among_runs(options.junit, options.out);
-  if (const auto problem = engine::output_problem(options.junit)) {
-    console.warn("--junit: " + problem->text);
-    return problem->exit_code;
+  for (const auto& [flag, file] :
+       {std::pair("--junit: ", options.junit), {"--markdown: ", options.markdown}}) {
+    engine::make_folder_among_runs(file, options.out);
+    if (const auto problem = engine::output_problem(file)) {
+      console.warn(flag + problem->text);
+      return problem->exit_code;
+    }
   }
   std::vector<engine::SkippedScenario> skipped;
   squall::Result<std::vector<engine::ScenarioFile>> files =
@@ -171,7 +197,8 @@ int run(const engine::RunOptions& options) {
   }
   engine::make_folder_among_runs(options.junit,
                                  options.out);  // a run removes its folder if it is empty
-  return write_junit(options.junit, result, skipped, console);
+  const bool is_suite = engine::has_other_kind(options) && files->size() + skipped.size() > 1;
+  return report_suite(result, skipped, is_suite, options, console);
 }
 
 }  // namespace commands

@@ -6,6 +6,7 @@
 
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/suite/suite.h"
+#include "orchestrator/engine/suite/topics.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/files.h"
@@ -72,7 +73,7 @@ std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path
 }
 
 void skip(const SkippedScenario& one, std::vector<SkippedScenario>& skipped) {
-  const auto& [path, name, reason] = one;
+  const auto& [path, name, reason, topic] = one;
   report::standard_error().print(report::printable("skipped " + path) + '\n' +
                                  report::indented(reason, 2));
   skipped.push_back(one);
@@ -98,7 +99,8 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
         const scenario::ReadResult plain = scenario::read_scenario(path);
         if (const auto* valid = std::get_if<scenario::Scenario>(&plain)) {
           if (is_wanted(*valid, path.string(), options))
-            skip({path.string(), valid->name, found->front().message}, skipped);
+            skip({path.string(), valid->name, found->front().message, topic_of(valid->tags)},
+                 skipped);
           continue;
         }
       }
@@ -111,7 +113,7 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
     if (!is_wanted(scenario, name, options)) continue;
     if (const std::string why = paths.size() > 1 ? why_skipped(scenario, path, options) : "";
         !why.empty()) {
-      skip({name, scenario.name, why}, skipped);
+      skip({name, scenario.name, why, topic_of(scenario.tags)}, skipped);
       continue;
     }
     if (options.log_network) scenario.log_network = *options.log_network;

@@ -10,6 +10,7 @@
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/suite/suite.h"
+#include "orchestrator/engine/suite/topics.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_time.h"
@@ -94,11 +95,20 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
   } else {
     json.field("error", run.error);
   }
+  if (record.figures.is_skipped) json.field("skipped", true);
   add_rules(json, record.broken, record.figures.is_known);
   report::add_documented(json, report::documented_in(run.result));
   report::add_growth(json, run.result.growth);
   json.end_line();
   console.json(line);
+}
+
+// A violation that something may excuse is unknown too, but no later pass may replace it.
+bool has_missed_its_aim(const FinishedRun& run) {
+  return run.exit_code == kUnknown && !run.is_beyond_kind &&
+         std::ranges::none_of(run.result.checks, [](const checks::CheckResult& check) {
+           return check.verdict == checks::Verdict::unknown && !check.excused.empty();
+         });
 }
 
 class Rounds {
@@ -130,8 +140,11 @@ class Rounds {
     const std::uint64_t first = options_.seed.value_or(file.scenario.seed);
     if (round > std::numeric_limits<std::uint64_t>::max() - first) return std::nullopt;
     if (round >= options_.repeat && !options_.until_fail) return std::nullopt;
-    return RunRecord{file.path, file.scenario.name, first + round,
-                     command_for(options_, file, first + round)};
+    return RunRecord{.path = file.path,
+                     .scenario = file.scenario.name,
+                     .seed = first + round,
+                     .run_again = command_for(options_, file, first + round),
+                     .topic = topic_of(file.scenario.tags)};
   }
 
   RunRecord perform(std::uint64_t task, RunProgress* progress) const {
@@ -159,7 +172,7 @@ class Rounds {
     const auto began = proxy::monotonic_now();
     const FinishedRun run = run_scenario(scenario, how, console);
     const std::chrono::duration<double> wall = proxy::monotonic_now() - began;
-    if (may_retry && run.exit_code == kUnknown && !run.is_beyond_kind) {
+    if (may_retry && has_missed_its_aim(run)) {
       console.prose(
           fmt::format("\nSeed {} gave no verdict, so the next one is tried.\n\n", record.seed));
       return std::nullopt;

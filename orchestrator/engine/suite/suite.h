@@ -36,6 +36,7 @@ struct RunOptions {
   bool json = false;
   std::vector<std::string> overrides{};  // of --set
   KnownFailures known{};
+  std::filesystem::path markdown{};  // the file for the table by topic; empty: none
 };
 
 // The runs are numbered from 0.

@@ -52,6 +52,7 @@ struct Repetitions {
 std::map<std::string, Repetitions> by_path(const RunRecords& runs) {
   std::map<std::string, Repetitions> all;
   for (const RunRecord& run : runs) {
+    if (run.figures.is_skipped) continue;
     Repetitions& same = all[run.path];
     same.scenario = run.scenario;
     ++same.runs;
@@ -207,7 +208,7 @@ std::string lab_line(const RunRecord& run, bool with_seed) {
 
 std::string statistics_table(const RunRecords& runs) {
   const std::map<std::string, Repetitions> all = by_path(runs);
-  if (all.size() == runs.size()) return {};
+  if (std::ranges::all_of(all, [](const auto& one) { return one.second.runs == 1; })) return {};
   constexpr std::string_view kColumns = "{} {:>9} {:>13} {:>16} {:>13}\n";
   constexpr std::size_t kName = 25;
   std::string text = fmt::format(kColumns, name_cell("mean ± deviation", kName), "passed",
@@ -280,7 +281,8 @@ std::string summary_json(const RunRecords& runs) {
   return text;
 }
 
-std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>& skipped) {
+std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>& skipped,
+                      const std::string& summary) {
   std::vector<JunitCase> all;
   for (const RunRecord& run : runs) {
     all.push_back(junit_case(run));
@@ -295,6 +297,8 @@ std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>
     seconds += one.seconds;
     cases += xml_of(one);
   }
+  if (!summary.empty())
+    cases += fmt::format("    <system-out>{}</system-out>\n", xml_text(summary));
   const auto with = [&all](std::string_view element) {
     return std::ranges::count(all, element, &JunitCase::element);
   };

@@ -36,6 +36,7 @@ struct RunRecord {
   BrokenRules broken{};
   std::string caveats{};  // the kinds' notes on the faults before its failure
   std::vector<node::TestCase> tests{};
+  std::string topic{};
 
   bool passed() const { return figures.exit_code == kPass; }
   // What the run adds to the exit code of the command.
@@ -50,6 +51,7 @@ struct SkippedScenario {
   std::string path;
   std::string scenario;
   std::string reason;
+  std::string topic{};
 };
 
 // "PASS", "FAIL", "UNKNOWN", "HARNESS ERROR" or "INTERRUPTED".
@@ -68,7 +70,8 @@ std::uint64_t known_among(const RunRecords& runs);
 std::string summary_json(const RunRecords& runs);
 // A test case for each run. `fail` is a failure, a harness error an error, and a run without a
 // decision or with a known failure is skipped, as is each of `skipped`.
-std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>& skipped = {});
+std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>& skipped = {},
+                      const std::string& summary = {});
 // The workflow command that marks the scenario's file in a pull request. Empty after a pass.
 std::string github_annotation(const RunRecord& run);
 
