@@ -6,7 +6,7 @@ name: deaf node keeps asking
 description: n2, n3 and n4 elect a leader and serve clients.
 tags: [availability, partition, crash]
 needs: [pre_vote]
-cluster: {nodes: 5, node_settings: {n5: {election_timeout: {min: 60ms, max: 140ms}}}}
+cluster: {nodes: 5, node_settings: {n5: {election_timeout: {min: 75ms, max: 140ms}}}}
 steps:
   - elect: n1
   - agree: {nodes: 5}

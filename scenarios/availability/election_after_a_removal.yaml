@@ -9,7 +9,8 @@ needs: [noop_on_election]
 cluster: {nodes: 5, snapshot_threshold: 2, trailing_entries: 0}
 steps:
   - elect: n1
-  - remove: [n4, n5]
+  - remove: n4
+  - remove: n5
   - agree: {nodes: 3, times: 4}
   - {fault: kill, target: all}
   - restart: [n2, n3]

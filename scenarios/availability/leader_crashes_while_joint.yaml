@@ -5,14 +5,15 @@ version: 1
 name: leader crashes while joint
 description: Another node wins in the joint configuration and completes the change.
 tags: [availability, membership, crash]
+needs: [accepted]
 cluster: {nodes: 5, voters: [n1, n2, n3]}
 steps:
   - elect: {node: n1, keep: true}
-  - agree: {nodes: 3, log_index: 2}
+  - agree: {nodes: 3}
   - {fault: loss, percent: 100, id: unheard, src: [n2, n3], dst: n1}
-  - add: {nodes: [n4, n5], wait: false}
-  - wait_for: {entry: {log_index: 3, in: all}}
-  - wait_for: {affected: {by: unheard, at_least: 2}}
+  - {add: {nodes: [n4, n5], wait: false}, premise: true}
+  - {wait_for: {entry: {log_index: 3, in: all}}, premise: true}
+  - {wait_for: {affected: {by: unheard, at_least: 2}}, premise: true}
   - {fault: kill, target: n1}
   - heal: all
   - put: {key: x, value: a}

@@ -9,7 +9,8 @@ cluster: {nodes: 4, voters: [n1, n2, n3]}
 steps:
   - elect: n1
   - {fault: kill, target: n3}
-  - add: {nodes: n4, replacing: n2}
+  - {add: n4, premise: true}
+  - {remove: n2, premise: true}
   - {fault: kill, target: [n1, n2]}
   - restart: n3
   - put: {key: x, value: a, at: [n3, n4]}

@@ -5,7 +5,7 @@ version: 1
 name: between snapshot and log
 description: A node restarts after a power loss in the middle of a snapshot.
 tags: [disk]
-needs: [snapshot_threshold]
+needs: [snapshot_threshold, squall_files]
 cluster: {nodes: 3, snapshot_threshold: 5, trailing_entries: 0}
 steps:
   - parallel:

@@ -5,6 +5,7 @@ version: 1
 name: read-only after a failed sync
 description: A node on a read-only file system acknowledges nothing, and returns after the repair.
 tags: [disk, incident]
+needs: [squall_files]
 cluster: {nodes: 3}
 steps:
   - agree: {nodes: 3}

@@ -10,7 +10,7 @@ steps:
   - agree: {nodes: 3}
   - {fault: disk_error, id: failing, target: follower, calls: sync, nth: 1}
   - agree: {nodes: 2, value_size: 10000}
-  - sleep: 100ms
+  - sleep: 500ms
   - restart: all
   - agree: {nodes: 3, times: 2}
   - {fault: power_loss, target: failing, restart_after: 0ms}

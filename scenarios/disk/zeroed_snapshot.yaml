@@ -4,7 +4,7 @@ version: 1
 name: zeroed snapshot
 description: A node does not load a damaged snapshot.
 tags: [disk]
-needs: [snapshot_threshold]
+needs: [snapshot_threshold, squall_files]
 cluster: {nodes: 3, snapshot_threshold: 5}
 steps:
   - agree: {nodes: 3, times: 7, value_size: 50000}

@@ -5,6 +5,7 @@ version: 1
 name: clock drift
 description: A drifting clock costs a leader its office, and no wrong clock causes a wrong answer.
 tags: [faults, clock]
+needs: [heartbeat_interval]
 cluster: {nodes: 3, election_timeout: {min: 300ms, max: 600ms}, heartbeat_interval: 100ms}
 steps:
   - wait_for: {leader: stable, as: first}
@@ -14,4 +15,5 @@ steps:
   - wait_for: {leader: one, is_not: first, as: second, timeout: 20s}
   - heal: slowing
   - {fault: clock, target: second, skew: 10s}
+  - sleep: 100ms
   - agree: {nodes: 3}

@@ -12,7 +12,9 @@ steps:
   - {name: a follower is slow, fault: slow, id: slow, target: first+1, per_event: 40ms}
   - sleep: 1s
   - expect: {leader: one, is: first}
-  - expect: {acknowledged: {by: first, since: slow, at_least: 60}}
+  - mark: writes
+  - agree: {nodes: 1, times: 15}
+  - expect: {elapsed: {since: writes, at_most: 1s}}
   - {name: it is killed and stays slow after its restart, fault: kill, target: slow, restart_after: 100ms}
   - sleep: 1s
   - heal: slow

@@ -6,6 +6,7 @@ version: 1
 name: acknowledgement from an old term
 description: n1 does not count the old reply as a third copy, so Bob gets no answer for a write that is then lost.
 tags: [guide, replication]
+needs: [reordering]
 cluster: {nodes: 5, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

@@ -6,6 +6,7 @@ version: 1
 name: candidate asked in a higher term
 description: n1, a candidate of term 1, votes for n2 in term 2.
 tags: [guide, election]
+needs: [first_election]
 cluster:
   nodes: 3
   profile: figure2

@@ -6,6 +6,7 @@ version: 1
 name: candidate asked in an old term
 description: n3, a candidate of term 2, denies the request of term 1, and n1 steps down.
 tags: [guide, election]
+needs: [first_election]
 cluster:
   nodes: 3
   profile: figure2

@@ -5,6 +5,7 @@ version: 1
 name: candidate asked in its term
 description: n1 and n2 deny each other their votes, and both stay candidates.
 tags: [guide, election]
+needs: [first_election]
 cluster: {nodes: 3, profile: figure2, election_timeout: {min: 500ms, max: 600ms}}
 steps:
   - {fault: hold, id: requests, messages: [request_vote]}

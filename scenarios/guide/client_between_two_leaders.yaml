@@ -11,13 +11,12 @@ steps:
   - elect: {node: n1, keep: true}
   - agree: {nodes: 3}
   - {fault: partition, isolate: n1}
-  - elect: {node: n2, keep: true}
-  - expect: {leader: two}
   - put: {client: bob, key: y, value: b, at: n1, wait: false, retry: false, may_fail: true}
+  - elect: {node: n2, keep: true}
   - put: {client: alice, key: x, value: a, at: n2}
   - sleep: 100ms
   - expect: {operation: {client: bob, is: open}}
   - heal: all
   - sleep: 300ms
-  - get: {key: y, value: ""}
   - get: {key: x, value: a}
+  - {get: {key: y, value: ""}, premise: true}

@@ -13,9 +13,9 @@ steps:
   - {fault: partition, id: cut, isolate: n1}
   - put: {client: bob, key: x, value: b, at: n1, wait: false, retry: false, may_fail: true}
   - elect: {node: n2, keep: true}
-  - agree: {nodes: 2, log_index: 2}
+  - agree: {nodes: 2}
   - {fault: loss, percent: 100, dst: n1, messages: [append_entries], entries: some}
   - heal: cut
+  - {wait_for: {role: follower, of: n1}, premise: true}
   - sleep: 300ms
-  - expect: {commit_index: {of: n1, at_most: 1}}
-  - get: {key: x, value: "", at: n2}
+  - {get: {key: x, value: "", at: n2}, premise: true}

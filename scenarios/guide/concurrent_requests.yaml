@@ -12,4 +12,5 @@ steps:
   - wait_for: {leader: stable}
   - {fault: delay, id: shuffled, latency: 15ms, jitter: 15ms}
   - sleep: 1500ms
-  - expect: {acknowledged: {by: all, since: shuffled, at_least: 50}}
+  - repeat: {duration: 10s, steps: [sleep: 100ms], until: {acknowledged: {by: all, since: shuffled, at_least: 50}}}
+  - {expect: {acknowledged: {by: all, since: shuffled, at_least: 50}}, premise: true}

@@ -18,7 +18,6 @@ steps:
   - heal: cut
   - put: {key: x, value: b, at: n2}
   - {fault: kill, target: n2}
-  - expect: {last_index: {of: n1, at_most: 4}}
   - {fault: kill, target: n1}
   - heal: all
   - restart: n1

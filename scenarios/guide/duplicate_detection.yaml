@@ -10,11 +10,11 @@ cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}
   - put: {key: y, value: a, at: n1}
-  - wait_for: {entry: {log_index: 1, in: all}}  # n1 sends entries only to followers that answered
+  - {wait_for: {entry: {log_index: 1, in: all}}, premise: true}  # n1 sends entries only to followers that answered
   - {fault: loss, percent: 100, dst: n1}
   - append: {client: alice, key: x, value: a, at: n1, wait: false}
   - cas: {client: bob, key: y, from: a, to: b, at: n1, wait: false}
-  - wait_for: {entry: {log_index: 3, in: all}}
+  - {wait_for: {entry: {log_index: 3, in: all}}, premise: true}
   - {fault: kill, target: n1}
   - elect: {node: n2, keep: true}
   - resend: {client: alice, at: n2}

@@ -6,25 +6,26 @@ version: 1
 name: figure 8
 description: An entry of an old term is not committed although a majority stores it, and is then overwritten.
 tags: [guide, replication]
+needs: [figure2]
 cluster: {nodes: 5, profile: figure2, heartbeat_interval: 100ms}
 steps:
   - {name: "(a) n1 leads, and index 2 reaches only n2", elect: {node: n1, keep: true}}
-  - agree: {nodes: 5, log_index: 1}
+  - agree: {nodes: 5}
   - {fault: loss, percent: 100, id: only_n2, src: n1, dst: [n3, n4, n5], messages: [append_entries]}
   - put: {client: bob, key: x, value: b, at: n1, wait: false, retry: false, may_fail: true}
-  - wait_for: {entry: {log_index: 2, in: [n1, n2]}}
+  - wait_for: {entry: {client: bob, in: [n1, n2]}}
 
   - {fault: loss, percent: 100, id: mute, src: n5, messages: [append_entries]}
   - {name: "(b) n5 wins with n3 and n4, and accepts another entry at index 2", elect: {node: n5, keep: true}}
-  - start: {target: n5, log_index: 2}
+  - start: {target: n5, accepted: true}
   - sleep: 200ms
   - {fault: kill, target: n5}
 
   - heal: only_n2
   - {name: (c) n1 leads again and copies index 2 to a majority, elect: {node: n1, keep: true}}
-  - wait_for: {entry: {log_index: 2, in: [n1, n2, n3]}}
+  - wait_for: {entry: {client: bob, in: [n1, n2, n3]}}
   - sleep: 30ms
-  - expect: {entry: {log_index: 2, committed: false}}
+  - expect: {entry: {client: bob, committed: false}}
 
   - {name: "(d) n1 crashes, and n5 overwrites index 2", fault: kill, target: n1}
   - heal: mute

@@ -8,7 +8,7 @@ tags: [guide, replication]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}
-  - agree: {nodes: 3, log_index: 1}
+  - agree: {nodes: 3}
   - {fault: partition, id: without_n3, isolate: n3}
   - put: {key: x, value: a, at: n1}
   - {fault: partition, isolate: n2}
@@ -16,4 +16,5 @@ steps:
   - sleep: 200ms
   - expect: {operation: {client: bob, is: open}}
   - heal: without_n3
-  - get: {key: y, value: b, at: n1}
+  - get: {key: x, value: a, at: [n1, n3]}
+  - {get: {key: y, value: b, at: n1}, premise: true}

@@ -17,7 +17,7 @@ steps:
   - {fault: kill, target: [n1, n2]}
   - heal: all
   - restart: all
-  - append: {key: x, times: 10}
+  - put: {key: x, times: 10}
   - agree: {nodes: 3}
   - {fault: kill, target: all}
   - restart: all

@@ -6,6 +6,7 @@ version: 1
 name: livelock by an impatient voter
 description: n2 gives n1 the time to win.
 tags: [guide, election, delay]
+needs: [first_election]
 cluster:
   nodes: 3
   profile: figure2

@@ -10,14 +10,16 @@ steps:
   - elect: {node: n1, keep: true}
   - agree: {nodes: 3}
   - {fault: partition, isolate: n1}
-  - start: {target: n1, count: 3}
+  - start: {target: n1, count: 8, accepted: true}
   - elect: {node: n2, keep: true}
   - put: {key: x, value: a, at: n2}
-  - {fault: kill, target: [n1, n2]}
+  - {fault: kill, target: all}
   - heal: all
+  - restart: n3
   - {name: only n1 asks for votes, fault: freeze_timers, id: waiting, target: n3}
   - restart: n1
-  - sleep: 1s
-  - expect: {leader: none}
+  - {wait_for: {message: {src: n3, dst: n1, messages: [pre_vote_reply, request_vote_reply]}}, premise: true}
+  - sleep: 300ms
+  - {expect: {leader: none}, unless: {role: leader, of: n3}}
   - heal: waiting
   - get: {key: x, value: a}

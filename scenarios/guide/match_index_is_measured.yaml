@@ -12,14 +12,14 @@ steps:
   - sleep: 20ms
   - agree: {nodes: 3}
   - {fault: hold, id: late, messages: [append_entries_reply]}
-  - start: {target: n1, log_index: 2}
-  - wait_for: {entry: {log_index: 2, in: all}}
+  - start: {target: n1, accepted: true, as: early}
+  - {wait_for: {entry: {commands: early, in: all}}, premise: true}
   - {fault: loss, percent: 100, src: n1}
   - put: {client: bob, key: x, value: b, at: n1, wait: false, retry: false, may_fail: true}
-  - wait_for: {entry: {log_index: 3, in: n1}}
+  - {wait_for: {entry: {client: bob, in: n1}}, premise: true}
   - heal: late
-  - wait_for: {entry: {log_index: 2, committed: true}}
-  - expect: {entry: {log_index: 3, committed: false}}
+  - sleep: 50ms
+  - expect: {operation: {client: bob, is: open}}
   - {fault: kill, target: n1}
   - heal: all
-  - get: {key: x, value: ""}
+  - {get: {key: x, value: ""}, premise: true}

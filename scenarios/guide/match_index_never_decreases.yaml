@@ -5,6 +5,7 @@ version: 1
 name: match index never decreases
 description: n1 still counts the copy on n2, and commits without another round of heartbeats.
 tags: [guide, replication]
+needs: [reordering]
 cluster: {nodes: 5, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

@@ -9,8 +9,9 @@ tags: [guide, election]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - {fault: hold, id: requests, messages: [request_vote]}
-  - {fault: kill, target: n3}
-  - {name: both wait for a vote, wait_for: {role: candidate, of: [n1, n2]}}
-  - wait_for: {affected: {by: requests, at_least: 2}}
+  - {fault: kill, target: all}
+  - restart: [n1, n2]
+  - {name: both wait for a vote, wait_for: {role: candidate, of: [n1, n2]}, premise: true}
+  - {wait_for: {affected: {by: requests, at_least: 2}}, premise: true}
   - {name: the requests cross, heal: requests}
   - put: {key: x, value: a}

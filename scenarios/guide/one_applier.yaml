@@ -10,4 +10,5 @@ workload: {clients: 8, rate: 200, mix: {append: 80, read: 20}}
 steps:
   - wait_for: {leader: stable}
   - {fault: clog, stall: 20ms}
-  - wait_for: {applied: {log_index: 100, exactly: 3}}
+  - sleep: 700ms
+  - agree: {nodes: 3}

@@ -5,6 +5,7 @@ version: 1
 name: one vote per term
 description: Neither the leader nor its follower votes a second time.
 tags: [guide, election]
+needs: [first_election]
 cluster:
   nodes: 3
   profile: figure2

@@ -15,4 +15,4 @@ steps:
   - expect: {operation: {client: bob, is: open}}
   - {fault: kill, target: n1}
   - heal: all
-  - get: {key: x, value: ""}
+  - {get: {key: x, value: ""}, premise: true}

@@ -12,7 +12,7 @@ steps:
   - append: {client: ann, key: x, value: C1, at: n1, wait: false, retry: false, may_fail: true}
   - wait_for: {operation: {client: ann, is: accepted, log_index: 1}}
   - append: {client: bob, key: x, value: C2, at: n1, wait: false, retry: false, may_fail: true}
-  - {name: C1 and C2 reach only n2, wait_for: {entry: {log_index: 2, in: n2}}}
+  - {name: C1 and C2 reach only n2, wait_for: {entry: {log_index: 2, in: n2}}, premise: true}
 
   - {fault: loss, percent: 100, src: n3, dst: [n2, n4, n5], messages: [append_entries]}
   - elect: {node: n3, keep: true}

@@ -11,7 +11,7 @@ steps:
   - elect: {node: n1, keep: true}
   - agree: {nodes: 3, times: 5, value_size: 10000}
   - {fault: hold, id: late, src: n1, dst: n3, messages: [append_entries]}
-  - wait_for: {affected: {by: late, at_least: 1}}
+  - {wait_for: {affected: {by: late, at_least: 1}}, premise: true}
   - elect: {node: n2, keep: true}
   - elect: {node: n1, keep: true}
   - mark: again

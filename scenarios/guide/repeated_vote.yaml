@@ -9,6 +9,6 @@ steps:
   - {fault: freeze_timers, target: [n2, n3, n4, n5]}
   - {fault: partition, groups: [[n1, n2]]}
   - {fault: duplicate, id: copies, percent: 100, messages: [request_vote_reply]}
-  - wait_for: {affected: {by: copies, at_least: 1}}
+  - {wait_for: {affected: {by: copies, at_least: 1}}, premise: true}
   - sleep: 100ms
   - expect: {role: candidate, of: n1}

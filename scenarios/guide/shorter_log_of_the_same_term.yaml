@@ -11,11 +11,13 @@ steps:
   - agree: {nodes: 3}
   - {fault: kill, target: n3}
   - put: {key: x, value: a, at: n1}
-  - {fault: kill, target: n1}
+  - {fault: kill, target: [n1, n2]}
   - heal: all
+  - restart: n2
   - {name: only n3 asks for votes, fault: freeze_timers, id: waiting, target: n2}
   - restart: n3
-  - sleep: 1s
-  - expect: {leader: none}
+  - {wait_for: {message: {src: n2, dst: n3, messages: [pre_vote_reply, request_vote_reply]}}, premise: true}
+  - sleep: 300ms
+  - {expect: {leader: none}, unless: {role: leader, of: n2}}
   - heal: waiting
   - get: {key: x, value: a}

@@ -6,6 +6,7 @@ version: 1
 name: truncate only on conflict
 description: n2 keeps the entry that it has acknowledged.
 tags: [guide, replication]
+needs: [reordering]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

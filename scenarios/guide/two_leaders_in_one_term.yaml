@@ -6,6 +6,7 @@ version: 1
 name: two leaders in one term
 description: n1 stays a follower, and n2 is the only leader of term 2.
 tags: [guide, election]
+needs: [first_election]
 cluster:
   nodes: 3
   profile: figure2

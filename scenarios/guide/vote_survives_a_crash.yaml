@@ -5,6 +5,7 @@ version: 1
 name: vote survives a crash
 description: n3 remembers its vote and denies the second one.
 tags: [guide, election, crash]
+needs: [first_election]
 cluster:
   nodes: 3
   profile: figure2

@@ -6,6 +6,7 @@ version: 1
 name: votes of an old term
 description: n1 does not count votes of term 1 in term 2.
 tags: [guide, election]
+needs: [first_election]
 cluster:
   nodes: 3
   profile: figure2

@@ -5,6 +5,7 @@
 version: 1
 name: walkthrough
 tags: [guide, election]
+needs: [first_election]
 cluster:
   nodes: 3
   profile: figure2

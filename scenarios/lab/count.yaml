@@ -5,6 +5,7 @@
 version: 1
 name: count
 tags: [lab, raft, part_b, replication]
+needs: [first_election]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

@@ -10,7 +10,7 @@ cluster: {nodes: 3}
 steps:
   - wait_for: {leader: stable}
   - transfer: n1
-  - demote: n2
+  - {demote: n2, premise: true}
   - expect: {voters: [n1, n3], learners: [n2]}
   - {name: a learner gets every entry, agree: {nodes: 3}}
   - {name: one of two voters crashes, fault: kill, target: n3}

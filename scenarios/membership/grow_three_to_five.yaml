@@ -10,7 +10,7 @@ workload: {clients: 4, rate: 150}
 steps:
   - wait_for: {leader: stable}
   - {name: n4 and n5 are not members yet, expect: {voters: [n1, n2, n3]}}
-  - add: [n4, n5]
+  - {add: [n4, n5], premise: true}
   - expect: {voters: [n1, n2, n3, n4, n5]}
   - {name: two crashes are too many for three voters, fault: kill, target: [n1, n2]}
   - agree: {nodes: 3}

@@ -10,7 +10,7 @@ workload: {clients: 4, rate: 150}
 steps:
   - wait_for: {leader: stable}
   - {name: n3 is lost, fault: kill, id: lost, target: n3}
-  - add: {nodes: n4, replacing: lost}
+  - {add: {nodes: n4, replacing: lost}, premise: true}
   - expect: {voters: [n1, n2, n4]}
   - {name: the next crash, fault: kill, target: n1}
   - agree: {nodes: 2}

@@ -12,8 +12,8 @@ steps:
   - {fault: loss, id: lost, percent: 15, messages: [client_request, client_reply]}
   - {fault: duplicate, id: copies, percent: 30, latency: 30ms, messages: [client_request, client_reply]}
   - sleep: 2s
-  - wait_for: {affected: {by: lost, at_least: 30}, timeout: 20s}
-  - wait_for: {affected: {by: copies, at_least: 50}, timeout: 20s}
+  - {wait_for: {affected: {by: lost, at_least: 30}, timeout: 20s}, premise: true}
+  - {wait_for: {affected: {by: copies, at_least: 50}, timeout: 20s}, premise: true}
   - {name: the leader hears no client, fault: loss, id: cut, percent: 100, src: clients, dst: first}
   - sleep: 1s
   - expect: {acknowledged: {by: first, since: cut, at_most: 0}}

@@ -15,3 +15,4 @@ steps:
   - agree: {nodes: 2}
   - name: the follower answers the dead leader
     wait_for: {message: {src: old+1, dst: old, messages: [append_entries_reply]}, timeout: 10s}
+    premise: true

@@ -12,7 +12,7 @@ steps:
   - {fault: duplicate, id: copies, percent: 33, latency: 40ms}
   - {name: an election with copies of votes, fault: kill, target: first, restart_after: 200ms}
   - sleep: 3s
-  - wait_for: {affected: {by: copies, at_least: 50}, timeout: 20s}
+  - {wait_for: {affected: {by: copies, at_least: 50}, timeout: 20s}, premise: true}
   - {fault: duplicate, percent: 100, messages: [timeout_now]}
   - transfer: follower
   - {name: one TimeoutNow arrived twice, expect: {messages: {type: timeout_now, at_least: 2}}}

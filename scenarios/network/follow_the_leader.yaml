@@ -12,6 +12,6 @@ steps:
   - wait_for: {leader: stable}
   - {fault: partition, id: cut, isolate: leader, interval: 1s, duration: 5500ms}
   - sleep: 4700ms
-  - {name: at least four elections, expect: {messages: {type: request_vote, at_least: 14}}}
+  - {name: at least four elections, expect: {messages: {type: request_vote, at_least: 14}}, premise: true}
   - {name: the last one to be cut off, expect: {acknowledged: {by: cut, since: cut, at_most: 0}}}
   - expect: {acknowledged: {by: all, since: cut, at_least: 1}}

@@ -6,14 +6,17 @@ name: majorities ring
 description: Exactly the leader and its neighbours apply a new entry, and the leader stays.
 tags: [network, partition]
 needs: [pre_vote]
-cluster: {nodes: 5, noop_on_election: false, reads: log}
+cluster: {nodes: 5}
 steps:
-  - agree: {nodes: 5, log_index: 1}
+  - agree: {nodes: 5}
   - wait_for: {leader: stable, as: first}
   - {fault: partition, id: ring, shape: majorities_ring}
-  - agree: {nodes: 3, log_index: 2}
+  - agree: {nodes: 3}
   - sleep: 1s
-  - expect: {applied: {log_index: 2, exactly: 3}}
+  - start: {target: leader, accepted: true, as: write2}
+  - wait_for: {applied: {commands: write2, at_least: 3}}
+  - sleep: 100ms
+  - expect: {applied: {commands: write2, exactly: 3}}
   - expect: {leader: one, is: first}
   - heal: ring
-  - wait_for: {applied: {log_index: 2, exactly: 5}}
+  - agree: {nodes: 5}

@@ -5,11 +5,14 @@ version: 1
 name: minority third
 description: Exactly the five other nodes apply a new entry. After the partition all seven have it.
 tags: [network, partition]
-cluster: {nodes: 7, noop_on_election: false, reads: log}
+cluster: {nodes: 7}
 steps:
-  - agree: {nodes: 7, log_index: 1}
+  - agree: {nodes: 7}
   - {fault: partition, id: cut, shape: minority_third}
-  - agree: {nodes: 5, log_index: 2}
-  - expect: {applied: {log_index: 2, exactly: 5}}
+  - agree: {nodes: 5}
+  - start: {target: leader, accepted: true, as: write2}
+  - wait_for: {applied: {commands: write2, at_least: 5}}
+  - sleep: 100ms
+  - expect: {applied: {commands: write2, exactly: 5}}
   - heal: cut
-  - wait_for: {applied: {log_index: 2, exactly: 7}}
+  - agree: {nodes: 7}

@@ -5,6 +5,7 @@ version: 1
 name: old entries arrive late
 description: Entries of an old term, delivered late and in reverse, replace nothing.
 tags: [network, hold, replication]
+needs: [reordering]
 cluster: {nodes: 3}
 steps:
   - wait_for: {leader: stable, as: old}

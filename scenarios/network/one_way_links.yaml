@@ -5,15 +5,18 @@ version: 1
 name: one-way links
 description: n1 leads on with n4 and n5. Without n4 it steps down.
 tags: [network, partition]
-needs: [pre_vote]
-cluster: {nodes: 5, noop_on_election: false, reads: log}
+needs: [pre_vote, check_quorum]
+cluster: {nodes: 5}
 steps:
-  - agree: {nodes: 5, log_index: 1}
+  - agree: {nodes: 5}
   - transfer: n1
   - {fault: partition, id: mute, links: [[n1, n2], [n1, n3]]}
-  - agree: {nodes: 3, log_index: 2}
+  - agree: {nodes: 3}
   - sleep: 1s
-  - expect: {applied: {log_index: 2, exactly: 3}}
+  - start: {target: leader, accepted: true, as: write2}
+  - wait_for: {applied: {commands: write2, at_least: 3}}
+  - sleep: 100ms
+  - expect: {applied: {commands: write2, exactly: 3}}
   - expect: {leader: one, is: n1}
   - {fault: partition, id: deaf, links: [[all, n4]]}
   - wait_for: {leader: one, is_not: n1}

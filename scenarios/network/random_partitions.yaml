@@ -11,5 +11,5 @@ steps:
   - wait_for: {leader: stable}
   - {fault: partition, shape: random, interval: 400ms, duration: 6s}
   - sleep: 6s
-  - {name: several elections, expect: {messages: {type: request_vote, at_least: 10}}}
+  - {name: several elections, expect: {messages: {type: request_vote, at_least: 10}}, premise: true}
   - agree: {nodes: 5}

@@ -11,5 +11,5 @@ steps:
   - wait_for: {leader: stable}
   - {fault: clog, id: jam, stall: 60ms}
   - sleep: 3s
-  - {name: a free network carries 450, expect: {acknowledged: {by: all, since: jam, at_most: 300}}}
-  - wait_for: {affected: {by: jam, at_least: 100}, timeout: 20s}
+  - {name: a free network carries 450, expect: {acknowledged: {by: all, since: jam, at_most: 300}}, premise: true}
+  - {wait_for: {affected: {by: jam, at_least: 100}, timeout: 20s}, premise: true}

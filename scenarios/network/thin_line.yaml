@@ -11,5 +11,5 @@ steps:
   - wait_for: {leader: stable, as: first}
   - {fault: bandwidth, id: thin, bytes_per_second: 40000, queue_bytes: 20000, src: first}
   - sleep: 3s
-  - {name: a free network carries 600, expect: {acknowledged: {by: all, since: thin, at_most: 350}}}
-  - wait_for: {affected: {by: thin, at_least: 50}, timeout: 20s}
+  - {name: a free network carries 600, expect: {acknowledged: {by: all, since: thin, at_most: 350}}, premise: true}
+  - {wait_for: {affected: {by: thin, at_least: 50}, timeout: 20s}, premise: true}

@@ -10,7 +10,7 @@ steps:
   - wait_for: {leader: stable, as: first}
   - {fault: hold, id: votes, messages: [request_vote_reply]}
   - {fault: partition, isolate: first}
-  - wait_for: {affected: {by: votes, at_least: 3}, timeout: 20s}
+  - {wait_for: {affected: {by: votes, at_least: 3}, timeout: 20s}, premise: true}
   - expect: {leader: none}
   - {name: "the votes of old terms arrive, newest first", release: votes, order: [3, 2, 1]}
   - heal: votes

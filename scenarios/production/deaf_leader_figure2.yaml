@@ -5,6 +5,7 @@ version: 1
 name: deaf leader figure2
 description: n1 stays leader, and no write is committed until the partition ends.
 tags: [production, partition]
+needs: [figure2]
 cluster: {nodes: 5, profile: figure2, election_timeout: {min: 400ms, max: 600ms}}
 steps:
   - elect: n1

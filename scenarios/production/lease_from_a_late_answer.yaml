@@ -12,7 +12,7 @@ steps:
   - put: {key: x, value: old, at: n1}
   - agree: {nodes: 3}
   - {fault: hold, id: late, dst: n1}
-  - wait_for: {affected: {by: late, at_least: 2}}
+  - {wait_for: {affected: {by: late, at_least: 2}}, premise: true}
   - elect: n2
   - put: {key: x, value: new, at: n2}
   - {name: two old answers arrive, release: late, order: [1, 2]}

@@ -5,6 +5,7 @@ version: 1
 name: outage of 2020 11 02 figure2
 description: The cluster stays correct, but the terms keep rising and clients are hardly served.
 tags: [production, partition]
+needs: [figure2]
 cluster:
   nodes: 3
   profile: figure2

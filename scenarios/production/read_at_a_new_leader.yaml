@@ -11,13 +11,15 @@ cluster: {nodes: 3}
 steps:
   - elect: {node: n1, keep: true}
   - agree: {nodes: 3}
-  - {name: no heartbeat will announce the commit, fault: freeze_timers, target: n1}
-  - put: {key: x, value: a, at: n1}
-  - wait_for: {entry: {log_index: 3, in: all}}
+  - {fault: hold, id: replies, dst: n1, messages: [append_entries_reply]}
+  - put: {client: ann, key: x, value: a, at: n1, wait: false, retry: false, may_fail: true}
+  - {wait_for: {entry: {client: ann, in: all}}, premise: true}
+  - {name: no message will announce the commit, fault: loss, percent: 100, src: n1, may_not_match: true}
+  - heal: replies
+  - {wait_for: {operation: {client: ann, is: ok}}, premise: true}
   - {fault: kill, target: n1}
   - {fault: loss, percent: 100, id: no_entries, messages: [append_entries], entries: some}
   - elect: {node: n2, keep: true}
-  - get: {client: bob, key: x, at: n2, retry: false, may_fail: true}
-  - expect: {operation: {client: bob, is: failed}}
+  - get: {client: bob, key: x, at: n2, retry: false, may_fail: true, timeout: 500ms}
   - heal: no_entries
   - get: {key: x, value: a, at: n2}

@@ -6,13 +6,14 @@ version: 1
 name: removed leader of two
 description: n1 completes its own removal, and n2 goes on alone.
 tags: [production, membership, crash]
+needs: [accepted]
 cluster: {nodes: 2}
 steps:
   - elect: {node: n1, keep: true}
   - put: {key: x, value: a, at: n1}
   - {name: only the joint configuration reaches n2, fault: loss, percent: 100, id: lost, messages: [append_entries], entries: some, after: 1}
   - remove: {nodes: n1, wait: false}
-  - wait_for: {affected: {by: lost, at_least: 2}}
+  - {wait_for: {affected: {by: lost, at_least: 2}}, premise: true}
   - {fault: kill, target: n1}
   - heal: all
   - restart: n1

@@ -5,6 +5,7 @@ version: 1
 name: stale ack after wipe
 description: The leader ignores a reply from before n3 was removed, and n3 gets the whole log.
 tags: [production, membership, crash]
+needs: [reordering]
 cluster: {nodes: 3}
 deliver_stale: true
 steps:

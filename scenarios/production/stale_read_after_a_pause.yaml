@@ -12,7 +12,7 @@ steps:
   - put: {key: x, value: old, at: n1}
   - agree: {nodes: 3}
   - {fault: hold, id: under_way, dst: n1}
-  - wait_for: {affected: {by: under_way, at_least: 4}}
+  - {wait_for: {affected: {by: under_way, at_least: 4}}, premise: true}
   - {fault: pause, id: still, target: n1}
   - elect: n2
   - put: {key: x, value: new, at: n2}

@@ -5,6 +5,7 @@ version: 1
 name: partitioned leader serves no stale read
 description: The isolated leader acknowledges nothing, not even reads. The others continue to serve.
 tags: [reads, partition]
+needs: [figure2]
 cluster: {nodes: 5, reads: read_index, check_quorum: false}
 workload: {clients: 8, rate: 200, keys: 3, mix: {read: 60, append: 30, cas: 10}}
 steps:

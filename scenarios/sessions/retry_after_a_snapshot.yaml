@@ -12,7 +12,7 @@ steps:
   - agree: {nodes: 3, log_index: 2}
   - {fault: loss, percent: 100, dst: n1}
   - append: {client: bob, key: x, value: b, at: n1, wait: false}
-  - wait_for: {entry: {log_index: 3, in: all}}
+  - {wait_for: {entry: {log_index: 3, in: all}}, premise: true}
   - {fault: kill, target: n1}
   - heal: all
   - put: {key: y, times: 10, at: [n2, n3]}

@@ -12,7 +12,7 @@ steps:
   - wait_for: {applied: {log_index: 1, exactly: 3}}
   - {fault: loss, percent: 100, dst: n1}
   - append: {client: bob, key: x, value: b, at: n1, wait: false, may_fail: true}
-  - wait_for: {entry: {log_index: 2, in: all}}
+  - {wait_for: {entry: {log_index: 2, in: all}}, premise: true}
   - {fault: kill, target: n1}
   - elect: {node: n2, keep: true}
   - put: {key: y, at: n2}

@@ -11,6 +11,11 @@ workload: {clients: 4, rate: 150, mix: {append: 60, read: 20, cas: 20}}
 steps:
   - wait_for: {leader: stable}
   - {name: snapshots are slow, fault: delay, latency: 1ms, messages: [install_snapshot], duration: 6s}
+  - {fault: kill, target: n3}
+  - agree: {nodes: 1, times: 12}
+  - {name: a server may keep old entries in memory, fault: kill, target: [n1, n2]}
+  - restart: all
+  - wait_for: {leader: stable}
   - repeat:
       times: 3
       steps:

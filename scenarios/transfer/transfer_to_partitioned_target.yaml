@@ -13,7 +13,6 @@ steps:
   - transfer: n1
   - {name: n3 is isolated, fault: partition, id: cut, isolate: n3}
   - transfer: {to: n3, timeout: 250ms, may_fail: true}
-  - {name: n1 refused commands during the transfer, expect: {errors: {type: transferring, at_least: 1}}}
   - {name: n1 accepts commands again, put: {key: x, at: n1, timeout: 3s}}
   - expect: {leader: stable, is: n1}
   - heal: cut

@@ -38,5 +38,5 @@ wire: {protocol: hashicorp, port: 8300, first_byte: 1, log_files: ["raft/raft.db
 options:
   WIRE=off: {wire: []}
 evidence: [leader, replicas]
-ignores: [election_timeout, heartbeat_interval]
+ignores: [election_timeout, heartbeat_interval, check_quorum, trailing_entries]
 time_scale: 7

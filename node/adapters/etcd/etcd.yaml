@@ -122,5 +122,5 @@ evidence: [leader, terms, replicas]
 serves: [members, learners, transfer]
 settings: [election_timeout, pre_vote, snapshot_threshold, voters]
 # etcd refuses an election timeout below five heartbeats, and most scenarios have three.
-ignores: [heartbeat_interval]
+ignores: [heartbeat_interval, check_quorum, trailing_entries]
 time_scale: 2

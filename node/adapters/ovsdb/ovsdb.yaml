@@ -68,7 +68,7 @@ final_check: [ovsdb-tool, check-cluster, "{states}/squall.db"]
 evidence: [leader, terms, replicas]
 serves: [members]
 settings: [election_timeout]
-ignores: [heartbeat_interval]
+ignores: [heartbeat_interval, check_quorum, trailing_entries]
 time_scale: 4  # the server adds up to a second to each election timeout
 caveats:
   corrupt_file: >-

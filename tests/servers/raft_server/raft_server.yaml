@@ -35,13 +35,13 @@ ready: {port: 7001}
 driver: [/usr/bin/python3, -SB, "{here}/driver.py"]
 operations: [read, put, cas, append]
 workloads: [set]
-promises: {clocks: [jump, rate], disk_model: posix}
+promises: {clocks: [jump, rate], disk_model: posix, leader_resigns: true}
 wire: {decoder: [/usr/bin/python3, -SB, "{here}/decoder.py"], port: 7000, log_files: [wal]}
 options:
   WIRE=off: {wire: []}
   # A lease relies on the rate of the clocks. With WIRE=off, name this option first.
   READS=lease:
-    promises: {clocks: [jump], disk_model: posix}
+    promises: {clocks: [jump], disk_model: posix, leader_resigns: true}
     wire: {decoder: [/usr/bin/python3, -SB, "{here}/decoder.py"], port: 7000, log_files: [wal], leases: true}
 data_files: [wal, snapshot]
 # With so few trailing entries, a follower that misses a snapshot usually has to install it.
@@ -66,3 +66,4 @@ thresholds:
 evidence: [leader, terms, replicas]
 serves: [members, learners, transfer]
 settings: [election_timeout, heartbeat_interval, pre_vote, snapshot_threshold, voters]
+ignores: [check_quorum, trailing_entries, snapshot_chunk_bytes]
