@@ -60,6 +60,17 @@ foreach(name default programs services blackbox servers)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${grammar})
   file(READ ${grammar} ${name}_text)
 endforeach()
+# The scenarios with which a soak of servers may open. Each has three voters.
+set(openings_text "")
+foreach(name guide/conflict_removes_the_tail guide/longer_log_is_not_newer
+    production/read_at_a_new_leader production/restart_between_two_candidates
+    production/tail_larger_than_a_message snapshots/power_loss_while_installing
+    snapshots/transfer_is_broken_off)
+  set(opening ${CMAKE_SOURCE_DIR}/scenarios/${name}.yaml)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${opening})
+  file(READ ${opening} text)
+  string(APPEND openings_text "R\"scenario(${text})scenario\",\n")
+endforeach()
 configure_file(search/grammar/default_grammar.cpp.in default_grammar.cpp @ONLY)
 set(built_in ${CMAKE_CURRENT_BINARY_DIR}/default_grammar.cpp)
 target_sources(search PRIVATE ${built_in})

@@ -36,11 +36,6 @@ constexpr std::string_view kWireKey = "`wire`";
 constexpr std::string_view kClockKeys =
     "`wire`, `evidence: [leader]` and `promises: {clocks: [rate]}`";
 
-bool has_timers_in_clock(const NodeKind& kind) {
-  return kind.has_wire() && lists(kind.evidence, "leader") &&
-         lists(kind.server().tolerated_clocks, "rate");
-}
-
 bool reports_roles(const NodeKind& kind) {
   return lists(kind.evidence, "roles") || lists(kind.evidence, "leader");
 }
@@ -418,6 +413,8 @@ bool is_refused_setting(const NodeKind& kind, const YamlNode& setting) {
   // A server that can join needs no setting to stay out at first: its host does not start it.
   if (key == "voters" && kind.speaks.starts_once_added && lists(kind.serves, "members"))
     return false;
+  // It only keeps the indexes predictable, and no server is held to those.
+  if (key == "noop_on_election" && kind.has_wire()) return false;
   // Without its first members, the cluster would be another one.
   const bool ignored = lists(kind.ignores, key) && key != "voters" && key != "learners";
   return lists(settings, key) && !lists(kind.settings, key) && !ignored;

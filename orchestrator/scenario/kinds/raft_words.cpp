@@ -31,6 +31,11 @@ bool speaks_of_raft(const Step* step) {
 
 }  // namespace
 
+bool has_timers_in_clock(const NodeKind& kind) {
+  return kind.has_wire() && std::ranges::count(kind.evidence, "leader") > 0 &&
+         std::ranges::count(kind.server().tolerated_clocks, "rate") > 0;
+}
+
 bool controls_timers(const Step& step) {
   const auto* fault = std::get_if<FaultStep>(&step.action);
   const auto* machine = fault != nullptr ? std::get_if<MachineFault>(&fault->fault) : nullptr;

@@ -13,7 +13,9 @@ bool is_steered_by_wire(const Scenario& scenario);
 // Whether a run can miss the situation that the scenario tests.
 bool has_premise(const Scenario& scenario);
 
-// `elect` and `freeze_timers`.
+// Whether it is a server on which squall can carry out `elect` and `freeze_timers`.
+bool has_timers_in_clock(const NodeKind& kind);
+// Whether it is one of these two.
 bool controls_timers(const Step& step);
 
 }  // namespace scenario

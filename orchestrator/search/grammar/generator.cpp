@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <numeric>
 #include <set>
+#include <span>
 
 #include <fmt/format.h>
 
@@ -13,6 +14,7 @@
 #include "orchestrator/search/grammar/draw.h"
 #include "orchestrator/search/grammar/drawn_steps.h"
 #include "orchestrator/search/grammar/motif_loop.h"
+#include "orchestrator/search/grammar/openings.h"
 #include "orchestrator/search/grammar/workloads.h"
 
 namespace search {
@@ -154,7 +156,8 @@ class Generator {
     } else if (!limits_.upgrade_from.empty()) {
       add_upgrade();
     } else {
-      for (const std::uint64_t motif : plan_.motifs)
+      // An opening takes the place of the first motif.
+      for (const std::uint64_t motif : std::span(plan_.motifs).subspan(add_opening() ? 1 : 0))
         add_motif(motif);
     }
     ++motifs_;
@@ -228,6 +231,9 @@ class Generator {
     if (!kind.takes_requests) drop(root, "workload");
     has_clients_ = root.find("workload") != nullptr;
     uses_posix_model_ = kind.survives_posix && raft::mix(plan_.frame + 1) % 2 == 0;
+    // `elect` uses faults that --faults and --without may have ruled out.
+    may_open_ = grammar_.is_built_in && kind.can_be_steered && limits_.faults.empty() &&
+                limits_.without.empty() && limits_.workloads.empty();
     needs_true_clock_ = kind.needs_accurate_clock;
     needs_calm_start_ = kind.needs_fault_free_start;
     if (!kind.processes.empty()) drawer_.set_processes(kind.processes);
@@ -309,6 +315,18 @@ class Generator {
       throw GrammarError({}, "--length needs motifs that take time; add `between: [sleep: 1s]`");
     steps_ = std::move(before);
     steps_.children.push_back(loop_over(std::move(motifs)));
+  }
+
+  bool add_opening() {
+    constexpr std::uint64_t kSeedsPerOpening = 3;
+    if (!may_open_ || nodes_ != 3 || raft::mix(plan_.frame + 3) % kSeedsPerOpening != 0)
+      return false;
+    Tree steps = draw_opening(plan_.motifs.front());
+    if (Words few = small_targets(); !is_within_limits(steps, few)) return false;
+    ++motifs_;
+    add(std::move(steps));
+    add(draw_steps(drawer_, grammar_.between));
+    return true;
   }
 
   void add_motif(std::uint64_t seed) {
@@ -400,6 +418,7 @@ class Generator {
   std::size_t motifs_ = 0;
   Duration slept_{};
   bool has_clients_ = false;
+  bool may_open_ = false;
   bool uses_posix_model_ = false;
   // While the last old node is no member, the others may move on to a protocol that it lacks.
   bool has_mixed_versions_ = false;

@@ -8,6 +8,7 @@
 
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/raft_words.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/kinds/thresholds.h"
 
@@ -31,6 +32,7 @@ KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
                         .survives_posix = read->server().survives_posix,
                         .source = kind,
                         .takes_requests = read->takes_requests()};
+  features.can_be_steered = features.takes_requests && scenario::has_timers_in_clock(*read);
   const bool needs_version = std::ranges::any_of(read->server().thresholds, [](const auto& one) {
     return !one.second.since.empty() || !one.second.before.empty();
   });

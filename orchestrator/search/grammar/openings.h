@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// Some seeds of a soak open with a scenario of the suite, and go on at random from the state that
+// it has reached. Random faults alone hardly ever get there.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "orchestrator/search/grammar/tree.h"
+
+namespace search {
+
+// CMake embeds them.
+std::vector<std::string_view> opening_texts();
+
+// The steps of one of these. None can fail, since a soak is judged by its checks alone.
+Tree draw_opening(std::uint64_t seed);
+
+}  // namespace search
