@@ -4,7 +4,7 @@ import os
 import sys
 import time
 
-from store import REFUSED, UNKNOWN, Correct, now
+from store import ABORTED, REFUSED, UNKNOWN, Correct, now
 
 
 class NoFailover(Correct):
@@ -29,7 +29,7 @@ class NeverCatchesUp(Correct):
 
 class Wedged(Correct):
     """Each node refuses everything from its second 2 until it is restarted."""
-    error, ops = REFUSED, ("read", "write", "add", "read_set")
+    error, ops = REFUSED, ("read", "write", "cas", "add", "read_set")
 
     def operate(self, op, body):
         if not self.restarts and now() - self.began > 2 and op in self.ops:
@@ -38,7 +38,27 @@ class Wedged(Correct):
 
 
 class ReadOnly(Wedged):
-    ops = ("write", "add")
+    ops = ("write", "cas", "add")
+
+
+class AbortsEverything(Wedged):
+    error, ops = ABORTED, ("txn",)
+
+
+class ServesRarely(Correct):
+    """From its second 2 until it is restarted, each node serves for 5% of the time."""
+    def operate(self, op, body):
+        if not self.restarts and now() - self.began > 2 and time.time() % 6 > 0.3:
+            return REFUSED
+        return super().operate(op, body)
+
+
+class NeverResigns(Correct):
+    def perform(self, client, body):
+        reply = super().perform(client, body)
+        if body["type"] == "status" and not self.has_quorum() and self.name == "n1":
+            reply = {"leader": "n1", "term": 1}
+        return reply
 
 
 class OnlyTheLeaderServes(Correct):
@@ -83,19 +103,12 @@ class Conflicts(Correct):
     """After a restart, it aborts so many read-only transactions as $CONFLICTS says."""
     count = 0
 
-    def operate(self, op, body):
-        if op != "txn" or not self.serves():
-            return super().operate(op, body)
-        if self.restarts and all(verb == "r" for verb, _, _ in body["txn"]):
+    def transact(self, steps):
+        if self.restarts and all(verb == "r" for verb, _, _ in steps):
             self.count += 1
             if self.count <= int(os.environ["CONFLICTS"]):
-                return 30
-        for step in body["txn"]:
-            if step[0] == "append":
-                self.push(*step[1:])
-            else:
-                step[2] = list(self.lists[step[1]])
-        return {"txn": body["txn"]}
+                return ABORTED
+        return super().transact(steps)
 
 
 class KnowsOnlyItself(Correct):

@@ -13,7 +13,7 @@ from collections import defaultdict
 
 now = time.monotonic
 BEAT, SILENCE = 0.1, 0.35
-REFUSED, UNKNOWN = 11, 13
+REFUSED, UNKNOWN, MISMATCH, ABORTED = 11, 13, 22, 30
 
 
 class Correct:
@@ -91,7 +91,20 @@ class Correct:
             return {"value": self.last(body["key"])}
         if op == "read_set":
             return {"elements": self.lists[body["key"]]}
+        if op == "txn":
+            return self.transact(body["txn"])
+        if op == "cas":
+            matches = self.last(body["key"]) == body["from"]
+            return self.push(body["key"], body["to"]) if matches else MISMATCH
         self.push(body["key"], body.get("value", body.get("element")))
+
+    def transact(self, steps):
+        for step in steps:
+            if step[0] == "append":
+                self.push(*step[1:])
+            else:
+                step[2] = list(self.lists[step[1]])
+        return {"txn": steps}
 
     def perform(self, client, body):
         op = body["type"]
