@@ -13,6 +13,16 @@ def leak():
 open("data", "w").write("x" * 5000)
 threading.Thread(target=leak, daemon=True).start()
 """
+SHARES = """
+open("data", "w").write("x" * 5000)
+os.link("data", "checkpoint")
+spool = os.open("spool", os.O_CREAT | os.O_WRONLY)
+os.write(spool, b"x" * 300)
+os.unlink("spool")
+pages = b"x" * 40_000_000
+for _ in range(3):
+    os.fork() or signal.pause()
+"""
 
 
 @needs_namespaces
@@ -27,6 +37,13 @@ class Resources(ToyCase):
             row = next(csv.DictReader(self.text_of("resources.csv").splitlines()))
             self.assertEqual((row["threads"], row["disk"]), ("2", "5000"))
             self.assertGreater(int(row["memory"]), 1_000_000)
+
+    def test_what_is_shared_counts_once_and_a_deleted_file_too(self):
+        scenario = self.scenario(self.server(SHARES), "sleep: 1100ms", ONLY_CRASHES, "nodes: 1")
+        self.squall(PASS, "run", "--simulate", scenario)
+        row = next(csv.DictReader(self.text_of("resources.csv").splitlines()))
+        self.assertEqual(row["disk"], "5300")
+        self.assertIn(int(row["memory"]), range(40_000_000, 80_000_000))
 
     def test_a_leak_is_noted_and_the_run_replays(self):
         note = "keeps growing: descriptors of n1"

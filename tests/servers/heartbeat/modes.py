@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Each class changes the store in one way. $MODE names one."""
+import contextlib
 import os
+import signal
 import sys
 import time
 
@@ -232,6 +234,31 @@ class ForgetsMember(Correct):
         if body["type"] == "status":
             reply["voters"] = ["n1", "n3"] if self.restarts else ["n1", "n2", "n3"]
         return reply
+
+
+class ForgetsMemberOnce(Correct):
+    """A second restart repairs its list."""
+    def perform(self, client, body):
+        reply = super().perform(client, body)
+        if body["type"] == "status":
+            reply["voters"] = ["n1", "n3"] if self.restarts == 1 else ["n1", "n2", "n3"]
+        return reply
+
+
+class NeverApplies(Correct):
+    def apply(self):
+        pass
+
+
+class SurvivesDiskErrors(Correct):
+    """Its action follows a wild pointer."""
+    def tick(self):
+        with contextlib.suppress(OSError):
+            os.write(self.log, b"x")
+            os.fsync(self.log)
+
+    def action(self, name):
+        os.kill(os.getpid(), signal.SIGSEGV)
 
 
 class IgnoresChanges(Correct):

@@ -40,10 +40,12 @@ WireMessage of_read(node::WireType type, Number term, std::optional<Number> inde
 // It begins with n1 as the leader of term 1, which has committed entry 1 on all voters.
 class Story {
  public:
-  explicit Story(Number voters = 3, node::Promises promises = {}) : voters_(voters) {
+  explicit Story(Number voters = 3, node::Promises promises = {}, bool has_driver = true)
+      : voters_(voters) {
     evidence::RunStarted started;
     started.offered = {"wire"};
     started.promises = std::move(promises);
+    started.takes_requests = has_driver;
     fault(started);
     checks_ = *checks::make_checks(
         {"election_safety", "log_matching", "leader_completeness", "commit_safety",
@@ -51,7 +53,10 @@ class Story {
         run_);
     for (Number node = 1; node <= 5; ++node)
       start(node);
-    fault(evidence::Expectation{0, 0, "", true, "", evidence::Expectation::About::scenario});
+    if (has_driver)
+      fault(evidence::Expectation{0, 0, "", true, "", evidence::Expectation::About::scenario});
+    else
+      fault(evidence::StepFired{});
     for (Number node = 2; node <= voters; ++node)
       call(1, node, ask(1, 0, 0), vote(1));
     for (Number node = 2; node <= voters; ++node)
@@ -111,11 +116,14 @@ class Story {
       said += result.message + result.saw;
       for (const checks::BrokenRule& rule : result.broken)
         ids.insert(rule.rule);
+      for (const checks::LedgerEntry& entry : result.ledger)
+        states[entry.rule] = entry.state();
     }
     return ids;
   }
 
   std::string said;
+  std::map<std::string, std::string> states;  // by rule
 
  private:
   Number voters_;
@@ -285,6 +293,43 @@ TEST(OnTheWire, only_voters_count_for_a_commit) {
     if (!is_wrong) s.call(1, 3, append(1, 2, 1, 2, {{1, "c"}}), ack(1, 3));
     s.pass(1, 4, append(1, 3, 1, 3));
   });
+}
+
+void commit_third_entry(Story& s, bool is_alone) {
+  s.lose(1, 3, append(1, 2, 1, 2, {{1, "c"}}));
+  if (!is_alone) s.call(1, 2, append(1, 2, 1, 2, {{1, "c"}}), ack(1, 3));
+  s.pass(1, 2, append(1, 3, 1, 3));
+}
+
+TEST(OnTheWire, quorums_are_judged_without_a_driver) {
+  for (const bool is_wrong : {false, true}) {
+    Story story(3, {}, false);
+    story.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+    commit_third_entry(story, is_wrong);
+    EXPECT_EQ(story.broken(), is_wrong ? kNoQuorum : Ids{});
+  }
+}
+
+TEST(OnTheWire, a_refused_change_leaves_the_quorum_as_it_was) {
+  for (const WireEntry& refused : {WireEntry{1, "b", WireChange::remove, {}, "stranger"},
+                                   WireEntry{1, "b", WireChange::add, {{4}}, "stranger"}}) {
+    breaks(kNoQuorum, [&](Story& s, bool is_wrong) {
+      for (Number node = 1; node <= 3; ++node)
+        s.lose(node, node % 3 + 1,
+               {.type = heartbeat_reply, .term = 1, .sender_id = std::to_string(node)});
+      s.call(1, 2, append(1, 1, 1, 1, {refused}), ack(1, 2));
+      commit_third_entry(s, is_wrong);
+    });
+  }
+}
+
+TEST(OnTheWire, the_ledger_tells_judged_rules_from_suspended_and_idle_ones) {
+  Story story;
+  story.pass(1, 2, append(1, 1, 1, 1, {{1, ""}}));
+  EXPECT_EQ(story.broken(), Ids{});
+  EXPECT_EQ(story.states.at("commit_safety.no_quorum"), "judged");
+  EXPECT_EQ(story.states.at("log_matching.logs_differ"), "suspended");
+  EXPECT_EQ(story.states.at("configuration_changes.too_early"), "not_applicable");
 }
 
 TEST(OnTheWire, half_of_the_voters_suffice_only_beside_a_change) {

@@ -66,6 +66,24 @@ TEST(Growth, NamesALeakOfOneBurstAmongOtherFaults) {
   EXPECT_EQ(leaks_until(90), "");
 }
 
+TEST(Growth, NamesALeakThatStartsHalfway) {
+  EXPECT_NE(note_on([](Sample& s, auto t) { s.descriptors = t > 50 ? 2 * (t - 50) : 0; }), "");
+}
+
+TEST(Growth, IgnoresOnlyPoolsOfConnections) {
+  EXPECT_EQ(note_on([](Sample& s, std::int64_t t) {
+              s.descriptors = std::min<std::int64_t>(t, 24);
+              s.faults = s.descriptors / 3;
+            }),
+            "");
+  EXPECT_EQ(note_on([](Sample& s, auto t) { s.descriptors = s.driver_descriptors = t; }), "");
+  EXPECT_NE(note_on([](Sample& s, auto t) {
+              s.driver_descriptors = t;
+              s.descriptors = 2 * t;
+            }),
+            "");
+}
+
 TEST(Growth, IgnoresWarmUpGarbageAndPreallocation) {
   EXPECT_EQ(note_on([](Sample& s, auto t) { s.memory = 4000 * kMega * t / (t + 5); }), "");
   EXPECT_EQ(note_on([](Sample& s, auto t) { s.disk = (1 + t / 40) * 64 * kMega; }), "");
