@@ -315,6 +315,17 @@ std::vector<raft::NodeId> ReplicaRecord::silent_servers(const replay::Incidents&
     silent.erase(sample.node);
   for (const replay::Incidents::Outage& outage : incidents.outages())
     if (outage.from <= *converged_at_ && *converged_at_ < outage.to) silent.erase(outage.node);
+  // A removed server may keep running, since it need not learn of its removal.
+  std::map<raft::NodeId, const evidence::NamedMembers*> last_lists;
+  for (const auto& list : incidents.member_lists())
+    if (!silent.contains(list.node)) last_lists[list.node] = &list.detail;
+  NodeSet members;
+  for (const auto& [node, list] : last_lists) {
+    members.insert(list->voters.begin(), list->voters.end());
+    members.insert(list->learners.begin(), list->learners.end());
+  }
+  if (!members.empty())
+    std::erase_if(silent, [&](raft::NodeId node) { return !members.contains(node); });
   return {silent.begin(), silent.end()};
 }
 
