@@ -161,6 +161,8 @@ def soak_servers(options):
         print(f"These change code that the server does not link: {', '.join(unlinked)}\n")
     if not mutants:
         raise GalleryError("no mutant is left to measure")
+    if options.scenarios:
+        return _prove_on_servers(options, build, mutants)
     modes = [options.wire] if options.wire else list(servers.MODES)
     soaks = {mode: servers.Soaks(build.bin, options.option + servers.MODES[mode][1])
              for mode in modes}
@@ -178,6 +180,27 @@ def soak_servers(options):
         results.append((mutant, hunts))
     print("\n".join(["", *servers.shares(results, modes)]))
     return all(hunt.catch for _, hunts in results for hunt in hunts.values())
+
+
+def _prove_on_servers(options, build, mutants):
+    soaks, claimed = servers.Soaks(build.bin, options.option), claims()
+
+    def measure(mutant):
+        """Whether it is caught, and how. None if no scenario that names it runs on a server."""
+        programs, missed = build.mutate(mutant, [servers.PROGRAM]), []
+        for name in (name for name, names in claimed.items() if mutant.name in names):
+            rules = soaks.scenario_outcome(programs, scenario_file(name))
+            if rules:
+                return True, f"{name}: {', '.join(rules)}"
+            missed += [name] * (rules is not None)
+        return (False, f"ESCAPES {', '.join(missed)}") if missed else (None, "no scenario runs")
+
+    outcomes = []
+    for mutant, (caught, text) in zip(mutants, _in_parallel(options, measure, mutants)):
+        print(f"{mutant.name}: {text}", flush=True)
+        outcomes += [caught] * (caught is not None)
+    print(f"{sum(outcomes)} of {len(outcomes)} caught, among {len(mutants)} that the server links")
+    return all(outcomes)
 
 
 def break_testbed(options):

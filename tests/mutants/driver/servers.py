@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Measures the default soak on wrong Rafts that it sees only as unmodified servers."""
+"""Measures the soak and the scenarios on wrong Rafts that run as unmodified servers."""
 import collections
 import dataclasses
+import functools
 import hashlib
 import json
 import subprocess
@@ -14,6 +15,7 @@ KIND = ROOT / "tests/servers/raft_server/raft_server.yaml"
 HALVES = ("tuning", "held_out")
 # The values of --wire, each with its title and its options for the kind.
 MODES = {"on": ("with decoding", []), "off": ("without decoding", ["WIRE=off"])}
+SCENARIO_SEEDS = 3
 HARNESS_ERROR = 3  # the last exit code with which a soak may have run seeds
 
 
@@ -62,10 +64,29 @@ class Soaks:
                     hunt.others[verdict] += 1
         return hunt
 
+    def scenario_outcome(self, programs, file):
+        """The rules by which it catches the mutant. None if the correct server does not pass it."""
+        if not any(run["verdict"] == "pass" for run in self._play(self.correct, file)):
+            return None
+        runs = self._play(programs, file, "--repeat", str(SCENARIO_SEEDS), "--until-fail")
+        return [rule for run in runs if run["verdict"] == "fail" for rule in run["rules"]]
+
+    def _kind(self, programs):
+        program = str(programs / PROGRAM).replace(" ", "\\ ")
+        return " ".join([f"{KIND}:{program}", *self.kind_options])
+
+    @functools.cache
+    def _play(self, programs, file, *flags):
+        with tempfile.TemporaryDirectory(prefix="squall-gallery-") as out:
+            done = subprocess.run(
+                [self.correct / "squall", "run", "--simulate", file, "--kind", self._kind(programs),
+                 "--json", "--out", out, *flags], capture_output=True, text=True)
+        lines = map(json.loads, done.stdout.splitlines())
+        return [line for line in lines if line["event"] == "result"]
+
     def _soak(self, programs, seeds):
         """The runs up to the first one that stops the soak. One job keeps them in order."""
-        program = str(programs / PROGRAM).replace(" ", "\\ ")
-        kind = " ".join([f"{KIND}:{program}", *self.kind_options])
+        kind = self._kind(programs)
         with tempfile.TemporaryDirectory(prefix="squall-gallery-") as out:
             done = subprocess.run(
                 [self.correct / "squall", "soak", "--simulate", "--kind", kind, "--json",
