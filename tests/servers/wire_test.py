@@ -49,8 +49,8 @@ class EtcdWire(WireCase):
         self.simulate(FAIL, "etcd:--unsafe-no-fsync", "sleep: 200ms", LOAD,
                       says=r"voted for n\d in term \d+ at .* without an fsync.*early_ack")
 
-    def test_tcp_cannot_lose_one_message(self):
-        self.aim(USAGE, "etcd", steps="- {fault: loss, percent: 100, messages: [request_vote]}",
+    def test_tcp_cannot_repeat_one_message(self):
+        self.aim(USAGE, "etcd", steps="- {fault: duplicate, percent: 9, messages: [request_vote]}",
                  says="'fault: hold' stalls the connection")
 
 

@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The words and scenarios of squall's own Raft, on a server whose traffic is decoded."""
+import json
+import pathlib
+import re
+import sys
+
+from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, USAGE
+from server_kit import HERE, Operations
+
+sys.path.insert(0, str(ROOT / "tests/mutants"))
+from driver import servers  # noqa: E402
+from driver.build import Build  # noqa: E402
+from driver.mutant import select  # noqa: E402
+
+BUILD = pathlib.Path(SQUALL).parents[1]
+KIND = f"{HERE}/raft_server/raft_server.yaml:{BUILD}/bin/raft_server"
+SCENARIOS = ROOT / "scenarios"
+UNREACHED = "{expect: {down: n1}, premise: true}"
+
+
+class Words(Operations):
+    def play(self, verdict, steps, kind=KIND, says=""):
+        self.simulate(verdict, kind, steps, "seed: 1", says)
+
+    def test_elect_agree_and_conditions(self):
+        self.play(PASS, """
+          elect: n1, agree: {nodes: 3}, {fault: partition, isolate: n1},
+          start: {target: n1, accepted: true, as: lonely},
+          expect: {entry: {commands: lonely, committed: false}},
+          elect: n3, expect: {role: leader, of: n3}, mark: won, agree: {nodes: 2},
+          expect: {term_unchanged: won}, expect: {messages: {type: request_vote, at_least: 1}}""")
+
+    def test_a_needless_election_fails(self):
+        self.play(FAIL, "elect: n1, mark: calm, elect: n2, expect: {term_unchanged: calm}")
+        self.assertEqual(self.check("expectations")["rule"], "expectations.unmet")
+
+    def test_a_node_whose_log_is_behind_is_not_elected(self):
+        self.play(UNKNOWN, "elect: n1, {fault: kill, target: n3}, agree: {nodes: 2}, "
+                  "{fault: kill, target: n1}, restart: n3, elect: {node: n3, timeout: 2s}")
+
+    def test_a_lost_message_does_not_arrive_and_the_link_recovers(self):
+        self.play(PASS, """
+          elect: n1, agree: {nodes: 3},
+          {fault: loss, id: lost, percent: 100, dst: n3, messages: [append_entries], entries: some},
+          start: {target: n1, as: missed}, sleep: 100ms,
+          {only_if: {entry: {commands: missed, in: n3}}, expect: {down: n1}},
+          heal: lost, agree: {nodes: 3}, expect: {entry: {commands: missed, in: n3}}""")
+
+    def test_a_large_value(self):
+        self.play(PASS, "put: {key: x, value_size: 100000}, expect: {bytes: {at_least: 100000}}")
+
+    def test_without_decoded_messages_nothing_is_agreed(self):
+        self.play(UNKNOWN, "{fault: kill, target: n3}, agree: {nodes: 3}", "etcd:TLS=peers")
+
+    def test_the_refusal_names_the_key_that_is_missing(self):
+        self.play(USAGE, "elect: n1", KIND + " WIRE=off", says="`wire`")
+
+
+class Suite(Operations):
+    def test_a_missed_premise_gets_three_seeds_and_no_pass(self):
+        file = self.write("s.yaml", f"version: 1\nname: s\nsteps: [{UNREACHED}]")
+        for flags, seeds in (([], [1, 2, 3]), (["--seed", 7], [7])):
+            out = self.folder / f"from_{seeds[0]}"
+            self.squall(UNKNOWN, "run", "--simulate", file, "--out", out, *flags)
+            results = [json.loads(one.read_text()) for one in out.glob("s/2*/result.json")]
+            self.assertEqual(sorted(result["seed"] for result in results), seeds)
+
+    def test_each_format_has_the_table(self):
+        (self.folder / "suite").mkdir()
+        for name, step in {"passes": "agree: {nodes: 3}", "fails<b>": "expect: {down: n1}",
+                           "misses": UNREACHED, "skips": "wait_for: {converged: true}"}.items():
+            self.write(f"suite/{name}.yaml",
+                       f"version: 1\nname: {name}\ntags: [election]\nsteps: [{step}]")
+        self.squall(FAIL, "run", "--simulate", "--kind", KIND, "suite", "--junit", "junit.xml",
+                    "--markdown", "table.md", says=r"elections +1 +1 +1 +1\b")
+        for file in ("junit.xml", "table.md", "runs/suite.html"):
+            text = (self.folder / file).read_text()
+            self.assertRegex(re.sub(r"<[^>]*>|\|", " ", text), r"elections +1 +1 +1 +1\b")
+            self.assertNotIn("fails<b>", text)
+
+    def test_a_scenario_catches_its_mutant_in_a_server(self):
+        wrong = Build(BUILD).mutate(select("up_to_date_by_length")[0], [servers.PROGRAM])
+        rules = servers.Soaks(BUILD / "bin", []).scenario_outcome(
+            wrong, SCENARIOS / "guide/longer_log_is_not_newer.yaml")
+        self.assertIn("conformance.up_to_date", rules)
+
+    def test_a_check_that_is_named_and_suspended_throughout_is_unknown(self):
+        for verdict, checks in ((PASS, "all"), (UNKNOWN, "[commit_safety, linearizable]")):
+            self.simulate(verdict, "etcd:TLS=peers", "put: {key: x}", f"checks: {checks}")
+            ledger = json.loads((self.folder / "runs/latest/result.json").read_text())["ledger"]
+            states = {entry["rule"]: entry["state"] for entry in ledger}
+            self.assertEqual(states["commit_safety.no_quorum"], "suspended")
