@@ -53,6 +53,9 @@ class Words(Operations):
     def test_without_decoded_messages_nothing_is_agreed(self):
         self.play(UNKNOWN, "{fault: kill, target: n3}, agree: {nodes: 3}", "etcd:TLS=peers")
 
+    def test_a_learner_owes_no_final_read(self):
+        self.play(PASS, "remove: n3, add: {nodes: n3, as: learner}, put: {key: x, at: n1}", "etcd")
+
     def test_the_refusal_names_the_key_that_is_missing(self):
         self.play(USAGE, "elect: n1", KIND + " WIRE=off", says="`wire`")
 

@@ -86,6 +86,10 @@ FinalReads::FinalReads(Caller& reader, RunContext& context)
   // If only one node served, it led a system whose followers serve nobody.
   if (context.formed.serving.size() < 2) return;
   for (const raft::NodeId node : context.formed.serving) {
+    // A server may refuse clients while it is a learner.
+    if (std::ranges::count(context.view().configuration().learners, node) > 0 &&
+        scenario::kind_of(context.scenario().cluster.settings).speaks.is_binary())
+      continue;
     if (context.view().configuration().contains(node)) owing_.insert(node);
   }
 }
