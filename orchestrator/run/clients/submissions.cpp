@@ -41,6 +41,7 @@ std::string Submissions::put(const std::string& prefix, raft::NodeId to, raft::T
   Submission command;
   command.to = to;
   command.key = prefix;
+  written_keys_.insert(prefix);
   submissions_.emplace(client, std::move(command));
   recent_.emplace_back(now, client);
   return client;

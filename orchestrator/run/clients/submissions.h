@@ -5,6 +5,7 @@
 
 #include <deque>
 #include <map>
+#include <set>
 #include <string>
 
 #include "orchestrator/run/clients/client_output.h"
@@ -31,6 +32,9 @@ class Submissions {
                   std::size_t bytes = 0);
   const Submission& at(const std::string& client) const { return submissions_.at(client); }
 
+  unsigned count() const { return last_; }
+  const std::set<std::string>& written_keys() const { return written_keys_; }
+
   // Both ignore messages for other clients. A server's reply has no index, so the caller presumes
   // one, which stays out of the history.
   void on_accepted(const node::Accepted& accepted);
@@ -47,6 +51,7 @@ class Submissions {
 
   std::deque<std::pair<raft::Time, std::string>> recent_;  // clients, by the time of their command
   std::map<std::string, Submission> submissions_;          // by client
+  std::set<std::string> written_keys_;
   unsigned last_ = 0;
   raft::Index known_;  // the highest log index in any reply
 };

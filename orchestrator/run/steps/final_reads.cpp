@@ -32,6 +32,7 @@ std::vector<std::string> final_keys(RunContext& context, bool sees_store) {
   }
   if (sees_store) return keys;
   std::set<std::string> others = context.clerks().written_keys();
+  if (context.wire() != nullptr) others.merge(std::set(context.submissions().written_keys()));
   for (const std::string& key : keys)
     others.erase(key);
   for (const std::string& key : others)

@@ -34,8 +34,9 @@ std::string put(const std::string& client, raft::NodeId to, RunContext& context,
 // Only a read shows that a server has lost a command, and the next write to its key would hide
 // that.
 std::string key_to_agree_on(RunContext& context) {
-  constexpr unsigned kKeys = 251;
-  return context.wire() != nullptr ? fmt::format("agree{}", context.new_id() % kKeys) : "agree";
+  constexpr unsigned kKeys = 32;
+  return context.wire() != nullptr ? fmt::format("agree{}", context.submissions().count() % kKeys)
+                                   : "agree";
 }
 
 // A server that does not lead may pass a command on, where Raft itself would refuse it.
