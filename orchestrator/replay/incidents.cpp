@@ -17,6 +17,17 @@ bool only_delays(const evidence::FaultStarted& fault) {
                         std::holds_alternative<proxy::Reorder>(fault.rule->fault));
 }
 
+// The election timeout may not be known yet, so the limit is a tenth of the usual one.
+bool is_negligible(const evidence::FaultStarted& fault) {
+  constexpr std::chrono::milliseconds kMaxDelay{15};
+  if (!fault.rule) return false;
+  if (const auto* delay = std::get_if<proxy::Delay>(&fault.rule->fault))
+    return delay->latency + 4 * delay->jitter < kMaxDelay;
+  if (const auto* reorder = std::get_if<proxy::Reorder>(&fault.rule->fault))
+    return reorder->latency < kMaxDelay;
+  return std::holds_alternative<proxy::Duplicate>(fault.rule->fault);
+}
+
 }  // namespace
 
 void Incidents::on_fault(const evidence::FaultEvent& event) {
@@ -70,6 +81,7 @@ void Incidents::begin_fault(const evidence::FaultStarted& fault,
        fault.fault == evidence::FaultStarted::kRecovery,
        fault.backed_up_at,
        fault.fault == evidence::FaultStarted::kMaintenance});
+  faults_.back().is_negligible = is_negligible(fault);
 }
 
 void Incidents::end_fault(const std::string& id, raft::Time at) {
@@ -116,6 +128,7 @@ raft::Time Incidents::stable_since(raft::Time at) const {
     if (one.from <= at) since = std::max(since, std::min(one.to, at));
   };
   for (const Fault& fault : faults_) {
+    if (fault.is_negligible) continue;
     // Of the clock faults, only a slow one makes timers fire late.
     if (!fault.clock || fault.clock->rate < squall::Rate{}) consider(fault);
   }

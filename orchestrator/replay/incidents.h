@@ -37,6 +37,7 @@ class Incidents {
     bool is_maintenance = false;
     std::string error{};  // of a maintenance
     bool is_misaimed = false;
+    bool is_negligible = false;  // it delays nothing by a time that a timing rule could notice
   };
   // From a process exit or a disk error until the next process is ready. A server may refuse writes
   // after such an error.
