@@ -317,13 +317,14 @@ sys.exit("{self.CAUSE}")
         self.assertRegex(said, "ok step 2.* FAILED step 3: cas .* ok step 4: the other nodes.* "
                                f"FAILED step 5: all nodes restart.*{self.CAUSE}.* "
                                r"skip step 7: the data is gone [a-z ]* It depends on step 5\. "
+                               "ok step 8: long values[a-z ]* "
                                f"mine was not verified in the simulator: .*{self.CAUSE}")
         self.assertNotIn("outside {state}", said)
         self.assertEqual(self.kept_runs(said), said.count("FAILED") + 1)
 
     def test_nothing_follows_a_server_that_does_not_start(self):
         said = self.squall(HARNESS_ERROR, "kinds", "--verify", self.server("echo no; exit 2"))
-        self.assertEqual((said.count("It depends on step 1."), self.kept_runs(said)), (5, 1))
+        self.assertEqual((said.count("It depends on step 1."), self.kept_runs(said)), (6, 1))
         self.assertNotIn("simulator", said)
 
 

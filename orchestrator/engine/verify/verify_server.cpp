@@ -61,10 +61,8 @@ std::vector<VerifyStep> steps_with_driver() {
       {"a write is acknowledged, and a read returns it", "", R"(
 - get: {key: absent, value: "", timeout: 1m}
 - put: {key: k1, value: one, timeout: 1m}
-- get: {key: k1, value: one, timeout: 1m})" + steps_with_values_of_soak(),
-       "Is an absent key null? Does a read return the value as it was written? A soak sends values "
-       "that contain and end in a space, and values of up to 16,000 bytes.",
-       kForms, kServes},
+- get: {key: k1, value: one, timeout: 1m})",
+       "Is an absent key null? Does a read return the value as it was written?", kForms, kServes},
       {"cas replaces the expected value, and no other", "cas", R"(
 - put: {key: k1, value: one, timeout: 1m}
 - cas: {key: k1, from: other, to: wrong}
@@ -167,6 +165,11 @@ std::vector<VerifyStep> verify_steps(const scenario::NodeKind& kind) {
                      fmt::format("{}- run: {{action: \"{}\", timeout: 1m}}", write, name),
                      "Check its entry under `actions`. A command must exit with 0.", kForms});
     steps.back().runs_action = true;
+  }
+  if (kind.takes_requests()) {
+    steps.push_back(
+        {"long values and spaces come back unchanged", "", steps_with_values_of_soak(),
+         "A soak sends values that contain and end in a space, and values of up to 16,000 bytes."});
   }
   return steps;
 }
