@@ -86,8 +86,14 @@ std::vector<std::string> Recoveries::facts() const {
                          static_cast<double>((end - 1)->ms) / 1000);
   }
   if (!times.empty()) all.push_back("seconds to recover, median/worst: " + times);
-  for (const auto& [name, count] : actions)
-    if (count.worked == 0) all.push_back(count.text(name));
+  std::string untried;
+  for (const auto& [name, count] : actions) {
+    if (count.tried == 0)
+      untried += (untried.empty() ? "" : ", ") + name;
+    else if (count.worked == 0)
+      all.push_back(count.text(name));
+  }
+  if (!untried.empty()) all.push_back(fmt::format("of the actions, {} never ran", untried));
   if (!wire.is_absent()) all.push_back(wire.text());
   for (const auto& [reason, rules] : suspended) {
     std::string names;

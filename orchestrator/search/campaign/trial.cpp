@@ -202,6 +202,11 @@ Trial run_trial(const TrialRequest& request, Coverage* coverage) {
                          request.known ? *request.known : engine::KnownFailures{});
   trial.wall_seconds = std::chrono::duration<double>(proxy::monotonic_now() - began).count();
   trial.workload = workload_of(request.scenario);
+  if (const auto& kind = scenario::kind_of(request.scenario.cluster.settings);
+      kind.speaks.is_binary()) {
+    for (const auto& [name, use] : kind.server().actions)
+      trial.recoveries.actions.try_emplace(name);
+  }
   if (trial.verdict == TrialVerdict::fail) {
     trial.stuck = observers.stuck().waits();
   }
