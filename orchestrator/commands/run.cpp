@@ -136,6 +136,10 @@ int write_junit(const fs::path& file, const engine::SuiteResult& result,
 // A suite on another kind gets its table on the console and as a page. Returns the exit code.
 int report_suite(engine::SuiteResult result, const std::vector<engine::SkippedScenario>& skipped,
                  bool is_suite, const engine::RunOptions& options, report::ConsoleLog& console) {
+  // If the nodes have refused every premise, nothing was tested.
+  if (result.exit_code == engine::kPass && !result.runs.empty() &&
+      std::ranges::all_of(result.runs, [](const auto& one) { return one.figures.is_skipped; }))
+    result.exit_code = engine::kUnknown;
   const engine::TopicTable table(result.runs, skipped);
   if (is_suite && !options.quiet) console.prose("\n" + table.text());
   if (const fs::path page = options.out / "suite.html";

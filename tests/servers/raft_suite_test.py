@@ -94,3 +94,8 @@ class Suite(Operations):
             ledger = json.loads((self.folder / "runs/latest/result.json").read_text())["ledger"]
             states = {entry["rule"]: entry["state"] for entry in ledger}
             self.assertEqual(states["commit_safety.no_quorum"], "suspended")
+
+    def test_a_suite_whose_premises_are_all_refused_is_no_pass(self):
+        self.squall(UNKNOWN, "run", "--simulate", "--kind", "etcd",
+                    SCENARIOS / "membership/demote_and_promote.yaml",
+                    SCENARIOS / "membership/grow_three_to_five.yaml", says=r"all +0 +0 +0 +2\b")
