@@ -187,13 +187,15 @@ def _prove_on_servers(options, build, mutants):
 
     def measure(mutant):
         """Whether it is caught, and how. None if no scenario that names it runs on a server."""
-        programs, missed = build.mutate(mutant, [servers.PROGRAM]), []
-        for name in (name for name, names in claimed.items() if mutant.name in names):
-            rules = soaks.scenario_outcome(programs, scenario_file(name))
-            if rules:
+        files = [name for name, names in claimed.items()
+                 if mutant.name in names and soaks.runs(scenario_file(name))]
+        if not files:
+            return None, "no scenario runs"
+        programs = build.mutate(mutant, [servers.PROGRAM])
+        for name in files:
+            if rules := soaks.scenario_outcome(programs, scenario_file(name)):
                 return True, f"{name}: {', '.join(rules)}"
-            missed += [name] * (rules is not None)
-        return (False, f"ESCAPES {', '.join(missed)}") if missed else (None, "no scenario runs")
+        return False, f"ESCAPES {', '.join(files)}"
 
     outcomes = []
     for mutant, (caught, text) in zip(mutants, _in_parallel(options, measure, mutants)):

@@ -65,11 +65,18 @@ class Soaks:
         return hunt
 
     def scenario_outcome(self, programs, file):
-        """The rules by which it catches the mutant. None if the correct server does not pass it."""
-        if not any(run["verdict"] == "pass" for run in self._play(self.correct, file)):
-            return None
-        runs = self._play(programs, file, "--repeat", str(SCENARIO_SEEDS), "--until-fail")
-        return [rule for run in runs if run["verdict"] == "fail" for rule in run["rules"]]
+        """The rules by which it catches the mutant, on a seed that the correct server passes."""
+        for seed in map(str, range(1, SCENARIO_SEEDS + 1)):
+            for run in self._play(programs, file, "--seed", seed):
+                if run.get("verdict") == "fail" and self._passes(file, "--seed", seed):
+                    return run["rules"]
+        return []
+
+    def runs(self, file):
+        return self._passes(file, "--seed", "1") or self._passes(file)
+
+    def _passes(self, file, *flags):
+        return any(run.get("verdict") == "pass" for run in self._play(self.correct, file, *flags))
 
     def _kind(self, programs):
         program = str(programs / PROGRAM).replace(" ", "\\ ")
