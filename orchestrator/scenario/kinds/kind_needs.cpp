@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
 #include "orchestrator/scenario/language.h"
@@ -35,10 +34,6 @@ struct KindNeed {
 constexpr std::string_view kWireKey = "`wire`";
 constexpr std::string_view kClockKeys =
     "`wire`, `evidence: [leader]` and `promises: {clocks: [rate]}`";
-
-bool reports_roles(const NodeKind& kind) {
-  return lists(kind.evidence, "roles") || lists(kind.evidence, "leader");
-}
 
 // From 2025 on the lab's service has a conditional put in place of the append, and so have its
 // tests.
@@ -420,24 +415,6 @@ bool is_refused_setting(const NodeKind& kind, const YamlNode& setting) {
   return lists(settings, key) && !lists(kind.settings, key) && !ignored;
 }
 
-// A server that is told only one end of the range spreads its timeouts by itself.
-bool draws_own_timeouts(const NodeKind* kind) {
-  return !understands(*kind, "election_timeout") ||
-         (kind->speaks.is_binary() &&
-          node::encode_server_spec(kind->server().spec).find("{election_timeout_max_ms}") ==
-              std::string::npos);
-}
-
-Duration own_election_timeout_of(const std::vector<const NodeKind*>& kinds) {
-  Duration longest{};
-  for (const NodeKind* kind : kinds) {
-    if (!kind->speaks.is_binary() || !kind->time_scale || understands(*kind, "election_timeout"))
-      return {};
-    longest = std::max<Duration>(longest, kUsualElectionTimeout * *kind->time_scale);
-  }
-  return longest;
-}
-
 // Calls visit(map, kind) for each map of settings below `node`, with the kind that it concerns.
 template <class Node, class Visit>
 void for_settings(Node& node, const Scenario& scenario, const Visit& visit) {
@@ -497,53 +474,6 @@ bool offers(const Scenario& scenario, std::string_view word) {
   });
 }
 
-node::Promises promises_of(const Scenario& scenario) {
-  node::Promises weakest;
-  for (const Step* step : all_steps(scenario.steps)) {
-    const auto* recovery = std::get_if<RecoverStep>(&step->action);
-    if (recovery != nullptr && recovery->may_lose) weakest.survives_recovery = false;
-  }
-  const std::vector<const NodeKind*> kinds = kinds_of(scenario);
-  for (const auto& [key, time] : node::kPromisedTimes) {
-    weakest.*time = {};
-    for (const NodeKind* kind : kinds)
-      weakest.*time = std::max(weakest.*time, kind->server().promises.*time);
-  }
-  // A kind that logs every step has a check of liveness that needs neither.
-  if (!offers(scenario, "causes")) {
-    weakest.majority_serves = std::ranges::all_of(kinds, [&](const NodeKind* kind) {
-      return kind->server().available.empty() ? reports_roles(*kind) || scenario.fails_over
-                                              : kind->server().available == "majority";
-    });
-    weakest.leader_resigns = std::ranges::all_of(
-        kinds, [](const NodeKind* kind) { return kind->server().promises.leader_resigns; });
-    weakest.draws_own_timeouts = std::ranges::all_of(kinds, draws_own_timeouts);
-    weakest.own_election_timeout = own_election_timeout_of(kinds) * scenario.time_scale;
-    weakest.members_may_change =
-        first_configuration(scenario.cluster).voters.size() != scenario.cluster.nodes ||
-        std::ranges::any_of(all_steps(scenario.steps), [](const Step* step) {
-          return std::holds_alternative<MembersStep>(step->action) ||
-                 std::holds_alternative<RecoverStep>(step->action);
-        });
-  }
-  if (scenario.promises == Scenario::HeldTo::all) return weakest;
-  const bool has_registers = !scenario.workload || scenario.workload->is_of_registers();
-  for (const NodeKind* kind : kinds) {
-    std::ranges::copy(kind->server().departs_from, std::back_inserter(weakest.departs_from));
-    if (kind->server().reads_by_lease) weakest.departs_from.emplace_back(checks::kReadQuorum.id);
-    if (!kind->server().promises_by_default && has_registers && !scenario.promises) continue;
-    const node::Promises& own = kind->server().promises;
-    weakest.fresh_reads &= own.fresh_reads;
-    weakest.fresh_set_reads &= own.fresh_set_reads;
-    weakest.survives_power_loss &= own.survives_power_loss;
-    weakest.survives_failover &= own.survives_failover;
-    weakest.writes_once &= own.writes_once;
-    weakest.isolation = std::max(weakest.isolation, own.isolation);
-    weakest.events = std::max(weakest.events, own.events);
-  }
-  return weakest;
-}
-
 bool may_get_wrong_clock(const Scenario& scenario, raft::NodeId node) {
   return std::ranges::any_of(all_steps(scenario.steps), [node](const Step* step) {
     if (controls_timers(*step)) return true;
@@ -559,6 +489,10 @@ bool may_get_wrong_clock(const Scenario& scenario, raft::NodeId node) {
 bool has_scheduled_kind(const Scenario& scenario) {
   return std::ranges::any_of(kinds_of(scenario),
                              [](const NodeKind* kind) { return is_scheduled(*kind); });
+}
+
+bool reports_roles(const NodeKind& kind) {
+  return lists(kind.evidence, "roles") || lists(kind.evidence, "leader");
 }
 
 bool knows_leader(const Scenario& scenario) {

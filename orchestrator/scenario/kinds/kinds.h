@@ -45,6 +45,9 @@ std::vector<std::string> kind_settings();
 // The evidence that all kinds of the scenario offer, with "store" and "sessions" if all have them.
 std::vector<std::string> offered_by(const Scenario& scenario);
 bool offers(const Scenario& scenario, std::string_view word);
+// Whether its nodes log their roles, or its driver names the leader.
+bool reports_roles(const NodeKind& kind);
+
 // The promises by which a run of the scenario is judged.
 node::Promises promises_of(const Scenario& scenario);
 bool has_scheduled_kind(const Scenario& scenario);

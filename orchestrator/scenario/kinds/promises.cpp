@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+// The promises of a cluster are the weakest among those of its kinds.
+#include <algorithm>
+
+#include "orchestrator/policy/shared_rules.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/time_scale.h"
+
+namespace scenario {
+namespace {
+
+// A server that is told only one end of the range spreads its timeouts by itself.
+bool draws_own_timeouts(const NodeKind* kind) {
+  return !understands(*kind, "election_timeout") ||
+         (kind->speaks.is_binary() &&
+          node::encode_server_spec(kind->server().spec).find("{election_timeout_max_ms}") ==
+              std::string::npos);
+}
+
+Duration own_election_timeout_of(const std::vector<const NodeKind*>& kinds) {
+  Duration longest{};
+  for (const NodeKind* kind : kinds) {
+    if (!kind->speaks.is_binary() || !kind->time_scale || understands(*kind, "election_timeout"))
+      return {};
+    longest = std::max<Duration>(longest, kUsualElectionTimeout * *kind->time_scale);
+  }
+  return longest;
+}
+
+}  // namespace
+
+node::Promises promises_of(const Scenario& scenario) {
+  node::Promises weakest;
+  for (const Step* step : all_steps(scenario.steps)) {
+    const auto* recovery = std::get_if<RecoverStep>(&step->action);
+    if (recovery != nullptr && recovery->may_lose) weakest.survives_recovery = false;
+  }
+  const std::vector<const NodeKind*> kinds = kinds_of(scenario);
+  for (const auto& [key, time] : node::kPromisedTimes) {
+    weakest.*time = {};
+    for (const NodeKind* kind : kinds)
+      weakest.*time = std::max(weakest.*time, kind->server().promises.*time);
+  }
+  // A kind that logs every step has a check of liveness that needs neither.
+  if (!offers(scenario, "causes")) {
+    weakest.majority_serves = std::ranges::all_of(kinds, [&](const NodeKind* kind) {
+      return kind->server().available.empty() ? reports_roles(*kind) || scenario.fails_over
+                                              : kind->server().available == "majority";
+    });
+    weakest.leader_resigns = std::ranges::all_of(
+        kinds, [](const NodeKind* kind) { return kind->server().promises.leader_resigns; });
+    weakest.draws_own_timeouts = std::ranges::all_of(kinds, draws_own_timeouts);
+    weakest.own_election_timeout = own_election_timeout_of(kinds) * scenario.time_scale;
+    weakest.members_may_change =
+        first_configuration(scenario.cluster).voters.size() != scenario.cluster.nodes ||
+        std::ranges::any_of(all_steps(scenario.steps), [](const Step* step) {
+          return std::holds_alternative<MembersStep>(step->action) ||
+                 std::holds_alternative<RecoverStep>(step->action);
+        });
+  }
+  if (scenario.promises == Scenario::HeldTo::all) return weakest;
+  const bool has_registers = !scenario.workload || scenario.workload->is_of_registers();
+  for (const NodeKind* kind : kinds) {
+    std::ranges::copy(kind->server().departs_from, std::back_inserter(weakest.departs_from));
+    if (kind->server().reads_by_lease) weakest.departs_from.emplace_back(checks::kReadQuorum.id);
+    if (!kind->server().promises_by_default && has_registers && !scenario.promises) continue;
+    const node::Promises& own = kind->server().promises;
+    weakest.fresh_reads &= own.fresh_reads;
+    weakest.fresh_set_reads &= own.fresh_set_reads;
+    weakest.survives_power_loss &= own.survives_power_loss;
+    weakest.survives_failover &= own.survives_failover;
+    weakest.writes_once &= own.writes_once;
+    weakest.isolation = std::max(weakest.isolation, own.isolation);
+    weakest.events = std::max(weakest.events, own.events);
+  }
+  return weakest;
+}
+
+}  // namespace scenario
