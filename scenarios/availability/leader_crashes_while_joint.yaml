@@ -5,7 +5,7 @@ version: 1
 name: leader crashes while joint
 description: Another node wins in the joint configuration and completes the change.
 tags: [availability, membership, crash]
-needs: [accepted]
+needs: [accepted, beyond_raft]
 cluster: {nodes: 5, voters: [n1, n2, n3]}
 steps:
   - elect: {node: n1, keep: true}

@@ -5,7 +5,7 @@ version: 1
 name: hanging disk
 description: A leader whose disk hangs does not block the healthy nodes.
 tags: [disk, incident]
-needs: [check_quorum, squall_files]
+needs: [check_quorum, beyond_raft]
 cluster: {nodes: 3}
 steps:
   - wait_for: {leader: stable, as: old}

@@ -12,7 +12,7 @@ steps:
   - transfer: n1
   - remove: n3
   - {fault: wipe, target: n3}
-  - restart: n3
+  - {only_if: {down: n3}, restart: n3}
   - add: {nodes: n3, as: learner}
   - agree: {nodes: 3}
   - promote: n3

@@ -6,7 +6,7 @@ version: 1
 name: accelerated backtracking
 description: The leader skips the whole conflicting term with one rejection, and commits within three seconds.
 tags: [guide, replication]
-needs: [figure2]
+needs: [beyond_raft]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

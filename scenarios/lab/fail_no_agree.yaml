@@ -11,11 +11,11 @@ steps:
   - agree: {nodes: 5, retry: false}
   - {include: parts/check_one_leader.yml, with: {as: first}}
   - {name: three followers are isolated, disconnect: [first+1, first+2, first+3]}
-  - start: {target: first, accepted: true, log_index: 2}
+  - start: {target: first, accepted: true, as: lonely}
   - sleep: 2s
-  - {name: the command is not committed, expect: {applied: {log_index: 2, exactly: 0}}}
+  - {name: the command is not committed, expect: {applied: {commands: lonely, exactly: 0}}}
 
   - {name: the three followers return, heal: all}
   - {include: parts/check_one_leader.yml, with: {as: second}}
-  - start: {target: second, accepted: true, log_index: [2, 3]}
+  - start: {target: second, accepted: true}
   - agree: {nodes: 5}

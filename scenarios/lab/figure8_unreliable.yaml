@@ -5,7 +5,7 @@
 version: 1
 name: figure8 unreliable
 tags: [lab, raft, part_c, partition, unreliable]
-needs: [accepted]
+needs: [accepted, reordering]
 include: parts/raft.yml
 cluster: {nodes: 5}
 steps:

@@ -17,6 +17,6 @@ steps:
 
   - {include: parts/check_one_leader.yml, with: {as: second}}
   - {name: both followers are isolated, disconnect: [second+1, second+2]}
-  - start: {target: second, accepted: true, log_index: 4}
+  - start: {target: second, accepted: true, as: lonely}
   - sleep: 2s
-  - {name: the command is not committed, expect: {applied: {log_index: 4, exactly: 0}}}
+  - {name: the command is not committed, expect: {applied: {commands: lonely, exactly: 0}}}

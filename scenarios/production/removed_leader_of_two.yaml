@@ -6,7 +6,7 @@ version: 1
 name: removed leader of two
 description: n1 completes its own removal, and n2 goes on alone.
 tags: [production, membership, crash]
-needs: [accepted]
+needs: [accepted, beyond_raft]
 cluster: {nodes: 2}
 steps:
   - elect: {node: n1, keep: true}

@@ -11,7 +11,8 @@ steps:
   - agree: {nodes: 3}
   - {fault: kill, target: n3}
   - put: {key: x, times: 25, at: [n1, n2]}
-  - {name: a server may keep old entries in memory, fault: kill, target: [n1, n2]}
+  - {name: a server may compact only now and then, sleep: 300ms}
+  - {name: or keep old entries in memory, fault: kill, target: [n1, n2]}
   - restart: [n1, n2]
   - agree: {nodes: 2}
   - {fault: hold, id: late, dst: n3, messages: [install_snapshot]}

@@ -82,14 +82,15 @@ const std::vector<KindNeed>& kind_needs() {
          return lists(k.evidence, "applied") || (k.has_wire() && k.takes_requests());
        },
        "reports no applied entries",
-       {"agree", "start", "submit", "applied", "applied_index", "commit_index"},
+       {"agree", "start", "submit", "applied", "applied_index", "commit_index", "only_if.accepted",
+        "unless.accepted"},
        false,
        {},
        "`wire` and `driver`"},
       {[](const NodeKind& k) { return lists(k.evidence, "applied"); },
        "reports no applied entries",
-       {"converged", "is=accepted", "only_if.accepted", "unless.accepted", "expect.accepted",
-        "wait_for.accepted", "when.accepted", "until.accepted"}},
+       {"converged", "is=accepted", "expect.accepted", "wait_for.accepted", "when.accepted",
+        "until.accepted"}},
       {[](const NodeKind& k) { return !k.has_clerks(); },
        "has clerks of its own, which choose the node and retry",
        {"agree", "start", "submit", "is=accepted", "retry=false", "session=false", "reads_from=any",
@@ -343,7 +344,8 @@ YamlNode to_refuse_of(YamlNode workload, const Scenario& scenario) {
 
 // The C header has no such call for a kind that answers clients itself.
 bool reports_acceptance(const NodeKind& kind) {
-  return kind.has_store() || (!kind.speaks.is_library() && lists(kind.evidence, "applied"));
+  return kind.has_store() || kind.has_wire() ||
+         (!kind.speaks.is_library() && lists(kind.evidence, "applied"));
 }
 
 // Empty if the kind meets the need. Any kind can have a time scale: squall measures it.
@@ -355,6 +357,7 @@ std::string_view lack_for(std::string_view need, const NodeKind& kind) {
   if (need == "reordering") return is_server ? "uses TCP, which keeps its messages in order" : "";
   if (need == "figure2")
     return is_server ? "may have extensions, such as CheckQuorum, that squall cannot turn off" : "";
+  if (need == "beyond_raft") return is_server ? "is held only to what Raft demands" : "";
   if (need == "squall_files")
     return is_server ? "has its own files and its own way to recover them" : "";
   if (need == "noop_on_election" && kind.has_wire()) return "";
