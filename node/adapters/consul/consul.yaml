@@ -23,11 +23,18 @@ files:
     performance { raft_multiplier = 1 }
     # Otherwise the leader removes a voter that a fault has stopped.
     autopilot { cleanup_dead_servers = false }
-    # These make snapshots common, also as a way to catch up.
-    raft_snapshot_interval = "2s"
-    raft_snapshot_threshold = 100
-    raft_trailing_logs = 100
-command: [consul, agent, "-config-file={config}/consul.hcl"]
+    raft_snapshot_interval = "500ms"
+# Snapshots are common, also as a way to catch up: after 100 entries, unless the scenario sets a
+# threshold of its own. With 0 or 10000 it has not.
+setup:
+  - - sh
+    - -c
+    - >-
+      case $0 in 0|10000) n=100;; *) n=$0;; esac;
+      printf 'raft_snapshot_threshold = %s\nraft_trailing_logs = %s\n' $n $n > "$1"
+    - "{snapshot_threshold}"
+    - "{config}/snapshots.hcl"
+command: [consul, agent, "-config-file={config}/consul.hcl", "-config-file={config}/snapshots.hcl"]
 ready: {text: Consul agent running}
 driver: [/usr/bin/python3, -SB, "{here}/consul_driver.py"]
 operations: [read, put, cas, append]
@@ -38,5 +45,6 @@ wire: {protocol: hashicorp, port: 8300, first_byte: 1, log_files: ["raft/raft.db
 options:
   WIRE=off: {wire: []}
 evidence: [leader, replicas]
+settings: [snapshot_threshold]
 ignores: [election_timeout, heartbeat_interval, check_quorum, trailing_entries]
 time_scale: 7

@@ -59,7 +59,7 @@ options:
   ADDS=plain: {promises: {writes: at_least_once, clocks: [jump, rate], leader_resigns: true}}
 data_files: [squall.db]
 # By itself the server takes no snapshot in its first ten minutes. The driver can ask for them.
-environment: {COMPACT_SECONDS: 0}
+environment: {COMPACT_SECONDS: 0, COMPACT_ENTRIES: "{snapshot_threshold}"}
 thresholds: {COMPACT_SECONDS: [2, 7]}
 actions:
   snapshot: {request: snapshot, weight: 3}
@@ -67,7 +67,7 @@ actions:
 final_check: [ovsdb-tool, check-cluster, "{states}/squall.db"]
 evidence: [leader, terms, replicas]
 serves: [members]
-settings: [election_timeout]
+settings: [election_timeout, snapshot_threshold]
 ignores: [heartbeat_interval, check_quorum, trailing_entries]
 time_scale: 4  # the server adds up to a second to each election timeout
 caveats:

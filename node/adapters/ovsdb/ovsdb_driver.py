@@ -28,6 +28,7 @@ LOCAL_READS = choice("READS", "fenced", "local") == "local"
 PLAIN_WRITES = choice("WRITES", "fenced", "plain") == "plain"
 PLAIN_ADDS = choice("ADDS", "fenced", "plain") == "plain"
 COMPACT_SECONDS = float(os.environ.get("COMPACT_SECONDS", 0))  # 0: never
+COMPACT_ENTRIES = int(os.environ.get("COMPACT_ENTRIES", 0))  # in the log; 0: no limit
 
 DATABASE = "squall"
 SAMPLE_ATTEMPTS = 3
@@ -126,6 +127,7 @@ class Ovsdb(Driver):
         self.database = Rpc(lambda: connect(self.address, 6641))
         self.control = Rpc(lambda: asyncio.open_unix_connection("control"))
         self.fence_names = (f"{self.name}.{number}" for number in itertools.count(time.time_ns()))
+        self.is_compacting = False
         if COMPACT_SECONDS > 0:
             spawn(self.keep_compacting())
 
@@ -135,7 +137,13 @@ class Ovsdb(Driver):
             await asyncio.sleep(COMPACT_SECONDS)
             with contextlib.suppress(*TROUBLE):
                 if (await self.status())["leader"] != self.name:
-                    await self.control.call("ovsdb-server/compact", DATABASE)
+                    await self.compact()
+
+    async def compact(self) -> None:
+        self.is_compacting = True
+        with contextlib.suppress(*TROUBLE):
+            await self.action("snapshot")
+        self.is_compacting = False
 
     async def transact(self, *operations: Json) -> list[Json]:
         results: list[Json] = await self.database.call("transact", DATABASE, *operations)
@@ -240,6 +248,10 @@ class Ovsdb(Driver):
     async def status(self) -> Json:
         text = await self.control.call("cluster/status", DATABASE)
         fields = dict(re.findall(r"^(\w+): (.*)$", text, re.MULTILINE))
+        first, end = json.loads(fields.get("Log", "[0, 0]"))
+        # A leader too, as an operator may ask: only its snapshots are sent to a follower.
+        if 0 < COMPACT_ENTRIES <= end - first and not self.is_compacting:
+            spawn(self.compact())
         names = {address: name for name, address in self.addresses.items()}
         servers = {server: names.get(address)
                    for server, address in re.findall(r"\((\w+) at tcp:([\d.]+):", text)}
