@@ -42,6 +42,13 @@ file(READ ${kind_file} kind_text)
 file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/include/scenario/default_kind.h
   CONTENT "constexpr const char* kDefaultKindFile = R\"yaml(${kind_text})yaml\";\n")
 
+# Nor does the fork server.
+set(script_file ${CMAKE_CURRENT_SOURCE_DIR}/cluster/scheduled/fork_server.py)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${script_file})
+file(READ ${script_file} script_text)
+file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/include/cluster/fork_server_script.h @ONLY
+  CONTENT "constexpr const char* kForkServerScript = R\"python(@script_text@)python\";\n")
+
 # The assembler embeds the page, unseen by the compiler and by ccache. A copy that is named after
 # its content makes both notice a change.
 file(SHA1 ${CMAKE_CURRENT_SOURCE_DIR}/report/page/dist/page.html digest)

@@ -279,7 +279,8 @@ void SimulatedCluster::on_boot(const queued::Boot& boot) {
     node::ServerSettings settings = server_settings(scenario_, node.id, node.incarnation);
     if (node.supervisor) {
       settings.seed ^= fork_seed_;
-      node.server = std::make_unique<ScheduledNode>(*node.supervisor, scenario_, settings, folder_);
+      node.server = std::make_unique<ScheduledNode>(*node.supervisor, fork_servers_, scenario_,
+                                                    settings, folder_);
       output = &node.server->start(node.clock(queue_.now));
       return;
     }

@@ -15,6 +15,7 @@
 
 #include "orchestrator/cluster/cluster.h"
 #include "orchestrator/cluster/interrupts.h"
+#include "orchestrator/cluster/scheduled/fork_server.h"
 #include "orchestrator/cluster/simulated_network.h"
 #include "orchestrator/cluster/simulated_node.h"
 #include "orchestrator/cluster/simulated_transport.h"
@@ -143,6 +144,7 @@ class SimulatedCluster : public Cluster {
   unsigned events_since_signal_check_ = 0;
   std::uint64_t fork_seed_ = 0;  // see reseed()
   SimulatedQueue queue_;
+  ForkServers fork_servers_;
   std::deque<Node> nodes_;
   const evidence::RunFolder folder_;
   evidence::MemoryLogs* memory_;  // if set, `folder_` is not used

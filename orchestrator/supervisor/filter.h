@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,9 @@ class Filter {
   // In a new child: installs the filter and sends its listener. Async-signal-safe. Returns false,
   // with errno, if that fails.
   bool enter() const noexcept;
+  // What another program needs to do the same.
+  std::span<const sock_filter> program() const { return program_; }
+  int sender() const { return sender_.get(); }
   // Readable when a child has sent its listener.
   int descriptor() const { return receiver_.get(); }
   std::optional<proxy::Descriptor> take_listener();

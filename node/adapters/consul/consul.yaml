@@ -36,7 +36,7 @@ setup:
     - "{config}/snapshots.hcl"
 command: [consul, agent, "-config-file={config}/consul.hcl", "-config-file={config}/snapshots.hcl"]
 ready: {text: Consul agent running}
-driver: [/usr/bin/python3, -SB, "{here}/consul_driver.py"]
+driver: [/usr/bin/python3, -SB, -Xsquall_preload, "{here}/consul_driver.py"]
 operations: [read, put, cas, append]
 workloads: [set]
 promises: {clocks: [jump, rate], leader_resigns: true}

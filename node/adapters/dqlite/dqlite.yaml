@@ -18,7 +18,7 @@ command:
   - --join={peers:{address}:9001}
 ready: {port: 9001}
 formed: [/usr/bin/python3, -SB, "{here}/dqlite_driver.py", formed, "{address}", "{nodes}"]
-driver: [/usr/bin/python3, -SB, "{here}/dqlite_driver.py"]
+driver: [/usr/bin/python3, -SB, -Xsquall_preload, "{here}/dqlite_driver.py"]
 operations: [read, put, cas, append]
 workloads: [set, transactions]
 promises: {clocks: [jump, rate]}

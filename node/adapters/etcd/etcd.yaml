@@ -39,7 +39,7 @@ join:
   - --snapshot-count={snapshot_threshold}
 left: the member has been permanently removed from the cluster
 ready: {port: 2379}
-driver: [/usr/bin/python3, -SB, "{here}/etcd_driver.py"]
+driver: [/usr/bin/python3, -SB, -Xsquall_preload, "{here}/etcd_driver.py"]
 operations: [read, put, cas, append, delete]
 watches: [any_revision, progress, slow_reads]
 workloads: [set, transactions, locks, watch]

@@ -20,7 +20,7 @@ command:
   - --cluster=nats://{address}:6222
   - --routes={peers:nats://{address}:6222}
 ready: {port: 4222}
-driver: [/usr/bin/python3, -SB, "{here}/nats_driver.py", "{state}"]
+driver: [/usr/bin/python3, -SB, -Xsquall_preload, "{here}/nats_driver.py", "{state}"]
 operations: [read, put, cas, append]
 workloads: [set, watch]
 watches: [slow_reads]

@@ -46,7 +46,7 @@ command:
   - --verbose=syslog:off
   - "{state}/squall.db"
 ready: {port: 6641}
-driver: [/usr/bin/python3, -SB, "{here}/ovsdb_driver.py", "{config}"]
+driver: [/usr/bin/python3, -SB, -Xsquall_preload, "{here}/ovsdb_driver.py", "{config}"]
 operations: [read, put, cas, append]
 # No locks: ovsdb's have no time limit and no token. No watch: a monitor may merge changes.
 workloads: [set, transactions]

@@ -40,7 +40,7 @@ processes:
     command: [redis-server, "{state}/sentinel.conf", --sentinel]
     ready: {port: 26379}
 formed: [/usr/bin/python3, -B, "{here}/redis_driver.py", formed, "{address}", "{nodes}"]
-driver: [/usr/bin/python3, -B, "{here}/redis_driver.py"]
+driver: [/usr/bin/python3, -B, -Xsquall_preload, "{here}/redis_driver.py"]
 operations: [read, put, cas, append]
 workloads: [set]
 # Replication is asynchronous, the log is synced once a second, and a deposed primary serves on.

@@ -63,7 +63,7 @@ command:
   - org.apache.zookeeper.server.quorum.QuorumPeerMain
   - "{config}/live.cfg"
 ready: {port: 2181, timeout: 60s, serves_within: 60s}
-driver: [/usr/bin/python3, -B, "{here}/zookeeper_driver.py", "{state}"]
+driver: [/usr/bin/python3, -B, -Xsquall_preload, "{here}/zookeeper_driver.py", "{state}"]
 operations: [read, put, cas, append]
 workloads: [set, transactions, locks, watch]
 promises: {stale: [read, read_set], events: at_most_once, clocks: [jump, rate]}

@@ -123,15 +123,6 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
     ::pause();
 }
 
-std::vector<std::string> deterministic_environment(const node::ChildPlan& child) {
-  node::Variables stated = child.environment;
-  stated.try_emplace("TMPDIR", kTemporaryFolder);
-  return node::environment_of(std::move(stated),
-                              node::inherited_from(node::exported_variables(), child.inherits,
-                                                   node::SessionVariables::dropped),
-                              child.inherits, child.home());
-}
-
 struct SpawnPlan {
   const node::ChildPlan& child;
   node::Executable program;
@@ -141,15 +132,8 @@ struct SpawnPlan {
 
 [[noreturn]] void become_scheduled_program(const SpawnPlan& plan) {
   const node::Executable& program = plan.program;
-  ::setpgid(0, 0);
-  node::reset_signals(node::SignalMask::empty);
   node::Stdio{plan.child.input, plan.child.output, plan.child.errors}.install();
-  // The limit of a trial's CPU time would end a server by a signal.
-  if (rlimit limit{}; ::getrlimit(RLIMIT_CPU, &limit) == 0) {
-    limit.rlim_cur = limit.rlim_max;
-    ::setrlimit(RLIMIT_CPU, &limit);
-  }
-  if (::personality(ADDR_NO_RANDOMIZE) < 0) program.exit_unexecuted(" at fixed addresses: ");
+  if (!prepare_deterministic_exec()) program.exit_unexecuted(" at fixed addresses: ");
   if (::chdir(plan.child.folder.c_str()) != 0) program.exit_unexecuted(" in its folder: ");
   if (plan.user && !plan.user->enter()) program.exit_unexecuted(" as another user: ");
   if (!plan.enter()) program.exit_unexecuted(" under the scheduler: ");
@@ -165,6 +149,26 @@ struct SpawnPlan {
 }
 
 }  // namespace
+
+std::vector<std::string> deterministic_environment(const node::ChildPlan& child) {
+  node::Variables stated = child.environment;
+  stated.try_emplace("TMPDIR", kTemporaryFolder);
+  return node::environment_of(std::move(stated),
+                              node::inherited_from(node::exported_variables(), child.inherits,
+                                                   node::SessionVariables::dropped),
+                              child.inherits, child.home());
+}
+
+bool prepare_deterministic_exec() noexcept {
+  ::setpgid(0, 0);
+  node::reset_signals(node::SignalMask::empty);
+  // The limit of a trial's CPU time would end a server by a signal.
+  if (rlimit limit{}; ::getrlimit(RLIMIT_CPU, &limit) == 0) {
+    limit.rlim_cur = limit.rlim_max;
+    ::setrlimit(RLIMIT_CPU, &limit);
+  }
+  return ::personality(ADDR_NO_RANDOMIZE) >= 0;
+}
 
 Sandbox::Sandbox(const Plan& plan) {
   const node::NamespaceSetup setup;

@@ -17,6 +17,11 @@ namespace cluster {
 // Where the programs find the folder with the state folders of the nodes.
 inline constexpr const char* kNodesInSandbox = "/dev/shm/squall/nodes";
 
+std::vector<std::string> deterministic_environment(const node::ChildPlan& child);
+// In a new child: its own process group, default signals and fixed addresses. Sets errno if it
+// fails.
+bool prepare_deterministic_exec() noexcept;
+
 // The functions throw HarnessError.
 class Sandbox {
  public:
@@ -39,6 +44,13 @@ class Sandbox {
   pid_t spawn(const node::ChildPlan& plan, const supervisor::SerialSupervisor::Enter& enter) const;
   // For a child of this process, after its fork. Only its own children get PIDs of the sandbox.
   bool enter_namespaces() const noexcept;
+  // What another program needs to do the same.
+  struct Entry {
+    int pidfd = -1;
+    int namespaces = 0;
+    int root = -1;
+  };
+  Entry entry() const { return {pidfd_.get(), namespaces_, root_.get()}; }
 
   // At the far end of the node's device.
   proxy::Descriptor packet_socket() const;

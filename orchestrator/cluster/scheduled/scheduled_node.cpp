@@ -69,12 +69,12 @@ std::unique_ptr<supervisor::SerialSupervisor> serial_supervisor_for(
       .syncs = log_syncs_of(scenario, folder, node)});
 }
 
-ScheduledNode::ScheduledNode(supervisor::SerialSupervisor& supervisor,
+ScheduledNode::ScheduledNode(supervisor::SerialSupervisor& supervisor, ForkServers& fork_servers,
                              const scenario::Scenario& scenario,
                              const node::ServerSettings& settings,
                              const evidence::RunFolder& folder)
     : supervisor_(supervisor),
-      site_(supervisor,
+      site_(supervisor, fork_servers,
             {settings.raft.self, scenario.cluster.nodes,
              made_state_folder(folder, settings.raft.self),
              kind_at(scenario, settings.raft.self).speaks.has_own_network, settings.incarnation,

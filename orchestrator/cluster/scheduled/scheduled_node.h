@@ -28,8 +28,9 @@ std::unique_ptr<supervisor::SerialSupervisor> serial_supervisor_for(
 // The functions throw HarnessError, and the host's exceptions.
 class ScheduledNode final : public node::Node {
  public:
-  ScheduledNode(supervisor::SerialSupervisor& supervisor, const scenario::Scenario& scenario,
-                const node::ServerSettings& settings, const evidence::RunFolder& folder);
+  ScheduledNode(supervisor::SerialSupervisor& supervisor, ForkServers& fork_servers,
+                const scenario::Scenario& scenario, const node::ServerSettings& settings,
+                const evidence::RunFolder& folder);
 
   node::Output& start(node::Instant now) override;
   node::Output& step(node::Instant now, node::Input&& input) override;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/cluster/scheduled/scheduled_site.h"
 
+#include <algorithm>
 #include <csignal>
 #include <utility>
 
@@ -54,9 +55,10 @@ class ScheduledChild final : public node::Child {
 
 }  // namespace
 
-ScheduledSite::ScheduledSite(supervisor::SerialSupervisor& supervisor, const Sandbox::Plan& plan,
-                             const std::filesystem::path& output)
+ScheduledSite::ScheduledSite(supervisor::SerialSupervisor& supervisor, ForkServers& fork_servers,
+                             const Sandbox::Plan& plan, const std::filesystem::path& output)
     : supervisor_(supervisor),
+      fork_servers_(fork_servers),
       nodes_folder_(plan.state.parent_path()),
       output_(output),
       sandbox_(plan) {}
@@ -71,8 +73,34 @@ std::unique_ptr<node::Child> ScheduledSite::start(const node::ChildPlan& plan) {
   const auto spawn = [&](const supervisor::SerialSupervisor::Enter& enter) {
     return sandbox_.spawn(inside, enter);
   };
-  return std::make_unique<ScheduledChild>(supervisor_, supervisor_.start(spawn, plan.output),
-                                          plan.command.at(0));
+  const std::optional<pid_t> forked = fork_preloaded(plan, inside);
+  const int program =
+      forked ? supervisor_.adopt(*forked, plan.output) : supervisor_.start(spawn, plan.output);
+  return std::make_unique<ScheduledChild>(supervisor_, program, plan.command.at(0));
+}
+
+std::optional<pid_t> ScheduledSite::fork_preloaded(const node::ChildPlan& plan,
+                                                   const node::ChildPlan& inside) {
+  const auto option = std::ranges::find(plan.command, kPreloadOption);
+  if (plan.command.end() - option < 2) return std::nullopt;
+  const std::string& script = option[1];
+  // A wrapper must run in the node, and a script in a node's folder may change with each start.
+  const bool is_plain = std::all_of(plan.command.begin() + 1, option,
+                                    [](const std::string& word) { return word.starts_with('-'); });
+  std::optional<pid_t> child;
+  if (is_plain && !plan.user && script.starts_with('/') && !script.starts_with(nodes_folder_)) {
+    const ForkServer::Words command(plan.command.begin(), option + 2);
+    // The server runs outside the sandbox, where the files of a kept run have their real paths.
+    node::ChildPlan outside = inside;
+    if (const auto path = plan.environment.find("PYTHONPATH"); path != plan.environment.end())
+      outside.environment[path->first] = path->second;
+    evidence::or_harness_error([&] {
+      const ForkServer& server = fork_servers_.try_emplace(command, command, outside).first->second;
+      child = server.spawn(inside, sandbox_, supervisor_.filter());
+    });
+  }
+  if (!child) proxy::diagnostics::info(fmt::format("{:?} cannot be preloaded", script));
+  return child;
 }
 
 std::string ScheduledSite::as_seen(std::string text) const {

@@ -6,6 +6,7 @@
 
 #include "node/hosts/binary/lifecycle/listeners.h"
 #include "node/hosts/site.h"
+#include "orchestrator/cluster/scheduled/fork_server.h"
 #include "orchestrator/cluster/scheduled/sandbox.h"
 
 namespace cluster {
@@ -13,8 +14,8 @@ namespace cluster {
 class ScheduledSite final : public node::Site {
  public:
   // `output` is the file for the node's stderr.
-  ScheduledSite(supervisor::SerialSupervisor& supervisor, const Sandbox::Plan& plan,
-                const std::filesystem::path& output);
+  ScheduledSite(supervisor::SerialSupervisor& supervisor, ForkServers& fork_servers,
+                const Sandbox::Plan& plan, const std::filesystem::path& output);
   ~ScheduledSite() override { supervisor_.halt(); }
   ScheduledSite(const ScheduledSite&) = delete;
 
@@ -31,7 +32,10 @@ class ScheduledSite final : public node::Site {
   const Sandbox& sandbox() const { return sandbox_; }
 
  private:
+  std::optional<pid_t> fork_preloaded(const node::ChildPlan& plan, const node::ChildPlan& inside);
+
   supervisor::SerialSupervisor& supervisor_;
+  ForkServers& fork_servers_;
   const std::string nodes_folder_;
   proxy::AppendFile output_;
   Sandbox sandbox_;

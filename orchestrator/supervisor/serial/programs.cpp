@@ -54,10 +54,10 @@ Programs::~Programs() {
   }
 }
 
-int Programs::add(pid_t pid, int output) {
+int Programs::add(pid_t pid, int output, Exec exec) {
   Program& program = programs_[++started_] = {pid};
   program.output = proxy::Descriptor(::fcntl(output, F_DUPFD_CLOEXEC, 0), "copy a descriptor");
-  program.family = tasks_.adopt(pid, started_);
+  program.family = tasks_.adopt(pid, started_, exec);
   tend(program);
   return started_;
 }

@@ -22,7 +22,7 @@ class Programs {
   Programs(const Programs&) = delete;
 
   // `pid` is a new child of this process.
-  int add(pid_t pid, int output);
+  int add(pid_t pid, int output, Exec exec);
   // SIGKILL is for all its processes. After SIGTERM, its orphans get one too.
   void signal(int program, int number);
   void kill_all();

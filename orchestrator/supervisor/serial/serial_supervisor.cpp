@@ -322,8 +322,16 @@ int SerialSupervisor::start(const std::function<pid_t(const Enter& enter)>& spaw
       ::syscall(SYS_getpid, 0, 0, 0, 0, 0, 0);  // the register would keep the mark for later calls
       return true;
     });
-    return session_->programs.add(pid, output);
+    return session_->programs.add(pid, output, Exec::ahead);
   });
+}
+
+int SerialSupervisor::adopt(pid_t child, int output) {
+  return supervising([&] { return session_->programs.add(child, output, Exec::behind); });
+}
+
+const Filter& SerialSupervisor::filter() const {
+  return machine_->filter;
 }
 
 void SerialSupervisor::signal(int program, int number) {

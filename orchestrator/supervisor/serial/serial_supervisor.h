@@ -22,6 +22,8 @@
 
 namespace supervisor {
 
+class Filter;
+
 struct SerialSettings {
   std::filesystem::path folder{};           // for the disk model; the supervisor creates it
   std::string alias{};                      // where the processes have that folder
@@ -65,6 +67,9 @@ class SerialSupervisor {
   // program keeps a copy of `output` until it is over.
   using Enter = std::function<bool()>;
   int start(const std::function<pid_t(const Enter& enter)>& spawn, int output);
+  // In place of start(), for a child that has had its exec, and that enters filter() by itself.
+  int adopt(pid_t child, int output);
+  const Filter& filter() const;
   void signal(int program, int number);
   void pause(int program, bool is_paused);
   struct End {

@@ -65,7 +65,7 @@ bool may_end_process(Syscall call) {
 
 }  // namespace
 
-Family* Tasks::adopt(pid_t pid, int number) {
+Family* Tasks::adopt(pid_t pid, int number, Exec exec) {
   const proxy::Descriptor pidfd = open_pidfd(pid);
   std::array<pollfd, 2> watched{{{filter_.descriptor(), POLLIN, 0}, {pidfd.get(), POLLIN, 0}}};
   if (!await_events(watched, kMaxKernelWaitMs))
@@ -76,7 +76,9 @@ Family* Tasks::adopt(pid_t pid, int number) {
   Family& family =
       families_.emplace_back(Family{number, {std::move(*listener), SignalTracer(filter_)}});
   running_ = {&add_thread(family, pid)};
+  Process& process = *running_.front()->process;
   await_calls(family);
+  if (exec == Exec::behind && !process.has_ended) after_exec(process);
   announce_trapped();
   return &family;
 }

@@ -100,6 +100,9 @@ struct Thread {
   std::optional<Parked> parked{};
 };
 
+// Of a new child, when it enters the filter.
+enum class Exec : bool { ahead, behind };
+
 // The functions throw HarnessError if a thread does not block, Unreachable and std::system_error.
 class Tasks {
  public:
@@ -114,7 +117,7 @@ class Tasks {
       : filter_(filter), unmodelled_(unmodelled), events_(std::move(events)) {}
 
   // `pid` is a new child that enters the filter. Returns null if it ends before that.
-  Family* adopt(pid_t pid, int number);
+  Family* adopt(pid_t pid, int number, Exec exec);
   // Precondition: its processes have ended.
   void forget(const Family& family);
 

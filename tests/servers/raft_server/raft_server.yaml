@@ -32,7 +32,7 @@ setup_to_join: [[test, -s, "{config}/../../founders.json"]]
 join: [raft_server, join, "{name}", "{address}", "{state}", "{config}/../../founders.json", "{config}/settings.json"]
 stop_removed: true
 ready: {port: 7001}
-driver: [/usr/bin/python3, -SB, "{here}/driver.py"]
+driver: [/usr/bin/python3, -SB, -Xsquall_preload, "{here}/driver.py"]
 operations: [read, put, cas, append]
 workloads: [set]
 promises: {clocks: [jump, rate], disk_model: posix, leader_resigns: true}

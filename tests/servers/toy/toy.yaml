@@ -13,7 +13,7 @@ command:
   - "{peers:{address}}"
 environment: {CONFIG: "{config}"}
 ready: {text: the toy is up}
-driver: [/usr/bin/python3, -SB, "{here}/driver.py"]
+driver: [/usr/bin/python3, -SB, -Xsquall_preload, "{here}/driver.py"]
 operations: [read, put, cas]
 workloads: [set, transactions, locks, watch]
 evidence: [leader]
