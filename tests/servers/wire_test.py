@@ -63,8 +63,11 @@ class MoreWire(WireCase):
     def test_decoding_changes_no_schedule(self):
         runs = []
         for port in (2380, 1):
-            self.simulate(PASS, self.rewired("etcd", protocol="etcd", port=port),
-                          "{fault: kill, target: leader}, sleep: 1s", LOAD,
+            # The messages save polls of the status, so this kind has none.
+            kind = self.folder / self.rewired("etcd", protocol="etcd", port=port)
+            kind.write_text(re.sub(r"(?m)^ *(evidence|serves|step_down):.*|, leader_resigns: true",
+                                   "", kind.read_text()))
+            self.simulate(PASS, kind.name, "{fault: kill, target: n1}, sleep: 1s", LOAD,
                           says="no Raft message passed the port" if port == 1 else "100%")
             runs.append(self.evidence("runs")[:2])
         self.assertEqual(*runs)

@@ -283,6 +283,10 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   // From the driver
 
   void on_driver_ready() override { lifecycle_.on_driver_ready(); }
+  bool skips_poll() override {
+    return wire_ && commands_.site().is_in_virtual_time() &&
+           wire_->role().skips_poll(status_.leader);
+  }
   void on_answer(FromNode answer) override { out_.replies.push_back(std::move(answer)); }
 
   void on_status(const DriverStatus& status) override {

@@ -48,14 +48,16 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
   proxy::Carried carried{.seq = packet.tcp->seq, .size = static_cast<std::uint16_t>(data.size())};
   if (news.snapshot_term) carried.add(label_of({WireType::install_snapshot, *news.snapshot_term}));
   const bool is_sent = packet.src == self_;
+  const raft::NodeId peer = is_sent ? packet.dst : packet.src;
   std::uint64_t number = news.earlier_messages;
   for (const WireMessage& message : news.messages) {
     if (is_sent && (message.acknowledges() || message.grants_vote())) look_for_log();
     carried.add(label_of(message));
+    role_.on_message(message, peer, is_sent);
     if (seen_.size() == kMaxUnreported) seen_.pop_front();
-    seen_.push_back(summary_of(message, is_sent ? packet.dst : packet.src, is_sent));
+    seen_.push_back(summary_of(message, peer, is_sent));
     proxy::JsonLine line = begin_line_("wire_message", squall::json_value(message.type));
-    line.field(is_sent ? "dst" : "src", node_name(is_sent ? packet.dst : packet.src));
+    line.field(is_sent ? "dst" : "src", node_name(peer));
     line.field("connection", news.connection).field("number", ++number).begin_object("message");
     append_fields(line, message);
     line.end_object().end_line();

@@ -7,6 +7,7 @@
 #include <deque>
 
 #include "node/hosts/binary/decoding/external_decoder.h"
+#include "node/hosts/binary/decoding/steady_role.h"
 #include "node/hosts/binary/decoding/wire_tap.h"
 #include "node/hosts/binary/lifecycle/server_commands.h"
 #include "node/process/sync_counter.h"
@@ -25,6 +26,7 @@ class WireLog {
   proxy::Carried on_packet(const Packet& packet, std::string_view bytes, raft::Time now);
   // The latest messages. The caller removes those that it has passed on.
   std::deque<WireSeen>& seen() { return seen_; }
+  SteadyRole& role() { return role_; }
   // Logs the syncs and bytes that are not logged yet. Call it at the node's start and stop.
   void flush();
 
@@ -43,6 +45,7 @@ class WireLog {
   std::optional<ExternalDecoder> external_;
   WireTap tap_;
   std::deque<WireSeen> seen_;
+  SteadyRole role_{self_};
   bool has_looked_for_log_ = false;
   std::uint64_t logged_syncs_ = 0;
   std::uint64_t decoded_ = 0;  // bytes since the last totals

@@ -109,8 +109,9 @@ void ClientDriver::ask_status() {
     if (awake_ - *status_asked_at_ < kDriverStatusTimeout) return;
     owner_.on_status({});
   }
-  status_asked_at_ = awake_;
   status_due_at_ = awake_ + status_interval_;
+  if (owner_.skips_poll()) return;
+  status_asked_at_ = awake_;
   send_line(protocol_.status());
 }
 

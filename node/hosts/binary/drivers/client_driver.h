@@ -18,6 +18,8 @@ class ClientDriver {
     virtual ~Owner() = default;
     virtual void log_printed(std::string_view text) = 0;
     virtual void on_driver_ready() = 0;
+    // Called whenever a poll of the status is due.
+    virtual bool skips_poll() = 0;
     // An empty status if the server has not answered in time.
     virtual void on_status(const DriverStatus& status) = 0;
     virtual void on_sampled(const DriverSample& sample) = 0;
