@@ -29,6 +29,7 @@ Interpreter::Interpreter(const scenario::Scenario& scenario, Origin origin)
     : scenario_(scenario),
       origin_(std::move(origin)),
       context_(scenario),
+      resources_(scenario.cluster.settings.raft.election_timeout_min),
       ready_timeout_(kReadyTimeout),
       forming_limit_(forming_limit(scenario)) {
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {

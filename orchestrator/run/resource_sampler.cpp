@@ -46,7 +46,9 @@ void ResourceSampler::look(const ClusterView& view, raft::Duration since_start,
       sample.incarnation = view.at(node).incarnation;
     }
     const raft::Duration took = meter.measure(std::span(samples_).subspan(first));
-    due_ = since_start + pause_after_sample(since_start, took);
+    constexpr int kSamplesOfShortRun = 20;
+    due_ = since_start + std::max(pause_after_sample(since_start, took),
+                                  std::min(election_timeout_, since_start / kSamplesOfShortRun));
     is_prepared_ = false;
   }
   if (since_start >= due_ - kShortestSamplePause && !std::exchange(is_prepared_, true))

@@ -30,12 +30,16 @@ raft::Duration pause_after_sample(raft::Duration since_start, raft::Duration too
 // Samples the nodes that are ready, from a second after the first step until the last step ends.
 class ResourceSampler {
  public:
+  // A slow server does less in a second, and its samples would take a third of a simulation.
+  explicit ResourceSampler(raft::Duration election_timeout) : election_timeout_(election_timeout) {}
+
   void on_event(const RunEvent& event, raft::Duration since_start);
   void on_history(std::span<const evidence::Operation> history);
   void look(const ClusterView& view, raft::Duration since_start, ResourceMeter& meter);
   const evidence::ResourceSamples& samples() const { return samples_; }
 
  private:
+  raft::Duration election_timeout_;
   evidence::ResourceSample load_;
   evidence::ResourceSamples samples_;
   raft::Duration due_ = raft::Duration::max();

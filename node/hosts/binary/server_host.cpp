@@ -83,7 +83,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   // In virtual time, status polls would take most of the CPU time of a slow server.
   raft::Duration status_interval() const {
     if (!commands_.site().is_in_virtual_time()) return kPulse;
-    return std::min<raft::Duration>(settings_.raft.election_timeout_min / 3, 10 * kPulse);
+    return std::min<raft::Duration>(settings_.raft.election_timeout_min / 3, 20 * kPulse);
   }
 
   // From the run
