@@ -4,11 +4,40 @@
 #include <algorithm>
 #include <charconv>
 #include <cstring>
+#include <map>
+#include <tuple>
 
 #include <fcntl.h>
 #include <unistd.h>
 
 namespace supervisor {
+namespace {
+
+// Nothing if the code cannot be read.
+std::optional<std::vector<std::uint64_t>> offsets_in_code(const Caller& caller,
+                                                          const Mapping& mapping,
+                                                          std::string_view wanted) {
+  constexpr std::uint64_t kSearched = 2 << 20;
+  constexpr std::uint64_t kChunk = 1 << 16;  // a buffer for all would cost a page fault per page
+  const std::uint64_t end = std::min(mapping.to - mapping.from, kSearched);
+  std::vector<std::uint64_t> offsets;
+  std::string text;
+  for (std::uint64_t from = 0; from < end; from += kChunk) {
+    text.resize(std::min(end - from, kChunk + wanted.size() - 1));
+    if (!caller.read(mapping.from + from, text.data(), text.size())) return std::nullopt;
+    // Most bytes of code are common, so a search for the first one would be slow.
+    const auto next = [&](std::size_t at) {
+      return static_cast<const char*>(
+          ::memmem(&text[at], text.size() - at, wanted.data(), wanted.size()));
+    };
+    for (const char* at = next(0); at != nullptr;
+         at = next(static_cast<std::size_t>(at - text.data()) + 1))
+      offsets.push_back(from + static_cast<std::uint64_t>(at - text.data()));
+  }
+  return offsets;
+}
+
+}  // namespace
 
 std::vector<Mapping> code_mappings(const Caller& caller) {
   std::vector<Mapping> mappings;
@@ -69,28 +98,25 @@ void ProcessCode::write(std::uint64_t address, std::string_view bytes) const {
 
 bool ProcessCode::replace(std::string_view file, std::string_view found,
                           std::string_view replacement) const {
-  constexpr std::uint64_t kSearched = 2 << 20;
-  constexpr std::uint64_t kChunk = 1 << 16;  // a buffer for all would cost a page fault per page
+  // Each restart would search the same program again.
+  using Search = std::tuple<std::string, std::uint64_t, std::uint64_t, std::string>;
+  thread_local std::map<Search, std::vector<std::uint64_t>> known;
   for (const Mapping& mapping : code_mappings(caller_)) {
     if (mapping.path.find(file) == std::string::npos) continue;
-    const std::uint64_t end = std::min(mapping.to, mapping.from + kSearched);
-    bool has_found = false;
-    std::string text;
-    for (std::uint64_t from = mapping.from; from < end; from += kChunk) {
-      text.resize(std::min(end - from, kChunk + found.size() - 1));
-      if (!caller_.read(from, text.data(), text.size())) break;
-      // Most bytes of code are common, so a search for the first one would be slow.
-      const auto next = [&](std::size_t at) {
-        return static_cast<const char*>(
-            ::memmem(&text[at], text.size() - at, found.data(), found.size()));
-      };
-      for (const char* at = next(0); at != nullptr;
-           at = next(static_cast<std::size_t>(at - text.data()) + 1)) {
-        write(from + static_cast<std::uint64_t>(at - text.data()), replacement);
-        has_found = true;
-      }
-    }
-    return has_found;
+    const auto is_there = [&](std::uint64_t offset) {
+      std::string text(found.size(), '\0');
+      return caller_.read(mapping.from + offset, text.data(), text.size()) && text == found;
+    };
+    const Search search(mapping.path, mapping.inode, mapping.to - mapping.from, found);
+    const auto entry = known.find(search);
+    const bool is_known = entry != known.end() && std::ranges::all_of(entry->second, is_there);
+    const std::optional offsets =
+        is_known ? entry->second : offsets_in_code(caller_, mapping, found);
+    if (!offsets) return false;
+    known.try_emplace(search, *offsets);
+    for (const std::uint64_t offset : *offsets)
+      write(mapping.from + offset, replacement);
+    return !offsets->empty();
   }
   return false;
 }
