@@ -119,6 +119,8 @@ void ServerFolder::empty_work() const {
 }
 
 std::vector<std::string> FollowedFile::new_lines() {
+  // Most servers never create the file, and a stream costs several times as much as this.
+  if (::access(path_.c_str(), F_OK) != 0) return {};
   std::ifstream file(path_);
   if (!file) return {};
   if (read_ > 0) {
