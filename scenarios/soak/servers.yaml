@@ -108,6 +108,12 @@ rules:
     - {fault: hold, messages: [install_snapshot], dst: $who, after: {one_of: [~, 1]}, duration: 2T}
     - sleep: 0.3T..1.5T
     - {fault: reset, target: $who}
+  _wait_if_unavailable:
+    - set: {rate: 40}
+    - mark: watched
+    - sleep: 2T
+    - set: {rate: 10}
+    - {unless: {gap: {since: watched, at_most: 0.5T}}, sleep: 34T}
   _slow_quorum:
     one_of:
       - {weight: 2, value: {fault: delay, latency: 0.03T..0.1T, duration: 5T}}
@@ -151,9 +157,13 @@ last:
                 - {only_if: {count: {of: followers, at_least: 3}}, remove: {nodes: weak+1, timeout: 10T}}
                 - $settle
           - {mark: away, nodes: {one_of: [leader, leader, leader, follower]}}
-          - one_of: [{with: $_kill, target: away}, {fault: pause, target: away}, {fault: partition, isolate: away}]
-          - {one_of: [~, [{sleep: 3T}, {transfer: {to: away, timeout: 1T}}]]}
-          - sleep: 36T
+          - one_of:
+              - [{one_of: [{with: $_kill, target: away}, {fault: pause, target: away}]}, {sleep: 3T}]
+              - [{fault: partition, isolate: away}, {sleep: 2T},
+                 {when: {leader: one, is_not: away, timeout: 5T}, sleep: 1T}, {only_if: {leader: two}, sleep: 20T}]
+          - {one_of: [~, {transfer: {to: away, timeout: 1T}}]}
+          # A cluster that serves again seldom stops later, so only a few seeds wait for that.
+          - {one_of: [{weight: 7, value: $_wait_if_unavailable}, {sleep: 36T}]}
       - weight: 2
         value:
           - {name: a_catch_up_is_broken_off, heal: all}
