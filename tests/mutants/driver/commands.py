@@ -6,7 +6,7 @@ import re
 import shlex
 import subprocess
 
-from . import pages, servers, table
+from . import motifs, pages, servers, table
 from .build import Build
 from .mutant import ROOT, TESTBED, UNSEEN, GalleryError, all_mutants, select
 from .trial import Bench, Judges, claims, scenario_file
@@ -179,6 +179,13 @@ def soak_servers(options):
         print(servers.row([f"`{mutant.name}`", servers.half_of(mutant), *cells]), flush=True)
         results.append((mutant, hunts))
     print("\n".join(["", *servers.shares(results, modes)]))
+    if options.motifs:
+        caught = {}
+        for mutant, hunts in results:
+            if catch := hunts[modes[0]].catch:
+                caught.setdefault(catch["motif"], []).append(mutant.name)
+        costs = motifs.costs(build.bin / "squall", options.motifs, seeds)
+        print("\n".join(["", *motifs.table(*costs, caught)]))
     return all(hunt.catch for _, hunts in results for hunt in hunts.values())
 
 

@@ -7,7 +7,9 @@ import hashlib
 import json
 import subprocess
 import tempfile
+from pathlib import Path
 
+from . import motifs
 from .mutant import ROOT, GalleryError
 
 PROGRAM = "raft_server"
@@ -36,7 +38,7 @@ class Hunt:
         notes = [f"{verdict}: {count}" for verdict, count in sorted(self.others.items())]
         if not self.catch:
             return [f"> {self.seeds}", "; ".join(notes)]
-        found = f"{', '.join(self.catch['rules'])} (seed {self.catch['seed']})"
+        found = "{} (seed {seed}, {motif})".format(", ".join(self.catch["rules"]), **self.catch)
         return [self.seeds, "; ".join([found, *notes])]
 
 
@@ -55,7 +57,7 @@ class Soaks:
                 hunt.seeds += 1
                 verdict = run["verdict"]
                 if verdict == "fail":
-                    control = self._soak(self.correct, [run["seed"]])[0]["verdict"]
+                    control = self._control(run["seed"])
                     if control == "pass":
                         hunt.catch = run
                         break
@@ -63,6 +65,10 @@ class Soaks:
                 if verdict != "pass":
                     hunt.others[verdict] += 1
         return hunt
+
+    @functools.cache
+    def _control(self, seed):
+        return self._soak(self.correct, [seed])[0]["verdict"]
 
     def scenario_outcome(self, programs, file):
         """The rules by which it catches the mutant, on a seed that the correct server passes."""
@@ -98,9 +104,12 @@ class Soaks:
             done = subprocess.run(
                 [self.correct / "squall", "soak", "--simulate", "--kind", kind, "--json",
                  "--seeds", f"{seeds[0]}..{seeds[-1]}", "--jobs", "1", "--no-shrink",
-                 "--keep", "never", "--out", out], capture_output=True, text=True)
-        lines = map(json.loads, done.stdout.splitlines())
-        runs = [line for line in lines if line["event"] == "soaked"]
+                 "--out", out], capture_output=True, text=True)
+            lines = map(json.loads, done.stdout.splitlines())
+            runs = [line for line in lines if line["event"] == "soaked"]
+            for run in runs:
+                if run["verdict"] == "fail":
+                    run["motif"] = motifs.motif_at_failure(Path(run["folder"]))
         if not runs or not 0 <= done.returncode <= HARNESS_ERROR:
             raise GalleryError(f"the soak ended with {done.returncode}: {done.stderr.strip()}")
         return runs
