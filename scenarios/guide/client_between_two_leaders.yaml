@@ -4,7 +4,7 @@
 # Fails with: quorum_of_half, match_index_is_next_index, answered_by_index_alone
 version: 1
 name: client between two leaders
-description: Alice's write is committed. Bob's is never acknowledged, and disappears.
+description: Alice's write is committed. Bob's is not acknowledged in its place.
 tags: [guide, partition, sessions]
 cluster: {nodes: 3, profile: figure2}
 steps:
@@ -19,4 +19,4 @@ steps:
   - heal: all
   - sleep: 300ms
   - get: {key: x, value: a}
-  - {get: {key: y, value: ""}, premise: true}
+  - {name: "the checks compare this with the answer to Bob, whose write a server may pass on", get: {key: y}}
