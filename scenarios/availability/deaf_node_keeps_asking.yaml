@@ -10,6 +10,8 @@ cluster: {nodes: 5, node_settings: {n5: {election_timeout: {min: 75ms, max: 140m
 steps:
   - elect: n1
   - agree: {nodes: 5}
-  - {fault: partition, isolate: n5, direction: to}
+  - {name: without its ACKs a TCP sender would fall silent too, fault: hold, dst: n5,
+     messages: [append_entries, pre_vote, pre_vote_reply, request_vote]}
   - {fault: kill, target: n1}
+  - {wait_for: {message: {src: n5, dst: n2, messages: [pre_vote]}}, premise: true}
   - put: {key: x, value: a, at: [n2, n3, n4]}

@@ -10,11 +10,11 @@ cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}
   - agree: {nodes: 3}
+  - {fault: loss, percent: 100, dst: n1, messages: [append_entries], entries: some}
   - {fault: partition, id: cut, isolate: n1}
   - put: {client: bob, key: x, value: b, at: n1, wait: false, retry: false, may_fail: true}
   - elect: {node: n2, keep: true}
   - agree: {nodes: 2}
-  - {fault: loss, percent: 100, dst: n1, messages: [append_entries], entries: some}
   - heal: cut
   - {wait_for: {role: follower, of: n1}, premise: true}
   - sleep: 300ms
