@@ -69,7 +69,8 @@ foreach(name default programs services blackbox servers)
 endforeach()
 # The scenarios with which a soak of servers may open. Each has three voters.
 set(openings_text "")
-foreach(name guide/conflict_removes_the_tail guide/longer_log_is_not_newer
+foreach(name guide/commit_up_to_the_last_new_entry guide/conflict_removes_the_tail
+    guide/longer_log_is_not_newer production/snapshot_over_a_conflicting_log
     production/read_at_a_new_leader production/restart_between_two_candidates
     production/tail_larger_than_a_message snapshots/power_loss_while_installing
     snapshots/transfer_is_broken_off)

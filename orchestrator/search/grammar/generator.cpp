@@ -318,13 +318,11 @@ class Generator {
   }
 
   bool add_opening() {
-    constexpr std::uint64_t kSeedsPerOpening = 3;
-    if (!may_open_ || nodes_ != 3 || raft::mix(plan_.frame + 3) % kSeedsPerOpening != 0)
-      return false;
-    Tree steps = draw_opening(plan_.motifs.front());
-    if (Words few = small_targets(); !is_within_limits(steps, few)) return false;
+    if (!may_open_ || nodes_ != 3) return false;
+    std::optional<Tree> steps = opening_of_turn(plan_.turn);
+    if (Words few = small_targets(); !steps || !is_within_limits(*steps, few)) return false;
     ++motifs_;
-    add(std::move(steps));
+    add(*std::move(steps));
     add(draw_steps(drawer_, grammar_.between));
     return true;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/search/grammar/openings.h"
 
-#include "raft/random.h"
+#include "raft/assert.h"
 
 namespace search {
 namespace {
@@ -30,9 +30,12 @@ void forgive(Tree& tree) {
 
 }  // namespace
 
-Tree draw_opening(std::uint64_t seed) {
+std::optional<Tree> opening_of_turn(std::uint64_t turn) {
+  constexpr std::uint64_t kTurns = 11;  // a prime, so that each opening meets each workload
   const std::vector<std::string_view> texts = opening_texts();
-  Tree file = opening_from(texts.at(raft::Random(seed).below(texts.size())));
+  RAFT_ASSERT(texts.size() < kTurns);
+  if (turn % kTurns >= texts.size()) return std::nullopt;
+  Tree file = opening_from(texts[turn % kTurns]);
   Tree steps =
       opening_from("[{clients: pause, name: ''}, heal: all, restart: all, clients: resume]");
   put(steps.children.front(), "name", free_text(text_at(file, "name")));

@@ -3,6 +3,7 @@
 // it has reached. Random faults alone hardly ever get there.
 #pragma once
 
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -13,7 +14,8 @@ namespace search {
 // CMake embeds them.
 std::vector<std::string_view> opening_texts();
 
-// The steps of one of these. None can fail, since a soak is judged by its checks alone.
-Tree draw_opening(std::uint64_t seed);
+// The steps of one of these. None can fail, since a soak is judged by its checks alone. Consecutive
+// seeds take them in turn, so that a short soak has each. Nothing for the turns without an opening.
+std::optional<Tree> opening_of_turn(std::uint64_t turn);
 
 }  // namespace search
