@@ -6,7 +6,7 @@ extends: blackbox
 let:
   # A server has fixed times of its own, such as those of its retries. Some end within an election
   # timeout only if that is long.
-  T: {one_of: [300ms, 300ms, 600ms]}
+  T: {one_of: [{weight: 6, value: 300ms}, 600ms]}
   # Only one node's disk fails, because a server may never start from it again.
   frail: {one_of: [n1, n2, n3]}
 
@@ -14,12 +14,14 @@ scenario:
   # A kind gets only those settings that its file lists.
   cluster:
     kind: etcd
+    # Five nodes cost twice as much.
+    nodes: {one_of: [{weight: 5, value: 3}, 5]}
     snapshot_threshold: {one_of: [~, {weight: 4, value: 5..15}, {weight: 2, value: 10..50}, 50..300]}
     pre_vote: {one_of: [{weight: 5, value: ~}, false]}
   # Operations take most of the processor time, so a low rate buys more faults.
   workload:
-    rate: {one_of: [25..60, 25..60, 100..250]}
-    value_size: {one_of: [{weight: 3, value: ~}, 500..16000]}
+    rate: {one_of: [{weight: 6, value: 25..60}, 100..250]}
+    value_size: {one_of: [{weight: 4, value: ~}, 500..16000]}
     with: {one_of: [{weight: 3, value: ~}, {through_proxy: true}]}
   finish: {timeout: 35T}
   promises: kind
@@ -109,7 +111,7 @@ rules:
     - sleep: 0.3T..1.5T
     - {fault: reset, target: $who}
   _wait_if_unavailable:
-    - set: {rate: 40}
+    - set: {rate: 60}
     - mark: watched
     - sleep: 2T
     - set: {rate: 10}
@@ -126,6 +128,15 @@ first:
       # Most calls change nothing that lasts. A sync makes one stage of the start durable.
       - while_starting: [{fault: power_loss, target: $frail, after: {call: {one_of: [sync, sync_folder]}, nth: 1..5}, timeout: 2T}]
   - $_await_service
+
+# Idle time is dear on a server, so the next motif usually begins as soon as the cluster serves.
+between:
+  - mark: struck
+  - {one_of: [{weight: 5, value: {sleep: 0.2T..0.7T}}, $settle]}
+  - repeat:
+      duration: 30T
+      until: {acknowledged: {by: all, since: struck, at_least: 3}}
+      steps: [{sleep: 0.1T}]
 
 # A later fault would repair what these look for. The other faults end before the grace period does,
 # so only a long absence shows a failover that never comes. Few requests suffice for that.
@@ -161,17 +172,19 @@ last:
               - [{one_of: [{with: $_kill, target: away}, {fault: pause, target: away}]}, {sleep: 3T}]
               - [{fault: partition, isolate: away}, {sleep: 2T},
                  {when: {leader: one, is_not: away, timeout: 5T}, sleep: 1T}, {only_if: {leader: two}, sleep: 20T}]
-          - {one_of: [~, {transfer: {to: away, timeout: 1T}}]}
-          # A cluster that serves again seldom stops later, so only a few seeds wait for that.
-          - {one_of: [{weight: 7, value: $_wait_if_unavailable}, {sleep: 36T}]}
+          - {one_of: [~, {weight: 3, value: {transfer: {to: away, timeout: 1T}}}]}
+          # A cluster that serves again seldom stops later, so only some seeds wait for that.
+          - {one_of: [{weight: 5, value: $_wait_if_unavailable}, {sleep: 36T}]}
       - weight: 2
         value:
           - {name: a_catch_up_is_broken_off, heal: all}
           - restart: all
           - $settle
           - {mark: lagging, nodes: follower}
-          - {with: $_kill, target: lagging, restart_after: 4T}
-          - sleep: 4T
+          - {with: $_kill, target: lagging, restart_after: 2T}
+          - set: {rate: 200}
+          - sleep: 2T
+          - set: {rate: 10}
           - {fault: hold, messages: [install_snapshot], dst: lagging, duration: 2T}
           - sleep: 0.5T..1.5T
           - {fault: reset, target: lagging}
@@ -254,7 +267,7 @@ motifs:
 
   # Any event that a fault provokes, any fault, and a node that has to do with the event.
   fault_at_an_event:
-    weight: 6
+    weight: 10
     let: {who: {one_of: [actor, actor, actor, actor+1, old]}}
     steps:
       - {mark: old, nodes: $victim}
@@ -269,7 +282,7 @@ motifs:
       - sleep: $a_while
 
   fault_within_a_recovery:
-    weight: 4
+    weight: 6
     let: {who: $node}
     steps:
       - {fault: {one_of: [kill, power_loss]}, target: $who, restart_after: 0ms}
@@ -279,7 +292,7 @@ motifs:
       - {one_of: [$settle, $_let_it_lead]}
 
   fault_while_catching_up:
-    weight: 30
+    weight: 20
     let: {who: $node, absence: 3T..6T}
     steps:
       - $_fall_behind
@@ -295,10 +308,10 @@ motifs:
 
   # A node must be able to start from each stage of its own snapshots and of its log's compaction.
   power_loss_while_compacting:
-    weight: 8
+    weight: 6
     let: {who: $node}
     steps:
-      - repeat: {times: 2..3, steps: [{with: $_while_replacing_a_file, target: $who}, {sleep: 0.5T..1T}]}
+      - repeat: {times: 1..2, steps: [{with: $_while_replacing_a_file, target: $who}, {sleep: 0.5T..1T}]}
       - {one_of: [$settle, $_let_it_lead]}
 
   # The leader's own copy completes a bare quorum, and its disk is slow. The backward nodes return
@@ -317,7 +330,7 @@ motifs:
   # A vote or an acknowledgement is a promise, which the next leader must keep from its first moment.
   strike_at_a_promise:
     only_for: clerks
-    weight: 14
+    weight: 18
     let: {who: {one_of: [old, old+1, followers]}}
     steps:
       - {mark: old, nodes: leader}
@@ -385,7 +398,7 @@ motifs:
   # What leaks with each fault shows only after many. The pauses let the measurements tell these
   # faults from the others.
   one_fault_many_times:
-    weight: 6
+    weight: 4
     let:
       who: $node
       again:
@@ -438,14 +451,16 @@ motifs:
   # A learner has the log, but its acknowledgements and votes must not count.
   learner_is_promoted:
     only_for: learners
-    weight: 16
+    weight: 14
     let: {who: {one_of: [old, $frail]}}
     steps:
       - remove: {nodes: $frail, timeout: 10T}
       - add: {nodes: $frail, as: learner, timeout: 12T}
       - $settle
       # Member lists are compared once the replicas have kept pace for some time.
+      - set: {rate: 10}
       - sleep: 12T
+      - set: {rate: $usual_rate}
       - {mark: old, nodes: leader}
       - {one_of: [{fault: partition, groups: [[old, $frail]], duration: 2T}, $_strike]}
       - sleep: 2T
@@ -474,7 +489,7 @@ motifs:
 
   change_while_a_node_is_away:
     only_for: members
-    weight: 3
+    weight: 2
     let: {who: {one_of: [weak, weak+1]}}
     steps:
       - {mark: weak, nodes: $frail}
@@ -488,13 +503,13 @@ motifs:
 
   maintenance:
     only_for: actions
-    weight: 12
+    weight: 6
     steps:
       - repeat: {times: 1..3, steps: [$_maintain, {sleep: 0.1T..1T}, $_maintain, {sleep: 0.1T..1T}, $_maintain]}
 
   fault_within_maintenance:
     only_for: actions
-    weight: 8
+    weight: 6
     let: {who: $node}
     steps:
       - {one_of: [~, $_maintain]}
@@ -569,7 +584,7 @@ motifs:
   # The date is set wrongly, and later right again. A lease must not notice either.
   date_is_set:
     only_for: clock_jump
-    weight: 7
+    weight: 4
     steps:
       - {fault: clock, target: {one_of: [leader, leader, follower, all]}, jump: {one_of: [-1h, -1m, 1m, 1h]}, duration: 4T..12T}
       - sleep: 2T..12T
