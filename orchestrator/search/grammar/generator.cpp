@@ -157,7 +157,7 @@ class Generator {
       add_upgrade();
     } else {
       // An opening takes the place of the first motif.
-      for (const std::uint64_t motif : std::span(plan_.motifs).subspan(add_opening() ? 1 : 0))
+      for (const std::uint64_t motif : std::span(plan_.motifs).subspan(add_opening(root) ? 1 : 0))
         add_motif(motif);
     }
     ++motifs_;
@@ -317,12 +317,15 @@ class Generator {
     steps_.children.push_back(loop_over(std::move(motifs)));
   }
 
-  bool add_opening() {
+  bool add_opening(Tree& root) {
     if (!may_open_ || nodes_ != 3) return false;
-    std::optional<Tree> steps = opening_of_turn(plan_.turn);
-    if (Words few = small_targets(); !steps || !is_within_limits(*steps, few)) return false;
+    std::optional<Opening> opening = opening_of_turn(plan_.turn);
+    if (Words few = small_targets(); !opening || !is_within_limits(opening->steps, few))
+      return false;
+    if (!opening->snapshot_threshold.empty())
+      put(entry(root, "cluster"), "snapshot_threshold", scalar(opening->snapshot_threshold));
     ++motifs_;
-    add(*std::move(steps));
+    add(std::move(opening->steps));
     add(draw_steps(drawer_, grammar_.between));
     return true;
   }

@@ -30,7 +30,7 @@ void forgive(Tree& tree) {
 
 }  // namespace
 
-std::optional<Tree> opening_of_turn(std::uint64_t turn) {
+std::optional<Opening> opening_of_turn(std::uint64_t turn) {
   constexpr std::uint64_t kTurns = 11;  // a prime, so that each opening meets each workload
   const std::vector<std::string_view> texts = opening_texts();
   RAFT_ASSERT(texts.size() < kTurns);
@@ -42,7 +42,7 @@ std::optional<Tree> opening_of_turn(std::uint64_t turn) {
   const std::vector<Tree>& own = entry(file, "steps").children;
   steps.children.insert(steps.children.begin() + 1, own.begin(), own.end());
   walk(steps, forgive);
-  return steps;
+  return Opening{std::move(steps), text_at(entry(file, "cluster"), "snapshot_threshold")};
 }
 
 }  // namespace search

@@ -14,8 +14,13 @@ namespace search {
 // CMake embeds them.
 std::vector<std::string_view> opening_texts();
 
-// The steps of one of these. None can fail, since a soak is judged by its checks alone. Consecutive
-// seeds take them in turn, so that a short soak has each. Nothing for the turns without an opening.
-std::optional<Tree> opening_of_turn(std::uint64_t turn);
+struct Opening {
+  Tree steps;                      // none can fail, since a soak is judged by its checks alone
+  std::string snapshot_threshold;  // empty if the steps need no snapshot
+};
+
+// Consecutive seeds take them in turn, so that a short soak has each. Nothing for the turns without
+// an opening.
+std::optional<Opening> opening_of_turn(std::uint64_t turn);
 
 }  // namespace search
