@@ -16,10 +16,13 @@ constexpr raft::Duration kLongestBackOff{80'000};
 using Phase = evidence::Operation::Phase;
 
 // A server whose election takes seconds would refuse each operation hundreds of times, which costs
-// more processor time than all its other work.
-raft::Duration longest_back_off(const ClientSettings& settings) {
+// more processor time than all its other work. One that rejects a value for its size would fill the
+// history with copies of it.
+raft::Duration longest_back_off(const ClientSettings& settings, const node::Operation& operation) {
+  constexpr std::int64_t kUsualBytes = 1 << 14;
   if (settings.sessions) return kLongestBackOff;
-  return std::clamp(settings.request_timeout / 10, kLongestBackOff, 8 * kLongestBackOff);
+  return std::clamp(settings.request_timeout / 10, kLongestBackOff, 8 * kLongestBackOff) *
+         (1 + std::ssize(operation.value) / kUsualBytes);
 }
 
 }  // namespace
@@ -69,7 +72,10 @@ void Client::send_request(raft::Time now, ClientOutput& out) {
     Conduct rest = conduct_;
     rest.first = target_;
     rest.give_up_after = give_up_at_ - now;
-    return invoke(operation_, now, out, std::move(rest));
+    const raft::Duration reached = back_off_;
+    invoke(operation_, now, out, std::move(rest));
+    if (!settings_.sessions) back_off_ = reached;
+    return;
   }
   if (!settings_.sessions && pending_attempts_ > 0 && !only_reads_) {
     return give_up(now, out);
@@ -102,7 +108,7 @@ void Client::back_off(raft::Time now) {
   redirects_ = 0;
   const auto half = static_cast<std::uint64_t>(back_off_.count() / 2);
   deadline_ = now + raft::Duration(static_cast<std::int64_t>(half + random_.below(half)));
-  back_off_ = std::min(2 * back_off_, longest_back_off(settings_));
+  back_off_ = std::min(2 * back_off_, longest_back_off(settings_, operation_));
 }
 
 void Client::on_reply(raft::NodeId from, const node::ClientReply& reply, raft::Time now,

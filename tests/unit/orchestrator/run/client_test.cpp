@@ -67,6 +67,23 @@ class ClientTest : public testing::Test {
   Time now_{1'000'000};
 };
 
+TEST_F(ClientTest, a_large_value_that_a_server_rejects_gets_few_copies) {
+  client_ = Client({.name = "c1",
+                    .nodes = 3,
+                    .request_timeout = kTimeout,
+                    .give_up_after = kGiveUp,
+                    .seed = 7,
+                    .sessions = false});
+  client_.invoke({node::OpKind::put, "k1", std::string(500'000, 'v'), {}}, now_, out_,
+                 {.session = false});
+  while (!client_.idle() && attempts() < 20) {
+    reply(asked(), error(ClientError::indefinite, {}, client_.request()));
+    wake();
+  }
+  EXPECT_TRUE(client_.idle());
+  EXPECT_GT(client_.request(), 5U);
+}
+
 // The network may have repeated the request: the copy can take effect after the refusal.
 TEST_F(ClientTest, behind_a_proxy_no_operation_is_certain_to_fail) {
   for (const bool through_proxy : {false, true}) {
