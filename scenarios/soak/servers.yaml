@@ -79,6 +79,17 @@ rules:
       - {fault: hold, with: {one_of: [{src: $who}, {dst: $who}]}, duration: $a_while}
       - {fault: reset, target: $who}
       - {fault: slow_disk, target: $who, calls: sync, latency: 0.2T..1T, duration: $a_while}
+  # Just long enough for an election timer to fire, so that the next one meets its consequences.
+  _moment: 0.6T..1.2T
+  _jab:
+    - one_of:
+        - {with: {one_of: [$_kill, {fault: power_loss}]}, target: {one_of: [leader, $node]}, restart_after: 0ms}
+        - {fault: pause, target: $node, duration: $_moment}
+        - {weight: 2, value: {fault: partition, isolate: {one_of: [leader, $node]}, direction: {one_of: [both, to, from]}, duration: $_moment}}
+        - {weight: 3, value: {fault: hold, with: {one_of: [{src: $node}, {dst: $node}]}, duration: $_moment}}
+        - {fault: reset, target: $node}
+    - sleep: 0.1T..0.6T
+  _jabs: [$_jab, $_jab, $_jab, $_jab]
   # A node's damage shows once it leads. So the other followers fall behind, and the leader is cut
   # off. Needs the variable `who`.
   _let_it_lead:
@@ -385,6 +396,12 @@ motifs:
       - {fault: hold, src: {of: all, except: [old, old+2]}, dst: old, duration: 0.4T}
       - put: {with: $_once, client: writer, at: old}
       - set: {rate: $usual_rate}
+
+  # Most motifs wait for the cluster to recover. Here each fault strikes within the elections and
+  # repairs that the earlier ones have caused.
+  flurry:
+    weight: 60
+    steps: [$_jabs, $_jabs, $_jabs, $_jabs, {sleep: 1T}]
 
   burst_during_a_fault:
     weight: 4
