@@ -258,8 +258,11 @@ void explain_failure(std::string_view advice, const FinishedRun& run, const Witn
 // Any other run keeps its verdict if its traffic is not decoded.
 void demand_decoding(FinishedRun& run) {
   const checks::WireCoverage& wire = run.result.operations.wire;
-  if (run.exit_code != kPass || (wire.messages > 0 && wire.undecoded == 0)) return;
+  const bool has_other_cause =
+      run.exit_code != kPass && (run.exit_code != kUnknown || wire.undecoded == 0);
+  if (has_other_cause || (wire.messages > 0 && wire.undecoded == 0)) return;
   run.exit_code = kUnknown;
+  run.reason.check.clear();
   run.error = wire.text();
 }
 
