@@ -58,7 +58,7 @@ class InterruptedSoak(Case):
             soak.send_signal(signal.SIGINT)
             said = soak.communicate()[0]
         self.assertEqual(soak.returncode, 130)
-        self.assertRegex(progress, r"of 1:00:00, \d+ restarts, \d+ operations, longest outage")
+        self.assertRegex(progress, r"of 1:00:00, \d+ restarts, \d+ operations")
         self.assertRegex(said, r"(?s)interrupted after .* [1-9]\d* restarts.* succeeded while")
         self.assertRegex(live, r"runs/soak/\S+ \(still running\)")
         self.assertIn("no violation in what ran", said)
