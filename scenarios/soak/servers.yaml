@@ -468,16 +468,14 @@ motifs:
   # A learner has the log, but its acknowledgements and votes must not count.
   learner_is_promoted:
     only_for: learners
-    weight: 14
+    weight: 20
     let: {who: {one_of: [old, $frail]}}
     steps:
       - remove: {nodes: $frail, timeout: 10T}
       - add: {nodes: $frail, as: learner, timeout: 12T}
       - $settle
       # Member lists are compared once the replicas have kept pace for some time.
-      - set: {rate: 10}
       - sleep: 12T
-      - set: {rate: $usual_rate}
       - {mark: old, nodes: leader}
       - {one_of: [{fault: partition, groups: [[old, $frail]], duration: 2T}, $_strike]}
       - sleep: 2T
