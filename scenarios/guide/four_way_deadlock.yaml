@@ -6,7 +6,7 @@ version: 1
 name: four way deadlock
 description: Under load every node goes on applying entries and answering clients.
 tags: [guide, sessions]
-needs: [reads]
+needs: [speed]
 cluster: {nodes: 3}
 workload: {clients: 32, rate: 1000, reads_from: any, mix: {read: 60, put: 40}}
 steps:
@@ -16,6 +16,4 @@ steps:
   - heal: one_late
   - {fault: clog, stall: 5ms, dst: first+2}
   - sleep: 700ms
-  - get: {key: x, at: n1}
-  - get: {key: x, at: n2}
-  - get: {key: x, at: n3}
+  - agree: {nodes: 3}

@@ -6,7 +6,7 @@ version: 1
 name: snapshot matches its index
 description: All nodes have the same state after they restart from their snapshots.
 tags: [guide, snapshot]
-needs: [snapshot_threshold, reads]
+needs: [snapshot_threshold]
 cluster: {nodes: 3, snapshot_threshold: 3}
 workload: {clients: 8, rate: 200, keys: 2, reads_from: any, mix: {append: 80, read: 20}}
 steps:

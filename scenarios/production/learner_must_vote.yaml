@@ -6,13 +6,14 @@ version: 1
 name: learner must vote
 description: n3 votes, n2 wins, and n3 learns of its promotion.
 tags: [production, membership, crash]
-cluster: {nodes: 3, learners: [n3]}
+cluster: {nodes: 3, voters: [n1, n2]}
 steps:
   - elect: n1
+  - {add: {nodes: n3, as: learner}, premise: true}
   - agree: {nodes: 3}
   - {fault: partition, id: cut, isolate: n3}
-  - promote: n3
+  - {promote: n3, premise: true}
   - {fault: kill, target: n1}
   - heal: cut
   - put: {key: x, value: a}
-  - expect: {voters: [n1, n2, n3]}
+  - wait_for: {voters: [n1, n2, n3]}
