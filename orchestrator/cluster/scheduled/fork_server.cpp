@@ -106,6 +106,9 @@ std::optional<pid_t> ForkServer::spawn(const node::ChildPlan& plan, const Sandbo
   if (!node::read_message(reports.reader.get(), &helper, sizeof helper)) return std::nullopt;
   node::await_exit(helper);
   if (!node::read_message(reports.reader.get(), &child, sizeof child)) return std::nullopt;
+  // The server closes this pipe last. Until then it has the child's streams open, and their EOF
+  // would depend on real time.
+  node::read_message(reports.reader.get(), &helper, sizeof helper);
   return child;
 }
 
