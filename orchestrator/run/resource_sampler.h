@@ -30,7 +30,7 @@ raft::Duration pause_after_sample(raft::Duration since_start, raft::Duration too
 // Samples the nodes that are ready, from a second after the first step until the last step ends.
 class ResourceSampler {
  public:
-  // A slow server does less in a second, and its samples would take a third of a simulation.
+  // A slow server does less in a second, and sampling would take much of squall's CPU time.
   explicit ResourceSampler(raft::Duration election_timeout) : election_timeout_(election_timeout) {}
 
   void on_event(const RunEvent& event, raft::Duration since_start);

@@ -140,7 +140,7 @@ first:
       - while_starting: [{fault: power_loss, target: $frail, after: {call: {one_of: [sync, sync_folder]}, nth: 1..5}, timeout: 2T}]
   - $_await_service
 
-# Idle time is dear on a server, so the next motif usually begins as soon as the cluster serves.
+# Idle time is expensive on a server, so the next motif usually begins as soon as the cluster serves.
 between:
   - mark: struck
   - {one_of: [{weight: 5, value: {sleep: 0.2T..0.7T}}, $settle]}

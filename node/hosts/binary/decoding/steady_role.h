@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides from a server's own messages that a poll of its status would show nothing new. Such polls
-// would take half of the CPU time of an idle cluster.
+// would take much of the CPU time of an idle cluster.
 //
 // A leader that still replicates has not resigned, and a follower that still answers it knows no
-// other. Silence confirms nothing, so a server that is cut off or has stepped down is polled at
-// once.
+// other. Silence confirms nothing, so a server that stops doing either is polled at once.
 #pragma once
 
 #include <utility>
