@@ -1,16 +1,22 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: Apache-2.0
-"""Measures fixed scenarios on simulated servers, in turn with this build and the built checkout
-of a release: the CPU time, and the shares of server, driver and squall in it."""
+"""Measures fixed scenarios on simulated servers, with this build and the built checkout of a
+release: the CPU time, and the shares of server, driver and squall in it.
+
+The speed of a virtual CPU varies by a fifth from one second to the next. So the two builds run at
+once on one core, where that affects them alike."""
 import argparse
 import json
+import os
 import statistics
 import subprocess
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 
-from virtual_time import COSTS, ROOT, processor_seconds, runs_by_seed
+from virtual_time import COSTS, ROOT, runs_by_seed
 
 # No cas: a bug of NATS 2.9 would end the run early.
 LOAD = {"clients": 8, "rate": 200, "mix": {"read": 50, "put": 50}}
@@ -20,11 +26,31 @@ FIXED = {"idle": {"steps": [{"sleep": "20s"}]},
          "restarts": {"steps": [{"repeat": {"times": 10, "steps": RESTART}}]}}
 
 
+def timed(*command):
+    """The exit code, the output and the CPU seconds."""
+    with subprocess.Popen(command, text=True, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT) as process:
+        output = process.stdout.read()
+        _, status, usage = os.wait4(process.pid, 0)
+    if not 0 <= (code := os.waitstatus_to_exitcode(status)) <= 2:
+        sys.exit(output)
+    return code, output, usage.ru_utime + usage.ru_stime
+
+
+def side_by_side(builds, work, **arguments):
+    with ThreadPoolExecutor() as pool:
+        return list(pool.map(partial(work, **arguments), builds))
+
+
 def soak(squall, kind, seeds, out):
-    subprocess.run([squall, "soak", "--simulate", "--kind", kind, "--seeds", str(seeds),
-                    "--keep-going", "--no-shrink", "--keep", "always", "--out", out],
-                   capture_output=True)
-    return runs_by_seed(out).values()
+    *_, seconds = timed(squall, "soak", "--simulate", "--kind", kind, "--seeds", seeds, "--jobs",
+                        "1", "--keep-going", "--no-shrink", "--keep", "always", "--out", out)
+    return runs_by_seed(out).values(), seconds
+
+
+def own_raft(squall, seeds):
+    with tempfile.TemporaryDirectory() as out:
+        return timed(squall, "soak", "--simulate", "--seeds", seeds, "--jobs", "1", "--out", out)[2]
 
 
 def scenarios(release, kind, seeds, folder):
@@ -33,22 +59,17 @@ def scenarios(release, kind, seeds, folder):
         file.write_text(json.dumps({"version": 1, "name": name, "cluster": {"nodes": 3}, **parts}))
         yield name, [file]
     yield "the release's seeds", [
-        run / "scenario.yaml" for run in soak(release, kind, seeds, folder)]
+        run / "scenario.yaml" for run in soak(release, kind, seeds, folder)[0]]
 
 
 def measure(squall, kind, file):
     """The CPU seconds in all, of the servers and of the drivers. None if it did not pass."""
     with tempfile.TemporaryDirectory() as out:
-        before = processor_seconds()
-        done = subprocess.run([squall, "run", "--simulate", "--kind", kind, file, "--out", out,
-                               "--log-level", "info"], text=True, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT)
-        in_all = processor_seconds() - before
-    if done.returncode > 2:
-        sys.exit(done.stdout)
-    parts = [sum(int(ms) for name, ms, _ in COSTS.findall(done.stdout)
+        code, output, in_all = timed(squall, "run", "--simulate", "--kind", kind, file, "--out",
+                                     out, "--log-level", "info")
+    parts = [sum(int(ms) for name, ms, _ in COSTS.findall(output)
                  if ("python" in name) == is_driver) / 1000 for is_driver in (False, True)]
-    return (in_all, *parts) if done.returncode == 0 else None
+    return (in_all, *parts) if code == 0 else None
 
 
 def effective_faults(run):
@@ -66,10 +87,8 @@ def effective_faults(run):
 
 def faults_per_minute(squall, kind, seeds):
     with tempfile.TemporaryDirectory() as out:
-        before = processor_seconds()
-        runs = soak(squall, kind, seeds, Path(out))
-        minutes = (processor_seconds() - before) / 60
-        return sum(map(effective_faults, runs)) / minutes
+        runs, seconds = soak(squall, kind, seeds, Path(out))
+        return 60 * sum(map(effective_faults, runs)) / seconds
 
 
 def cells(in_all, server, driver):
@@ -81,24 +100,27 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("checkout", type=Path)
     parser.add_argument("kinds", nargs="*", default=["etcd", "nats"])
-    parser.add_argument("--seeds", type=int, default=4)
+    parser.add_argument("--seeds", default="1..4")
     parser.add_argument("--faults", action="store_true",
                         help="instead, count the faults per CPU-minute of each default soak")
     options = parser.parse_args()
     builds = [root.resolve() / "build/bin/squall" for root in (options.checkout, ROOT)]
+    os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
     if options.faults:
         for kind in options.kinds:
-            old, new = (faults_per_minute(build, kind, options.seeds) for build in builds)
+            old, new = side_by_side(builds, faults_per_minute, kind=kind, seeds=options.seeds)
             print(f"{kind}, faults per CPU-minute: {old:.1f} and {new:.1f}, ratio {new / old:.2f}")
         return
 
     print("| kind | scenario | release: CPU s | server / driver / squall | this build: CPU s "
           "| server / driver / squall | speed |\n|---|---|--:|--:|--:|--:|--:|")
+    old, new = side_by_side(builds, own_raft, seeds="1..300")
+    print(f"| squall | 300 seeds | {old:.1f} | | {new:.1f} | | {old / new:.2f} |")
     for kind in options.kinds:
         ratios = []
         with tempfile.TemporaryDirectory() as folder:
             for name, files in scenarios(builds[0], kind, options.seeds, Path(folder)):
-                pairs = [[measure(build, kind, file) for build in builds] for file in files]
+                pairs = [side_by_side(builds, measure, kind=kind, file=file) for file in files]
                 # A run that fails may end early, and would not have done the same work.
                 if not (passed := list(filter(all, pairs))):
                     print(f"| {kind} | {name}: no run passed with both builds | | | | | |")
