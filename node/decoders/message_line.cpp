@@ -89,8 +89,9 @@ WireEntry read_entry_object(const nlohmann::json& json) {
 
 WireMessage read_message_line(std::string_view line) {
   const auto json = nlohmann::json::parse(line, nullptr, /*allow_exceptions=*/false);
-  const LineObject object(json, {"type", "term", "log_index", "log_term", "commit_index", "success",
-                                 "entries", "voters", "read", "sender_id", "error"});
+  const LineObject object(
+      json, {"type", "term", "log_index", "log_term", "commit_index", "success", "entries",
+             "voters", "read", "sender_id", "group", "voter_ids", "ends_log", "error"});
   if (const auto error = object.get<std::string>("error", "a string"))
     throw Undecodable("the decoder says: " + error->substr(0, 200));
   WireMessage message{.type = object.word<WireType>("type"),
@@ -101,7 +102,13 @@ WireMessage read_message_line(std::string_view line) {
                       .success = object.get<bool>("success", "true or false"),
                       .voters = object.nodes("voters"),
                       .read = object.text("read"),
-                      .sender_id = object.text("sender_id")};
+                      .sender_id = object.text("sender_id"),
+                      .group = object.text("group"),
+                      .ends_log = object.get<bool>("ends_log", "true or false") == true};
+  for (const nlohmann::json& id : object.list("voter_ids")) {
+    if (!id.is_string()) throw std::invalid_argument("'voter_ids' must list strings");
+    message.voter_ids.push_back(id);
+  }
   for (const nlohmann::json& entry : object.list("entries"))
     message.entries.push_back(read_entry_object(entry));
   if (message.is_append() && json.contains("entries"))

@@ -203,6 +203,7 @@ std::string encode_one(const WireSeen& seen) {
       .field("last_index", seen.last_index.value)
       .field("last_term", seen.last_term.value)
       .field("commit_index", seen.commit_index.value)
+      .field("group", seen.group)
       .finish();
 }
 
@@ -494,7 +495,8 @@ FromNode read_from_node(Reader& in) {
                     {in.number("term")},
                     {in.number("last_index")},
                     {in.number("last_term")},
-                    {in.number("commit_index")}};
+                    {in.number("commit_index")},
+                    in.text("group")};
   }
   if (type == "logged") return Logged{in.text("event"), in.has("text") ? in.text("text") : ""};
   in.fail("unknown type");

@@ -327,6 +327,7 @@ struct WireSeen {
   raft::Index last_index;  // of its entries, or else the one that it names
   raft::Term last_term;
   raft::Index commit_index;
+  std::string group{};
 };
 
 struct Go {};

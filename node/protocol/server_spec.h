@@ -76,6 +76,7 @@ struct WireSpec {
   ServerProcess::Command decoder{};  // in place of a built-in protocol
   int first_byte = -1;  // by which a client chooses Raft, on a port with several protocols
   std::vector<std::string> log_files{};  // patterns
+  std::string main_group = "*";          // a pattern for the groups of which scenarios speak
 
   friend bool operator==(const WireSpec&, const WireSpec&) = default;
 };

@@ -28,6 +28,14 @@ void append_fields(proxy::JsonLine& line, const WireMessage& message) {
   if (message.success) line.field("success", *message.success);
   if (!message.read.empty()) line.field("read", message.read);
   if (!message.sender_id.empty()) line.field("sender_id", message.sender_id);
+  if (!message.group.empty()) line.field("group", message.group);
+  if (message.ends_log) line.field("ends_log", true);
+  if (!message.voter_ids.empty()) {
+    line.begin_array("voter_ids");
+    for (const std::string& id : message.voter_ids)
+      line.element(id);
+    line.end_array();
+  }
   append_node_names(line, "voters", message.voters);
   if (message.entries.empty()) return;
   line.begin_array("entries");
@@ -44,6 +52,7 @@ void append_fields(proxy::JsonLine& line, const WireMessage& message) {
 
 std::string text_of(const WireMessage& message) {
   std::vector<std::string> parts;
+  if (!message.group.empty()) parts.push_back("group " + message.group);
   if (message.term != 0) parts.push_back(fmt::format("term {}", message.term));
   const bool is_vote =
       message.type == WireType::request_vote_reply || message.type == WireType::pre_vote_reply;

@@ -65,9 +65,12 @@ struct WireMessage {
   std::optional<std::uint64_t> commit_index{};
   std::optional<bool> success{};  // of a reply
   std::vector<WireEntry> entries{};
-  std::vector<raft::NodeId> voters{};  // of a snapshot
-  std::string read{};                  // the id of the read that it asks for, confirms or answers
-  std::string sender_id{};             // as in WireEntry::member
+  std::vector<raft::NodeId> voters{};    // as of `log_index`
+  std::string read{};                    // the id of the read that it asks for, confirms or answers
+  std::string sender_id{};               // as in WireEntry::member
+  std::string group{};                   // of a server that runs several
+  std::vector<std::string> voter_ids{};  // in place of `voters`
+  bool ends_log = false;  // of a rejection: `log_index` and `log_term` are the sender's last entry
 
   bool is_append() const { return type == WireType::append_entries || type == WireType::heartbeat; }
   // Only the leader of its term sends it, to replicate its log.

@@ -22,13 +22,16 @@ node::WireEntry wire_entry(Fields& f) {
 node::WireMessage wire_message(Fields&& f) {
   node::WireMessage message{.term = f.number("term"),
                             .read = text_if_any(f, "read"),
-                            .sender_id = text_if_any(f, "sender_id")};
+                            .sender_id = text_if_any(f, "sender_id"),
+                            .group = text_if_any(f, "group"),
+                            .ends_log = f.has("ends_log") && f.flag("ends_log")};
   squall::read_value(f, "type", message.type);
   if (f.has("log_index")) message.log_index = f.number("log_index");
   if (f.has("log_term")) message.log_term = f.number("log_term");
   if (f.has("commit_index")) message.commit_index = f.number("commit_index");
   if (f.has("success")) message.success = f.flag("success");
   if (f.has("voters")) message.voters = f.nodes("voters");
+  if (f.has("voter_ids")) message.voter_ids = f.texts("voter_ids");
   if (!f.has("entries")) return message;
   for (json::JsonValue element = f.array("entries").first(); element; element = element.next()) {
     Fields entry(element);

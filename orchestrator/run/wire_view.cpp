@@ -56,7 +56,8 @@ void WireView::Server::on_received(const node::WireMessage& type, const node::Wi
 }
 
 void WireView::on_message(raft::NodeId node, const node::WireSeen& seen) {
-  if (seen.type >= words_of(WireType{}).size()) return;
+  if (!group_) group_ = seen.group;
+  if (seen.group != group_ || seen.type >= words_of(WireType{}).size()) return;
   const node::WireMessage type{static_cast<WireType>(seen.type)};
   Server& server = servers_[node];
   seen.is_sent ? server.on_sent(node, type, seen) : server.on_received(type, seen);

@@ -55,6 +55,7 @@ class WireView {
   };
 
   bool has_driver_terms_;
+  std::optional<std::string> group_;  // the first one that has spoken
   std::map<raft::NodeId, Server> servers_;
   std::map<std::pair<proxy::MessageType, proxy::MessageKind>, proxy::Outcomes> counts_;
 };

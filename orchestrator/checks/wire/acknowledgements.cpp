@@ -27,7 +27,7 @@ class Acknowledgements final : public WireCheck {
 
   void on_step(const Step& step) override {
     const node::WireMessage& message = step.message;
-    Follower& follower = followers_[&step.server];
+    Follower& follower = followers_.of(step);
     if (std::exchange(follower.syncs, step.server.syncs) != step.server.syncs)
       follower.unsynced.clear();
     if (!step.wire.is_sent && message.replicates()) on_request(step, follower);
@@ -62,7 +62,7 @@ class Acknowledgements final : public WireCheck {
     });
   }
 
-  std::map<const Server*, Follower> followers_;
+  Known<kOfServer, Follower> followers_;
 };
 
 }  // namespace

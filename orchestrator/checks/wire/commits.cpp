@@ -54,12 +54,21 @@ class OneChangeAtATime final : public WireCheck {
   OneChangeAtATime() : WireCheck({&kTooEarly}) {}
 
  private:
+  // A young group may add its founders as it discovers them, and has counted them from the start.
+  static bool is_founding(const Step& step) {
+    return !step.message.group.empty() &&
+           std::ranges::none_of(step.cluster.servers, [&step](const auto& one) {
+             return step.cluster.membership.was_removed(one.first);
+           });
+  }
+
   void on_step(const Step& step) override {
     if (step.leading == nullptr) return;
     replay::wire::for_each_entry(step.message, [&](Position at, const node::WireEntry& entry) {
       if (entry.change == node::WireChange::none || at.term != step.message.term ||
-          !seen_.emplace(&step.cluster, at).second)
+          !seen_.of(step).insert(at).second)
         return;
+      if (is_founding(step)) return;
       if (!judges(kTooEarly, step.event.at, step.message.commit_index ? "" : kFieldMissing)) return;
       judged("membership change");
       const auto previous = step.cluster.membership.change_before(at.index, step.leading->log);
@@ -74,7 +83,7 @@ class OneChangeAtATime final : public WireCheck {
     });
   }
 
-  std::set<std::pair<const Cluster*, Position>> seen_;
+  Known<kOfCluster, std::set<Position>> seen_;
 };
 
 }  // namespace

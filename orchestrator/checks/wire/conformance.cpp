@@ -29,7 +29,12 @@ struct LogBound {
         message.is_append()
             ? message.term > term && (message.log_index || message.type == WireType::append_entries)
             : message.term >= term;
-    if (may_delete) last = std::min(last, replay::wire::position_in(message).value_or(Position{}));
+    if (!may_delete) return;
+    const Position before = replay::wire::position_in(message).value_or(Position{});
+    // A follower in a group of NATS also drops the entry that fails the consistency check.
+    const bool may_conflict = !message.group.empty() && message.is_append() &&
+                              before.index <= last.index && before.term != last.term;
+    last = may_conflict ? Position{} : std::min(last, before);
   }
 
   void on_acknowledged(const Step& step) {
@@ -122,12 +127,13 @@ class VotesAndReads final : public WireCheck {
       return fmt::format("although it had vouched for {} by {}", entry_text(own.last),
                          clock(own.acknowledged.at));
     };
+    const bool asks = message.type == WireType::request_vote;
     if (const auto last = replay::wire::position_in(message);
-        last && message.type == WireType::request_vote && judges(kPersistentState, step.event.at) &&
+        last && (asks || message.ends_log) && judges(kPersistentState, step.event.at) &&
         *last < own.last) {
       broke(kPersistentState, Cited(step),
-            fmt::format("asked for votes in term {} with a log that ends at {}, {}", message.term,
-                        entry_text(*last), although()),
+            fmt::format("asked for {} in term {} with a log that ends at {}, {}",
+                        asks ? "votes" : "entries", message.term, entry_text(*last), although()),
             {own.acknowledged.where});
     }
     const auto request = state.candidates.find({message.term, step.wire.peer});
@@ -181,7 +187,7 @@ class VotesAndReads final : public WireCheck {
                          {request->second.where});
   }
 
-  WhileRemembered<State> states_;
+  Known<kWhileRemembered, State> states_;
 };
 
 }  // namespace

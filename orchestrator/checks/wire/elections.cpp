@@ -32,7 +32,7 @@ class Elections final : public WireCheck {
     const bool asks = message.type == WireType::request_vote;
     if (!step.wire.is_sent) {
       if (!asks) return;
-      auto& requests = requests_[&step.server];
+      auto& requests = requests_.of(step);
       requests.try_emplace({message.term, step.wire.peer}, Request{Cited(step), step.server.syncs});
       return keep_latest(requests, kKeptTerms);
     }
@@ -45,7 +45,7 @@ class Elections final : public WireCheck {
     if (!message.grants_vote()) return;
     judged("vote");
     on_vote(step, {Cited(step), step.wire.peer});
-    const auto& requests = requests_[&step.server];
+    const auto& requests = requests_.of(step);
     const auto request = requests.find({message.term, step.wire.peer});
     if (request != requests.end() && judges_syncs(kVoteNotDurable, step) &&
         request->second.syncs == step.server.syncs) {
@@ -85,7 +85,7 @@ class Elections final : public WireCheck {
     const std::uint64_t term = step.message.term;
     judged("leader");
     ledger().count(kTwoLeaders);
-    auto& leaders = leaders_[&step.cluster];
+    auto& leaders = leaders_.of(step);
     const Cited other = leaders.try_emplace(term, step).first->second;
     keep_latest(leaders, kKeptTerms);
     if (other.node != step.event.node) {
@@ -112,9 +112,9 @@ class Elections final : public WireCheck {
   }
 
   from_servers::NamedLeaders named_;
-  std::map<const Server*, std::map<std::pair<std::uint64_t, raft::NodeId>, Request>> requests_;
-  WhileRemembered<std::map<std::uint64_t, Vote>> votes_;  // by term
-  std::map<const Cluster*, std::map<std::uint64_t, Cited>> leaders_;
+  Known<kOfServer, std::map<std::pair<std::uint64_t, raft::NodeId>, Request>> requests_;
+  Known<kWhileRemembered, std::map<std::uint64_t, Vote>> votes_;  // by term
+  Known<kOfCluster, std::map<std::uint64_t, Cited>> leaders_;
 };
 
 }  // namespace

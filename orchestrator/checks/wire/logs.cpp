@@ -21,6 +21,7 @@ class EqualEntries final : public WireCheck {
 
  private:
   static constexpr std::size_t kKeptEntries = 20'000;
+  static constexpr std::size_t kKeptEntriesOfGroup = 2'000;
   struct FirstCopy : Cited {
     std::string digest;
     std::uint64_t previous_term = 0;  // 0: unknown
@@ -30,7 +31,7 @@ class EqualEntries final : public WireCheck {
     if (step.leading == nullptr) return;
     if (step.message.type == WireType::append_entries && !step.message.log_index)
       return suspend(kLogsDiffer, step.event.at, kFieldMissing);
-    auto& copies = copies_[&step.cluster];
+    auto& copies = copies_.of(step);
     std::uint64_t previous_term = step.message.log_term.value_or(0);
     replay::wire::for_each_entry(step.message, [&](Position at, const node::WireEntry& entry) {
       const FirstCopy copy{Cited(step), content_of(at, entry),
@@ -50,10 +51,10 @@ class EqualEntries final : public WireCheck {
                         node::node_name(first.node), clock(first.at)),
             {first.where});
     });
-    keep_latest(copies, kKeptEntries);
+    keep_latest(copies, step.message.group.empty() ? kKeptEntries : kKeptEntriesOfGroup);
   }
 
-  std::map<const Cluster*, std::map<Position, FirstCopy>> copies_;
+  Known<kOfCluster, std::map<Position, FirstCopy>> copies_;
 };
 
 // The files are read in any order, so news of either leader of a pair makes it compare them.
@@ -75,7 +76,7 @@ class CompleteLeaders final : public WireCheck {
     const node::WireMessage& message = step.message;
     if (message.type == WireType::append_entries && (!message.commit_index || !message.log_index))
       suspend(kMissingEntry, step.event.at, kFieldMissing);
-    auto& leaders = leaders_[&step.cluster];
+    auto& leaders = leaders_.of(step);
     const auto own = leaders.try_emplace(message.term).first;
     Leader& leader = own->second;
     if (step.takes_office || message.log_term.value_or(message.term) < message.term) {
@@ -114,7 +115,7 @@ class CompleteLeaders final : public WireCheck {
     return true;
   }
 
-  std::map<const Cluster*, std::map<std::uint64_t, Leader>> leaders_;
+  Known<kOfCluster, std::map<std::uint64_t, Leader>> leaders_;
 };
 
 }  // namespace

@@ -9,6 +9,9 @@
 namespace checks::from_wire {
 namespace {
 
+constexpr std::string_view kHalfMaySuffice =
+    "half of the voters may be a quorum of a configuration that no message has shown";
+
 Violation violation_at(Offence offence, const Cited& message, const std::string& deed,
                        std::vector<evidence::Where> lines) {
   std::string account =
@@ -83,8 +86,7 @@ Findings WireCheck::conclude(const Ending& /*ending*/) {
         (!run().incidents().promises().members_may_change && !members.has_changed_since_formed())) {
       report(std::move(violation));
     } else if (!run().wire().is_forming(violation.seen)) {
-      suspend(*violation.broken.rule, violation.seen,
-              "half of the voters may be a quorum of a configuration that no message has shown");
+      suspend(*violation.broken.rule, violation.seen, kHalfMaySuffice);
     }
   }
   std::vector<std::string> counts;
@@ -101,7 +103,10 @@ std::optional<Violation> WireCheck::first_violation(Offence offence, const Cited
   if (!reported_.emplace(offence.rule->id, offence.detail, message.node, message.incarnation)
            .second)
     return std::nullopt;
-  return violation_at(std::move(offence), message, deed, std::move(more));
+  Violation violation = violation_at(std::move(offence), message, deed, std::move(more));
+  if (const std::string& group = run().wire().step()->message.group; !group.empty())
+    violation.account += fmt::format(" The group was {}.", evidence::in_quotes(group));
+  return violation;
 }
 
 void WireCheck::broke(const Rule& rule, const Cited& message, const std::string& deed, Lines more) {
@@ -131,6 +136,8 @@ void WireCheck::broke_without_quorum(const Rule& rule, const Step& step, const N
   const std::string whole = fmt::format("{} only {}. The voters were {}", deed, names_of(nodes),
                                         fmt::join(voters, ", or else "));
   if (share == Share::minority) return broke(rule, Cited(step), whole, std::move(more));
+  // A server may resize one of its groups at any time.
+  if (!step.message.group.empty()) return suspend(rule, step.event.at, kHalfMaySuffice);
   with_half_.try_emplace({&step.cluster, rule.id},
                          violation_at(rule, Cited(step), whole, std::move(more)));
 }

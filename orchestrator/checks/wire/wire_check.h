@@ -48,18 +48,27 @@ void keep_latest(Map& map, std::size_t count) {
     map.erase(map.begin());
 }
 
-// What a check knows of each server's promises, until that may have forgotten them.
-template <class State>
-class WhileRemembered {
+enum Scope : std::uint8_t {
+  kOfCluster,
+  kOfServer,
+  kWhileRemembered,  // until the server may have forgotten its promises
+};
+
+// What a check knows of each cluster or group, or of each server in it.
+template <Scope kScope, class State>
+class Known {
  public:
   State& of(const Step& step) {
-    auto& [memory, state] = states_[step.event.node];
-    if (std::exchange(memory, step.server.memory) != step.server.memory) state = State();
+    auto& [age, state] =
+        states_[{&step.cluster, kScope == kOfCluster ? raft::NodeId{} : step.event.node}];
+    const std::pair now(step.cluster.serial, kScope == kWhileRemembered ? step.server.memory : 0);
+    if (std::exchange(age, now) != now) state = State();
     return state;
   }
 
  private:
-  std::map<raft::NodeId, std::pair<std::uint64_t, State>> states_;
+  using Age = std::pair<std::uint64_t, std::uint64_t>;
+  std::map<std::pair<const Cluster*, raft::NodeId>, std::pair<Age, State>> states_;
 };
 
 std::string entry_text(Position entry);  // "entry 41 of term 3"

@@ -46,10 +46,29 @@ void Membership::on_message(raft::NodeId sender, const node::WireMessage& messag
     if (entry.change == WireChange::none) return;
     changes_[{at.index, at.term}] = {entry};
     if (!entry.member.empty() && !entry.nodes.empty()) nodes_[entry.member] = entry.nodes.front();
+    if (entry.change == WireChange::set) note_named(entry.nodes);
+    if (entry.change != WireChange::remove) return;
+    removed_.insert(entry.nodes.begin(), entry.nodes.end());
+    if (nodes_.contains(entry.member)) removed_.insert(nodes_.at(entry.member));
   });
   if (const auto last = position_in(message); last && !message.voters.empty())
-    changes_.try_emplace({last->index, last->term},
-                         Change{{.change = WireChange::set, .nodes = message.voters}, true});
+    on_voters(*last, message.voters);
+}
+
+void Membership::on_voters(Position last, const std::vector<raft::NodeId>& voters) {
+  note_named(voters);
+  if (last.index == 0) {
+    first_voters_ = {voters.begin(), voters.end()};
+  } else {
+    changes_.try_emplace({last.index, last.term},
+                         Change{{.change = WireChange::set, .nodes = voters}, true});
+  }
+}
+
+void Membership::note_named(const std::vector<raft::NodeId>& voters) {
+  named_.insert(voters.begin(), voters.end());
+  for (const raft::NodeId node : named_)
+    if (std::ranges::count(voters, node) == 0) removed_.insert(node);
 }
 
 void Membership::on_unseen_changes(Position last) {
@@ -123,12 +142,14 @@ Configurations Membership::compute_possible(std::uint64_t term, std::uint64_t se
     const bool is_settled = at.index <= settled;
     // A request that was sent twice may remove an id again, after its node has joined with another.
     if (at.term > term || (is_settled && committed_.conflict_with(at)) ||
-        removed.contains(change.member))
+        (removed.contains(change.member) && change.change != WireChange::add))
       continue;
+    // Some servers take a removed id back, and others refuse it.
+    const bool returns = removed.erase(change.member) > 0;
     Configurations changed;
     for (const NodeSet& voters : latest)
       changed.merge(after(change, voters));
-    if (!is_settled || !committed_.has(at)) {
+    if (!is_settled || !committed_.has(at) || returns) {
       latest.merge(changed);
       continue;
     }

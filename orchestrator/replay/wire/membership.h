@@ -28,6 +28,8 @@ class Membership {
   void on_committed(const KnownLog& log, std::uint64_t commit_index) {
     committed_.add_prefix(log, commit_index);
   }
+  // A leader has named the voters as of this entry.
+  void on_voters(Position last, const std::vector<raft::NodeId>& voters);
   // Changes up to this entry may have been made that no message has shown.
   void on_unseen_changes(Position last);
 
@@ -37,6 +39,7 @@ class Membership {
   std::optional<Position> change_before(std::uint64_t index, const KnownLog& log) const;
   // Whether the log has shown that this server uses a configuration only once it is committed.
   bool waits_for_commits() const;
+  bool was_removed(raft::NodeId node) const { return removed_.contains(node); }
   bool has_changes() const { return !changes_.empty(); }
   bool has_changed_since_formed() const { return changes_.size() > changes_when_formed_; }
 
@@ -44,11 +47,14 @@ class Membership {
   struct Change : node::WireEntry {
     bool is_of_snapshot = false;
   };
+  void note_named(const std::vector<raft::NodeId>& voters);
   Configurations after(const Change& change, const NodeSet& voters) const;
   Configurations after_change_of_stranger(const Change& change, const NodeSet& voters) const;
   Configurations compute_possible(std::uint64_t term, std::uint64_t settled) const;
 
   NodeSet first_voters_;
+  NodeSet named_;    // as voters, at any time
+  NodeSet removed_;  // at any time, even if that was never committed
   std::size_t changes_when_formed_ = 0;
   std::map<std::pair<std::uint64_t, std::uint64_t>, Change> changes_;  // by index and term
   std::map<std::string, raft::NodeId> nodes_;                          // by the server's own ids

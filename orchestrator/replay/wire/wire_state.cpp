@@ -62,11 +62,63 @@ void WireState::on_node(const evidence::NodeEvent& event) {
   if (wire == nullptr) return;
   totals_.messages += wire->is_sent ? 1U : 0U;
   if (lost_writes_at_) return;
-  if (!has_formed_) look_for_end_of_forming(wire->is_sent ? event.node : wire->peer, event.at);
-  cluster.membership.on_message(wire->is_sent ? event.node : wire->peer, wire->message);
-  Step& step = step_.emplace(Step{event, *wire, wire->message, cluster, server});
-  wire->is_sent ? on_sent(cluster, server, step) : on_received(cluster, server, step);
-  if (wire->message.replicates()) note_leader(server, wire->message);
+  const node::WireMessage& message = wire->message;
+  const raft::NodeId sender = wire->is_sent ? event.node : wire->peer;
+  if (!has_formed_) look_for_end_of_forming(sender, event.at);
+  Cluster& group = message.group.empty() ? cluster : group_of(cluster_of_[event.node], message);
+  group.membership.on_message(sender, message);
+  note_voter_ids(group, sender, message);
+  Server& member = message.group.empty() ? server : member_of(group, event.node, server);
+  Step& step = step_.emplace(Step{event, *wire, message, group, member});
+  wire->is_sent ? on_sent(group, member, step) : on_received(group, member, step);
+  if (message.replicates()) note_leader(member, message);
+}
+
+Cluster& WireState::group_of(raft::Time founded, const node::WireMessage& message) {
+  const std::pair key(founded, message.group);
+  ++group_messages_;
+  if (groups_.size() == kMaxGroups && !groups_.contains(key)) {
+    auto place = groups_.extract(
+        std::ranges::min_element(groups_, {}, [](const auto& one) { return one.second.used_at; }));
+    const bool is_newborn = message.type == WireType::request_vote && message.term == 1;
+    place.key() = key;
+    place.mapped() = {};
+    place.mapped().serial = group_messages_;
+    place.mapped().lacks_past = !is_newborn;
+    if (!is_newborn) note_problem("more Raft groups were active than squall can follow");
+    groups_.insert(std::move(place));
+  }
+  Cluster& group = groups_[key];
+  group.used_at = group_messages_;
+  return group;
+}
+
+// A node that has left a group deletes its state of it, at a time that no message shows.
+Server& WireState::member_of(Cluster& group, raft::NodeId node, const Server& machine) {
+  Server& member = group.servers[node];
+  member.syncs = machine.syncs;
+  member.sees_syncs = machine.sees_syncs;
+  member.is_blind = machine.is_blind || group.lacks_past;
+  if (std::exchange(member.memory_of_node, machine.memory) != machine.memory)
+    forget_promises(member);
+  if (group.membership.was_removed(node)) member.memory = ++memories_;
+  return member;
+}
+
+void WireState::note_voter_ids(Cluster& cluster, raft::NodeId sender,
+                               const node::WireMessage& message) {
+  constexpr std::size_t kMaxIds = 10'000;
+  if (!message.sender_id.empty() && nodes_by_id_.size() < kMaxIds)
+    nodes_by_id_[message.sender_id] = sender;
+  const std::optional<Position> last = position_in(message);
+  if (message.voter_ids.empty() || !last) return;
+  const bool has_all = message.voter_ids.size() == incidents_.nodes();
+  std::vector<raft::NodeId> voters;
+  for (const std::string& id : message.voter_ids) {
+    if (!has_all && !nodes_by_id_.contains(id)) return cluster.membership.on_unseen_changes(*last);
+    voters.push_back(has_all ? raft::NodeId{voters.size() + 1} : nodes_by_id_.at(id));
+  }
+  cluster.membership.on_voters(*last, voters);
 }
 
 // Without a driver no request shows that the cluster has formed. But once all of its voters have
@@ -135,6 +187,7 @@ void WireState::on_sent(Cluster& cluster, Server& server, Step& step) const {
   cluster.membership.on_committed(own->log, own->commit_index);
   // A sole voter commits changes without a message, and may then compact them.
   if (message.type == WireType::install_snapshot && message.voters.empty() &&
+      message.voter_ids.empty() &&
       share_of({step.event.node}, configurations(step)) == Share::majority)
     cluster.membership.on_unseen_changes(position_in(message).value_or(Position{}));
 }
@@ -148,10 +201,9 @@ void WireState::on_received(Cluster& cluster, Server& server, const Step& step) 
   const auto found = server.candidacies.find(message.term);
   if (found == server.candidacies.end()) return;
   Candidacy& own = found->second;
-  if (message.grants_vote()) {
+  if (message.type == WireType::request_vote_reply && message.success != false)
     own.votes.insert(step.wire.peer);
-    cluster.has_votes = true;
-  }
+  cluster.has_votes = cluster.has_votes || message.grants_vote();
   if (!message.answers_leader()) return;
   Candidacy::Follower& follower = own.followers[step.wire.peer];
   follower.answered = step.event.where;

@@ -17,6 +17,9 @@
 // from its promises, and during a membership change any of several configurations may be in use
 // (membership.h). Wider bounds can miss a bug, but do not accuse a correct server.
 //
+// A server may run many Raft groups, and each has bounds of its own. They share what happens to the
+// node: its fsyncs, its damage and its undecoded bytes.
+//
 // What was rejected.
 // - Feeding the messages to a model of Raft and comparing its answers. The model would have to know
 //   when each message was read, and how this server batches, pipelines and retransmits.
@@ -65,10 +68,15 @@ struct Server {
   bool is_blind = false;  // bytes that were not decoded may have told it anything
   // Unique in the run. It changes when a fault may have made the server forget its promises.
   std::uint64_t memory = 0;
+  std::uint64_t memory_of_node = 0;  // at its last message in a named group
 };
 
-// A recovery founds a new cluster, whose terms and indexes have nothing to do with the old ones.
+// A recovery founds a new cluster, whose terms and indexes have nothing to do with the old ones. So
+// does each group.
 struct Cluster {
+  std::uint64_t serial = 0;  // changes when another group takes this place
+  std::uint64_t used_at = 0;
+  bool lacks_past = false;  // its earlier messages may have been forgotten
   std::map<raft::NodeId, Server> servers;
   Membership membership;
   std::uint64_t founding_index = UINT64_MAX;  // entries up to this one may have had no leader
@@ -98,6 +106,8 @@ struct Totals {
 
 class WireState {
  public:
+  static constexpr std::size_t kMaxGroups = 128;
+
   WireState(const Incidents& incidents, const DiskHistory& disks)
       : incidents_(incidents), disks_(disks) {}
 
@@ -121,6 +131,9 @@ class WireState {
 
  private:
   void on_started(const evidence::NodeEvent& event, const evidence::Started& started);
+  Cluster& group_of(raft::Time founded, const node::WireMessage& message);
+  Server& member_of(Cluster& group, raft::NodeId node, const Server& machine);
+  void note_voter_ids(Cluster& cluster, raft::NodeId sender, const node::WireMessage& message);
   void look_for_end_of_forming(raft::NodeId sender, raft::Time at);
   void on_totals(Server& server, const evidence::WireTotals& totals);
   void on_sent(Cluster& cluster, Server& server, Step& step) const;
@@ -132,6 +145,10 @@ class WireState {
   const DiskHistory& disks_;
   std::map<raft::Time, Cluster> clusters_;  // by the time of their recovery; 0: the first one
   std::map<raft::NodeId, raft::Time> cluster_of_;
+  // The most recently used. A place is reused and never freed, so that checks may key by address.
+  std::map<std::pair<raft::Time, std::string>, Cluster> groups_;
+  std::map<std::string, raft::NodeId> nodes_by_id_;  // of all groups
+  std::uint64_t group_messages_ = 0;
   NodeSet first_voters_;
   std::optional<raft::Time> served_at_;  // first
   bool has_formed_ = false;

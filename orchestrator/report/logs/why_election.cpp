@@ -122,9 +122,11 @@ class Election {
     const bool leads = wire.is_sent && message.replicates();
     has_messages_ = has_votes_ = true;
     if (asks || leads) last_term_ = std::max(last_term_, term);
-    if (leads && term < term_ && (!before_ || before_->term < term))
+    // Each group has its own terms. The story is of the first one that has reached this term.
+    if (leads && message.group.empty() && term < term_ && (!before_ || before_->term < term))
       before_ = Leader{node, term, narrator_.since_start(event), ""};
-    if (term != term_) return;
+    if (term == term_ && !group_) group_ = message.group;
+    if (term != term_ || message.group != group_) return;
     if (asks || message.type == node::WireType::request_vote_reply || (leads && !winner_))
       story_.add(event, narrator_);
     const bool gets_vote = wire.is_sent ? asks || leads : message.grants_vote();
@@ -210,6 +212,7 @@ class Election {
   evidence::LogsClosed closed_;
   std::map<std::uint32_t, std::uint32_t> read_;  // the last line of each file
   std::map<raft::NodeId, bool> campaigns_;  // whether the node now asks for votes for this term
+  std::optional<std::string> group_;
   std::optional<Leader> before_;
   std::optional<raft::NodeId> winner_;
   raft::Duration won_at_{};

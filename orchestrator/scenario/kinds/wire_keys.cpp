@@ -43,6 +43,7 @@ Value wire_value(ServerKind& kind) {
     f.optional("decoder", command_value(wire.decoder));
     f.optional("first_byte", without_default(number(wire.first_byte, 0, UINT8_MAX)));
     f.optional("log_files", list<std::string>(wire.log_files, "patterns", data_file_pattern));
+    f.optional("main_group", text(wire.main_group, 200));
     f.optional("leases", flag(kind.reads_by_lease));
     f.optional("departs_from", list<std::string>(kind.departs_from, "rule ids", departure_value));
     f.check(f.has("protocol") != f.has("decoder"), {"protocol", "decoder"},

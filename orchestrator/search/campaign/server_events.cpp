@@ -2,6 +2,7 @@
 #include "orchestrator/search/campaign/server_events.h"
 
 #include <algorithm>
+#include <set>
 
 #include "raft/assert.h"
 
@@ -50,17 +51,22 @@ void add_event_counts(EventCounts& sum, const EventCounts& more) {
 void ServerEvents::on_node(const evidence::NodeEvent& event) {
   const auto& detail = event.detail;
   if (const auto* wire = std::get_if<evidence::OnWire>(&detail)) {
-    Server& server = servers_[event.node];
+    constexpr std::size_t kMaxCounted = 1000;
+    const std::pair key(event.node, wire->message.group);
+    if (servers_.size() >= kMaxCounted && !servers_.contains(key)) return;
+    Server& server = servers_[key];
     return wire->is_sent ? on_sent(server, wire->message) : on_received(server, *wire);
   }
   if (const auto* members = std::get_if<evidence::NamedMembers>(&detail))
-    on_members(servers_[event.node], *members);
+    on_members(servers_[{event.node, ""}], *members);
   if (std::holds_alternative<evidence::RoleChanged>(detail) && event.role == raft::Role::leader)
     ++polled_leaders_;
   const auto* started = std::get_if<evidence::Started>(&detail);
   const auto* noticed = std::get_if<evidence::Noticed>(&detail);
-  if ((started && started->wiped) || (noticed && noticed->what == node::Notice::emptied_disk))
-    servers_[event.node].last = {};
+  if ((started && started->wiped) || (noticed && noticed->what == node::Notice::emptied_disk)) {
+    for (auto& [key, server] : servers_)
+      if (key.first == event.node) server.last = {};
+  }
 }
 
 void ServerEvents::on_received(Server& server, const evidence::OnWire& wire) {
@@ -141,11 +147,13 @@ EventCounts ServerEvents::counts(const scenario::NodeKind& kind) const {
   // Each server sees the same changes, unless it is away.
   std::uint64_t changes = 0;
   std::uint64_t learners = 0;
-  for (const auto& [node, server] : servers_) {
+  std::set<std::string> led_groups;
+  for (const auto& [key, server] : servers_) {
+    if (server.led_term > 0) led_groups.insert(key.second);
     changes = std::max(changes, server.changes);
     learners = std::max(learners, server.learners);
   }
-  // The first leader is elected without any fault.
+  // A group's first leader is elected without any fault.
   const std::uint64_t leaders = leaders_on_wire_ > 0 ? leaders_on_wire_ : polled_leaders_;
   const bool is_undecoded = kind.has_wire() && leaders_on_wire_ == 0;
   EventCounts all;
@@ -156,7 +164,8 @@ EventCounts ServerEvents::counts(const scenario::NodeKind& kind) const {
             ? "not visible: no leader's message was decoded"
             : missing_for(event, kind)};
   };
-  add(ServerEvent::election, std::max<std::uint64_t>(leaders, 1) - 1);
+  add(ServerEvent::election,
+      leaders - std::min<std::uint64_t>(leaders, std::max<std::size_t>(led_groups.size(), 1)));
   add(ServerEvent::truncation, truncations_);
   add(ServerEvent::snapshot_installed, snapshots_installed_);
   add(ServerEvent::snapshot_interrupted, snapshots_begun_ - snapshots_installed_);

@@ -65,7 +65,7 @@ class ServerEvents {
   void on_sent(Server& server, const node::WireMessage& message);
   static void on_members(Server& server, const evidence::NamedMembers& members);
 
-  std::map<raft::NodeId, Server> servers_;
+  std::map<std::pair<raft::NodeId, std::string>, Server> servers_;  // with the group
   bool has_member_steps_ = false;  // otherwise the list changes only while the cluster forms
   std::set<std::string> running_actions_;  // their ids
   std::uint64_t leaders_on_wire_ = 0;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/decoding/wire_log.h"
 
+#include <fnmatch.h>
+
 #include "proxy/wire/parameters.h"
 
 namespace node {
@@ -16,7 +18,8 @@ WireSeen summary_of(const WireMessage& message, raft::NodeId peer, bool is_sent)
           {message.term},
           {message.log_index ? *message.log_index + message.entries.size() : 0},
           {message.entries.empty() ? message.log_term.value_or(0) : message.entries.back().term},
-          {message.commit_index.value_or(0)}};
+          {message.commit_index.value_or(0)},
+          message.group};
 }
 
 }  // namespace
@@ -52,10 +55,12 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
   std::uint64_t number = news.earlier_messages;
   for (const WireMessage& message : news.messages) {
     if (is_sent && (message.acknowledges() || message.grants_vote())) look_for_log();
-    carried.add(label_of(message));
-    role_.on_message(message, peer, is_sent);
-    if (seen_.size() == kMaxUnreported) seen_.pop_front();
-    seen_.push_back(summary_of(message, peer, is_sent));
+    if (::fnmatch(spec_.main_group.c_str(), message.group.c_str(), 0) == 0) {
+      carried.add(label_of(message));
+      role_.on_message(message, peer, is_sent);
+      if (seen_.size() == kMaxUnreported) seen_.pop_front();
+      seen_.push_back(summary_of(message, peer, is_sent));
+    }
     proxy::JsonLine line = begin_line_("wire_message", squall::json_value(message.type));
     line.field(is_sent ? "dst" : "src", node_name(peer));
     line.field("connection", news.connection).field("number", ++number).begin_object("message");
