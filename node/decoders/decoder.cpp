@@ -50,10 +50,11 @@ class Preamble final : public Decoder {
 
 }  // namespace
 
-std::unique_ptr<Decoder> built_in(WireSpec::Protocol protocol) {
+Factory built_in(WireSpec::Protocol protocol) {
   RAFT_ASSERT(protocol != WireSpec::Protocol::none);
-  if (protocol == WireSpec::Protocol::etcd) return etcd();
-  return protocol == WireSpec::Protocol::hashicorp ? hashicorp() : ovsdb();
+  if (protocol == WireSpec::Protocol::etcd) return etcd;
+  if (protocol == WireSpec::Protocol::nats) return nats();
+  return protocol == WireSpec::Protocol::hashicorp ? hashicorp : ovsdb;
 }
 
 std::unique_ptr<Decoder> behind_preamble(int first_byte, std::unique_ptr<Decoder> inner) {

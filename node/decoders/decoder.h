@@ -3,6 +3,7 @@
 // knows a server's protocol.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -45,7 +46,10 @@ class Decoder {
 std::unique_ptr<Decoder> etcd();
 std::unique_ptr<Decoder> hashicorp();
 std::unique_ptr<Decoder> ovsdb();
-std::unique_ptr<Decoder> built_in(WireSpec::Protocol protocol);
+// Makes the decoders for the connections of one node, which may share what they learn.
+using Factory = std::function<std::unique_ptr<Decoder>()>;
+Factory nats();
+Factory built_in(WireSpec::Protocol protocol);
 // Recognises TLS, and WireSpec::first_byte. `inner` gets the connections that remain.
 std::unique_ptr<Decoder> behind_preamble(int first_byte, std::unique_ptr<Decoder> inner);
 

@@ -69,7 +69,7 @@ struct PlannedExit {
 
 // How to read the Raft messages in a server's traffic.
 struct WireSpec {
-  enum class Protocol : std::uint8_t { none, etcd, hashicorp, ovsdb };
+  enum class Protocol : std::uint8_t { none, etcd, hashicorp, ovsdb, nats };
 
   std::uint16_t port = 0;  // 0: nothing is decoded
   Protocol protocol = Protocol::none;

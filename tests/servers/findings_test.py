@@ -24,7 +24,7 @@ SIGNS = {
     "nats/double_swap.yaml": "fail linearizable",
     "nats/failed_write.yaml": "fail watch.* Watchers disagree",
     "nats/flipped_bit.yaml": r"^(?=.*fail acknowledged_writes_survive).*\.blk` has bit \d of byte",
-    "nats/power_loss.yaml": "fail no_stale_read.* write is never lost.* That is documented",
+    "nats/power_loss.yaml": "fail acknowledged_writes_survive.lost_write.* That is documented",
     "nats/stale_direct_read.yaml": "fail no_stale_read.* Stale read",
     "nats/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
     "ovsdb/ack_after_truncation.yaml": "fail acknowledged_when_durable.early_ack",

@@ -24,10 +24,19 @@ driver: [/usr/bin/python3, -SB, -Xsquall_preload, "{here}/nats_driver.py", "{sta
 operations: [read, put, cas, append]
 workloads: [set, watch]
 watches: [slow_reads]
-promises: {survives: [failover], events: at_least_once, by_default: false}
+promises: {survives: [failover], events: at_least_once, clocks: [rate], leader_resigns: true, by_default: false}
+# Scenarios speak of the first stream's group, which is the bucket's.
+wire:
+  protocol: nats
+  port: 6222
+  main_group: "S-*"
+  # By default it syncs on a timer.
+  departs_from: [acknowledged_when_durable.early_ack, election_safety.vote_not_durable]
 options:
+  WIRE=off: {wire: []}
   SYNC=always:
-    promises: {events: at_least_once}
+    promises: {events: at_least_once, clocks: [rate], leader_resigns: true}
+    wire: {protocol: nats, port: 6222, main_group: "S-*", log_files: ["jetstream/*/_js_/*"]}
     # An older server refuses the file, and prints its name.
     files: {sync_always_needs_nats_2.10.conf: "jetstream: {sync_interval: always}\n"}
     command:

@@ -39,6 +39,7 @@ Value wire_value(ServerKind& kind) {
     f.optional("protocol",
                without_default(word<Protocol>(wire.protocol, {{"etcd", Protocol::etcd},
                                                               {"hashicorp", Protocol::hashicorp},
+                                                              {"nats", Protocol::nats},
                                                               {"ovsdb", Protocol::ovsdb}})));
     f.optional("decoder", command_value(wire.decoder));
     f.optional("first_byte", without_default(number(wire.first_byte, 0, UINT8_MAX)));

@@ -18,7 +18,7 @@ using Texts = std::vector<std::string>;
 Texts texts_of(WireSpec::Protocol protocol, const Traffic& traffic, int first_byte = -1) {
   std::array<Texts, 2> texts;
   for (const bool by_byte : {false, true}) {
-    const auto decoder = behind_preamble(first_byte, built_in(protocol));
+    const auto decoder = behind_preamble(first_byte, built_in(protocol)());
     Decoded out;
     for (const auto& [from, bytes] : traffic) {
       const std::size_t step = by_byte ? 1 : bytes.size();

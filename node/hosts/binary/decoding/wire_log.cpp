@@ -36,9 +36,9 @@ WireLog::WireLog(raft::NodeId self, const ServerSpec& spec, const ServerFolder& 
 
 std::unique_ptr<decoders::Decoder> WireLog::make_decoder() {
   if (!spec_.decoder.empty() && !external_) external_.emplace(commands_.decoder());
-  return decoders::behind_preamble(spec_.first_byte, external_
-                                                         ? external_->open_connection()
-                                                         : decoders::built_in(spec_.protocol));
+  if (!external_ && !built_in_) built_in_ = decoders::built_in(spec_.protocol);
+  return decoders::behind_preamble(spec_.first_byte,
+                                   external_ ? external_->open_connection() : built_in_());
 }
 
 proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, raft::Time now) {

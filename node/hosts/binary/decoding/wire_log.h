@@ -43,6 +43,7 @@ class WireLog {
   const BeginLine begin_line_;
   std::unique_ptr<const SyncCounter> syncs_;  // null if nobody counts them
   std::optional<ExternalDecoder> external_;
+  decoders::Factory built_in_;
   WireTap tap_;
   std::deque<WireSeen> seen_;
   SteadyRole role_{self_};
