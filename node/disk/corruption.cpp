@@ -31,6 +31,17 @@ std::optional<std::uint64_t> written_byte(Medium& medium, FileId file, std::uint
   return chosen;
 }
 
+// It may be a zero, as the high bytes of a length are. Damage before the tail has fewer excuses.
+std::optional<std::uint64_t> header_byte(std::vector<std::uint64_t> starts, std::uint64_t tail,
+                                         std::uint64_t size, raft::Random& random) {
+  if (size == 0) return std::nullopt;
+  const std::uint64_t end = tail > 0 ? std::min(tail, size) : size;
+  std::erase_if(starts, [end](std::uint64_t start) { return start >= end; });
+  const std::uint64_t start = starts.empty() ? 0 : starts[random.below(starts.size())];
+  const std::uint64_t header_bytes = 16U << random.below(3);
+  return start + random.below(std::min(header_bytes, end - start));
+}
+
 DiskReport damage_at(Medium& medium, const NamedFile& file, Damage damage, std::uint64_t offset,
                      std::uint64_t tail, raft::Random& random) {
   const auto report = [&file](bool looks_torn, const std::string& text) {
@@ -76,8 +87,10 @@ DiskReport corrupt_file(Medium& medium, const UndoLog& undo, const CorruptFile& 
     const std::uint64_t body =
         how.damage == Damage::zero_block ? tail / kSectorBytes * kSectorBytes : tail;
     const auto offset =
-        written_byte(medium, file->id, how.part == FilePart::tail ? tail : 0,
-                     how.part == FilePart::body ? std::min(body, size) : size, random);
+        how.part == FilePart::header
+            ? header_byte(undo.write_starts_of(file->id), body, size, random)
+            : written_byte(medium, file->id, how.part == FilePart::tail ? tail : 0,
+                           how.part == FilePart::body ? std::min(body, size) : size, random);
     if (offset) return damage_at(medium, *file, how.damage, *offset, tail, random);
     files.erase(file);
   }

@@ -194,10 +194,11 @@ constexpr std::array<std::string_view, 4> words_of(Damage) {
   return {"flip_bit", "zero_block", "truncate", "remove"};
 }
 
-// The tail of a file is its last synced batch of writes, and all bytes after it.
-enum class FilePart : std::uint8_t { any, body, tail };
-constexpr std::array<std::string_view, 3> words_of(FilePart) {
-  return {"any", "body", "tail"};
+// The tail of a file is its last synced batch of writes, and all bytes after it. A header is the
+// first bytes of a write.
+enum class FilePart : std::uint8_t { any, body, tail, header };
+constexpr std::array<std::string_view, 4> words_of(FilePart) {
+  return {"any", "body", "tail", "header"};
 }
 
 struct CorruptFile {

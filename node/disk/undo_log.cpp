@@ -107,7 +107,13 @@ void UndoLog::revive_stale_pages(UnsyncedFile& file, std::uint64_t from, std::ui
 void UndoLog::before_write(Medium& medium, FileId file, std::string_view path, std::uint64_t offset,
                            std::uint64_t length) {
   if (length == 0) return;
-  if (Tail& tail = tails_[file]; !tail.synced) tail.from = offset;
+  constexpr std::ptrdiff_t kKeptStarts = 256;
+  Tail& tail = tails_[file];
+  if (!tail.synced) tail.from = offset;
+  std::vector<std::uint64_t>& starts = tail.write_starts;
+  if (std::ssize(starts) == 2 * kKeptStarts)
+    starts.erase(starts.begin(), starts.begin() + kKeptStarts);
+  starts.push_back(offset);
   UnsyncedFile* unsynced = changing(file, path);
   if (unsynced == nullptr) return;
   const std::uint64_t size = medium.size(file);
@@ -169,7 +175,10 @@ void UndoLog::file_synced(FileId file) {
     for (const FileChange& change : found->second.changes) {
       if (!change.is_resize()) first = std::min(first, change.offset);
     }
-    if (first != UINT64_MAX) tails_[file] = {first, true};
+    if (first != UINT64_MAX) {
+      tails_[file].from = first;
+      tails_[file].synced = true;
+    }
   }
   forget_changes(file);
   moved_in_.erase(file);
@@ -252,6 +261,11 @@ bool UndoLog::mentions(FileId file) const {
 std::optional<std::uint64_t> UndoLog::tail_of(FileId file) const {
   const auto tail = tails_.find(file);
   return tail == tails_.end() ? std::nullopt : std::optional(tail->second.from);
+}
+
+std::vector<std::uint64_t> UndoLog::write_starts_of(FileId file) const {
+  const auto tail = tails_.find(file);
+  return tail == tails_.end() ? std::vector<std::uint64_t>() : tail->second.write_starts;
 }
 
 // They hold whatever a node does: none depends on the content or the size of a real file.

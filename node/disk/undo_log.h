@@ -88,6 +88,8 @@ class UndoLog {
   // The offset from which on the file may look torn: that of its last synced batch of writes, or of
   // its last write if it was never synced. Nothing for a file that was renamed after its last sync.
   std::optional<std::uint64_t> tail_of(FileId file) const;
+  // The offsets of its latest writes.
+  std::vector<std::uint64_t> write_starts_of(FileId file) const;
 
   struct Unseen {
     std::string path;  // empty: all files
@@ -105,6 +107,7 @@ class UndoLog {
   struct Tail {
     std::uint64_t from = 0;
     bool synced = false;
+    std::vector<std::uint64_t> write_starts{};
   };
 
   // Null if the file is not tracked.

@@ -584,7 +584,10 @@ motifs:
     weight: 5
     let: {who: $frail}
     steps:
-      - {fault: corrupt_file, target: $frail, damage: {one_of: [flip_bit, flip_bit, zero_block, truncate]}, restart_after: 0ms}
+      - fault: corrupt_file
+        target: $frail
+        with: {one_of: [{damage: {one_of: [flip_bit, flip_bit, zero_block, truncate]}}, {part: header}]}
+        restart_after: 0ms
       - $_let_it_lead
 
   one_process:

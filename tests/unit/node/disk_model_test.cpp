@@ -186,6 +186,23 @@ TEST(CorruptFile, aims_at_written_data_and_knows_the_tail) {
   }
 }
 
+TEST(CorruptFile, aims_at_the_first_bytes_of_a_write_before_the_tail) {
+  std::set<std::size_t> records;
+  for (std::uint64_t seed = 0; seed < 30; ++seed) {
+    DiskBench bench("x", seed);
+    for (const std::uint64_t offset : {0U, 1000U, 2000U}) {
+      bench.file->write_at(offset, std::string(1000, 'x'));
+      bench.file->sync();
+    }
+    EXPECT_EQ(bench.suffer(CorruptFile{.part = FilePart::header}).at(0).effect,
+              DiskEffect::damaged);
+    const std::size_t damaged = bench.content().find_first_not_of('x');
+    EXPECT_LT(damaged % 1000, 64U);
+    records.insert(damaged / 1000);
+  }
+  EXPECT_EQ(records, (std::set<std::size_t>{0, 1}));
+}
+
 TEST(CorruptFile, keeps_to_the_data_files_of_a_kind) {
   DiskBench bench("data");
   const DiskReport missed = bench.suffer(CorruptFile{.among = {"*.wal", "*.db"}}).at(0);
