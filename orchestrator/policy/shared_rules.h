@@ -15,7 +15,7 @@ inline const Rule kClerksFailed{
     "expectations.clerks_failed", Rule::safety, "The kind",
     "its clerks do not crash, and the service keeps its contract with them."};
 inline const Rule kTermFell{"election_safety.term_fell", Rule::safety, "Figure 2",
-                            "a node never returns to an earlier term."};
+                            "a node never returns to an earlier term.", by::kWipe | by::kDeparture};
 inline const Rule kTwoLeaders{"election_safety.two_leaders", Rule::safety, "Figure 3",
                               "each term has at most one leader.",
                               by::kLossOnNode | by::kDeparture};

@@ -10,7 +10,8 @@ namespace {
 
 class Elections final : public WireCheck {
  public:
-  Elections() : WireCheck({&kTwoLeaders, &kTwoVotes, &kNoVoteQuorum, &kVoteNotDurable}) {}
+  Elections()
+      : WireCheck({&kTwoLeaders, &kTwoVotes, &kNoVoteQuorum, &kVoteNotDurable, &kTermFell}) {}
 
   void on_node(const evidence::NodeEvent& event) override {
     named_.on_node(event);
@@ -26,10 +27,17 @@ class Elections final : public WireCheck {
     raft::NodeId candidate;
     bool is_tentative = false;
   };
+  struct Offers {
+    std::uint64_t highest_index = 0;  // that the server may rightly have
+    // By their term and last index, the appends that have come after a vote in a later term.
+    std::map<Position, std::pair<Cited, Vote>> outdated;
+  };
 
   void on_step(const Step& step) override {
     const node::WireMessage& message = step.message;
     const bool asks = message.type == WireType::request_vote;
+    if (message.replicates()) on_offer(step);
+    if (step.wire.is_sent && message.acknowledges()) judge_term(step);
     if (!step.wire.is_sent) {
       if (!asks) return;
       auto& requests = requests_.of(step);
@@ -63,6 +71,36 @@ class Elections final : public WireCheck {
            (vote.incarnation != step.event.incarnation ||
             run().disks().reason_to_stop(vote.node, node::DiskExcuse::error,
                                          step.event.at + replay::Incidents::kLogDelay));
+  }
+
+  void on_offer(const Step& step) {
+    const node::WireMessage& message = step.message;
+    const std::uint64_t last =
+        message.log_index ? *message.log_index + message.entries.size() : UINT64_MAX;
+    if (message.type == WireType::heartbeat) return;
+    const auto& votes = votes_.of(step);
+    Offers& offers = offers_.of(step);
+    if (step.wire.is_sent || votes.empty() || votes.rbegin()->first <= message.term ||
+        may_be_undone(votes.rbegin()->second, step)) {
+      offers.highest_index = std::max(offers.highest_index, last);
+    } else if (last > offers.highest_index &&
+               judges(kTermFell, step.event.at, step.server.is_blind ? kUndecoded : "")) {
+      offers.outdated.try_emplace({message.term, last}, Cited(step), votes.rbegin()->second);
+      keep_latest(offers.outdated, kKeptTerms);
+    }
+  }
+
+  void judge_term(const Step& step) {
+    const Offers& offers = offers_.of(step);
+    const auto found = offers.outdated.find({step.message.term, *step.message.log_index});
+    if (found == offers.outdated.end() || found->first.index <= offers.highest_index) return;
+    const auto& [append, vote] = found->second;
+    if (append.incarnation != step.event.incarnation) return;
+    broke(kTermFell, Cited(step),
+          fmt::format("acknowledged entry {} in term {}. That had first arrived at {}, after its "
+                      "vote in a later term at {}",
+                      found->first.index, step.message.term, clock(append.at), clock(vote.at)),
+          {append.where, vote.where});
   }
 
   void on_vote(const Step& step, const Vote& vote) {
@@ -112,6 +150,7 @@ class Elections final : public WireCheck {
   }
 
   from_servers::NamedLeaders named_;
+  Known<kOfServer, Offers> offers_;
   Known<kOfServer, std::map<std::pair<std::uint64_t, raft::NodeId>, Request>> requests_;
   Known<kWhileRemembered, std::map<std::uint64_t, Vote>> votes_;  // by term
   Known<kOfCluster, std::map<std::uint64_t, Cited>> leaders_;

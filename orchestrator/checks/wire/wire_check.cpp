@@ -20,7 +20,7 @@ Violation violation_at(Offence offence, const Cited& message, const std::string&
   // A power loss makes a server forget. It does not make it count a reply that has not come.
   const bool may_have_forgotten =
       std::ranges::count(std::array{&kTwoVotes, &kTwoLeaders, &kUpToDate, &kPersistentState,
-                                    &kLogsDiffer, &kMissingEntry},
+                                    &kLogsDiffer, &kMissingEntry, &kTermFell},
                          offence.rule) > 0;
   lines.insert(lines.begin(), message.where);
   return {.broken = std::move(offence),
@@ -54,7 +54,15 @@ void WireCheck::on_node(const evidence::NodeEvent& event) {
   // checks finish beside a known bug, but still ends a soak of hours.
   constexpr std::chrono::minutes kDelayOfReport{5};
   if (!found_.empty() && event.at > found_.front().seen + kDelayOfReport) report_found();
-  if (const Step* step = run().wire().step()) on_step(*step);
+  if (const Step* step = run().wire().step()) {
+    on_step(*step);
+    const bool has_left =
+        !step->message.group.empty() && step->cluster.membership.was_removed(event.node);
+    for (const Rule* rule : {&kTwoVotes, &kTermFell, &kUpToDate, &kPersistentState}) {
+      if (has_left && step->message.grants_vote() && std::ranges::count(rules_, rule) > 0)
+        suspend(*rule, event.at, "a node that has left a group may have deleted its state");
+    }
+  }
   if (!run().wire().has_synced()) return;
   for (Violation& violation : std::exchange(awaiting_sync_[event.node], {})) {
     violation.account += fmt::format(" Its next fsync of the log was at {}.",
