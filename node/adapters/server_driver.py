@@ -20,7 +20,7 @@ Connection = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 Step = list[Any]  # of a transaction: ["r", key, list or None] or ["append", key, element]
 
 NOT_SUPPORTED, NO_EFFECT, IMPOSSIBLE, UNKNOWN, NOTHING_TO_CHANGE, MISMATCH = 10, 11, 12, 13, 21, 22
-CONFLICT = 30
+NO_SUCH_KEY, CONFLICT = 20, 30
 LONGEST_LINE = 1 << 26
 READ_BYTES = 1 << 15
 STREAM_BUFFER = 4096  # bytes; a small one lets the server notice a slow reader
@@ -86,6 +86,14 @@ class Hold(NamedTuple):
     lease: str | None
 
 
+class Delivery(NamedTuple):
+    """A message of a queue."""
+    value: str
+    receipt: str  # comes back to this node's driver in `ack`
+    position: int | None = None
+    first: bool = False  # the server says that this is no redelivery
+
+
 class Driver:
     """Talks to the server of one node. A subclass overrides the requests that it serves."""
 
@@ -146,6 +154,30 @@ class Driver:
     def watch_with_progress(self, key: str, after: int, wanted: asyncio.Event) -> Changes:
         """Like `watch`. Whenever `wanted` is set, it clears it and requests progress."""
         return self.watch(key, after)
+
+    async def create_queue(self, key: str, ttl_ms: int) -> None:
+        """Succeeds if the queue exists. A delivery without an ack must return after `ttl_ms`."""
+        raise Failure(NOT_SUPPORTED, "create_queue")
+
+    async def publish(self, key: str, message_id: str, value: str) -> int | None:
+        """The message's position, from 1, if the server has positions."""
+        raise Failure(NOT_SUPPORTED, "publish")
+
+    async def fetch(self, key: str, count: int, ttl_ms: int) -> list[Delivery]:
+        """Up to `count` messages. It does not wait for new ones."""
+        raise Failure(NOT_SUPPORTED, "fetch")
+
+    async def ack(self, key: str, receipts: list[str]) -> bool:
+        """Whether the server has confirmed all of them."""
+        raise Failure(NOT_SUPPORTED, "ack")
+
+    async def administer(self, key: str, request: Json) -> None:
+        """The request has the `change`, and its `position`, `count` or `peer`."""
+        raise Failure(NOT_SUPPORTED, request["change"])
+
+    async def inspect_queue(self, key: str) -> tuple[list[str], str]:
+        """The members and a digest of the local replica. No members: this node has none."""
+        raise Failure(NOT_SUPPORTED, "inspect_queue")
 
     async def status(self) -> Json:
         raise Failure(NOT_SUPPORTED, "status")
@@ -385,6 +417,25 @@ async def use_lock(driver: Driver, body: Json) -> bool:
     return await driver.fenced_write(hold, body["value"])
 
 
+async def use_queue(driver: Driver, key: str, body: Json) -> Json:
+    match body["type"]:
+        case "create_queue":
+            await driver.create_queue(key, body["ttl_ms"])
+        case "publish":
+            return {"position": await driver.publish(key, body["id"], body["value"])}
+        case "fetch":
+            messages = await driver.fetch(key, body["count"], body["ttl_ms"])
+            return {"messages": [message._asdict() for message in messages]}
+        case "ack":
+            return {"confirmed": await driver.ack(key, body["receipts"])}
+        case "administer":
+            await driver.administer(key, body)
+        case "inspect_queue":
+            members, digest = await harmless(driver.inspect_queue(key))
+            return {"members": members, "digest": digest}
+    return {}
+
+
 async def perform(driver: Driver, body: Json, client: str = "") -> Json:
     match body["type"]:
         case "init":
@@ -421,6 +472,8 @@ async def perform(driver: Driver, body: Json, client: str = "") -> Json:
                 raise Failure(MISMATCH, "the lease has ended")
         case "watch":
             return await stream_of(driver, client, body).fetch(body)
+        case "create_queue" | "publish" | "fetch" | "ack" | "administer" | "inspect_queue":
+            return await use_queue(driver, body["key"], body)
         case "replica":
             async with asyncio.timeout(STATUS_SECONDS):
                 return (await driver.replica(body.get("position")))._asdict()

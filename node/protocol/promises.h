@@ -50,6 +50,10 @@ struct Promises {
   // A timer of the server that delays its recovery beyond the usual grace.
   std::chrono::microseconds recovers_within{};
   bool leader_resigns = false;  // when it no longer hears a quorum; a kind must say so
+  bool fresh_fetches = true;    // false: a removed message may still be delivered for a while
+  // A kind must say these two, since many queues promise neither.
+  bool queues_keep_order = false;
+  bool redelivers_only_after_timeout = false;
 
   // These four come from the kind and the scenario together, and older runs lack them.
   bool majority_serves = false;  // false: service is owed only while all nodes are healthy
@@ -80,6 +84,12 @@ struct Promises {
   }
   friend bool operator==(const Promises&, const Promises&) = default;
 };
+
+// The promises that a kind makes by a flag, by their keys.
+inline constexpr std::array kPromisedFlags{
+    std::pair{"leader_resigns", &Promises::leader_resigns},
+    std::pair{"queues_keep_order", &Promises::queues_keep_order},
+    std::pair{"redelivers_only_after_timeout", &Promises::redelivers_only_after_timeout}};
 
 // The promises that are times, by their keys. A longer time is a weaker promise.
 inline constexpr std::array kPromisedTimes{

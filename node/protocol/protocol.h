@@ -81,6 +81,12 @@ enum class OpKind : std::uint8_t {
   fenced_write,
   remove,  // "delete"
   watch,
+  create_queue,
+  publish,
+  fetch,
+  ack,
+  administer,
+  inspect_queue,
 };
 constexpr bool is_of_register(OpKind kind) {
   return kind <= OpKind::cas;

@@ -86,6 +86,67 @@ bool is_list_of_texts(const FieldsJson& list) {
                                         [](const FieldsJson& one) { return one.is_string(); });
 }
 
+std::vector<std::string> texts_field(const FieldsJson& object, const char* name) {
+  const FieldsJson& field = field_or_null(object, name);
+  if (!is_list_of_texts(field)) throw BadField(name, "a list of strings");
+  return field.get<std::vector<std::string>>();
+}
+
+void read_queue_request(const OpShape& shape, const FieldsJson& object, RequestFields& request) {
+  if (shape.has(sends::kMessage)) request.id = text_field(object, "id");
+  if (shape.has(sends::kMessage)) request.size = number_field(object, "size", 0, kMaxValue);
+  if (shape.has(sends::kReceipts)) request.receipts = texts_field(object, "receipts");
+  request.count = optional_number_field(object, "count");
+  if (!shape.has(sends::kChange)) return;
+  constexpr auto kChanges = words_of(QueueChange{});
+  const auto* change = std::ranges::find(kChanges, text_field(object, "change"));
+  if (change == kChanges.end()) throw BadField("change", "a known one");
+  request.change = static_cast<QueueChange>(change - kChanges.begin());
+  request.position = optional_number_field(object, "position");
+  if (object.contains("peer")) request.peer = text_field(object, "peer");
+}
+
+void write_queue_request(const OpShape& shape, const RequestFields& request, FieldsJson& object) {
+  if (shape.has(sends::kMessage)) object.update({{"id", request.id}, {"size", request.size}});
+  if (shape.has(sends::kReceipts)) object["receipts"] = request.receipts;
+  if (shape.has(sends::kChange))
+    object["change"] = words_of(request.change).at(static_cast<std::size_t>(request.change));
+  if (request.count != 0) object["count"] = request.count;
+  if (request.position != 0) object["position"] = request.position;
+  if (!request.peer.empty()) object["peer"] = request.peer;
+}
+
+void read_queue_reply(Returns returns, const FieldsJson& object, ReplyFields& reply) {
+  if (returns == Returns::position) reply.position = optional_number_field(object, "position");
+  if (returns == Returns::confirmation) reply.confirmed = flag_field(object, "confirmed");
+  if (returns == Returns::replica) {
+    reply.members = texts_field(object, "members");
+    std::ranges::sort(reply.members);
+    if (!field_or_null(object, "digest").is_null()) reply.digest = text_field(object, "digest");
+  }
+  if (returns != Returns::deliveries) return;
+  for (const FieldsJson& message : list_field(object, "messages")) {
+    std::string value = text_field(message, "value");
+    value.erase(value.find_last_not_of(kPadding) + 1);
+    reply.messages.push_back({std::move(value), text_field(message, "receipt"),
+                              optional_number_field(message, "position"),
+                              flag_field(message, "first")});
+  }
+}
+
+void write_queue_reply(Returns returns, const ReplyFields& reply, FieldsJson& object) {
+  if (reply.position != 0) object["position"] = reply.position;
+  if (returns == Returns::confirmation) object["confirmed"] = reply.confirmed;
+  if (returns == Returns::replica)
+    object.update({{"members", reply.members}, {"digest", reply.digest}});
+  if (returns != Returns::deliveries) return;
+  FieldsJson& messages = object["messages"] = FieldsJson::array();
+  for (const QueueDelivery& one : reply.messages) {
+    messages.push_back({{"value", one.value}, {"receipt", one.receipt}, {"first", one.is_first}});
+    if (one.position != 0) messages.back()["position"] = one.position;
+  }
+}
+
 FieldsJson json_of_steps(const std::vector<TxnStep>& steps, bool is_reply) {
   FieldsJson list = FieldsJson::array();
   for (const TxnStep& step : steps) {
@@ -134,15 +195,14 @@ RequestFields request_in(OpKind kind, const FieldsJson& object) {
     request.pause_ms = optional_number_field(object, "pause_ms");
     request.progress = flag_field(object, "progress");
   }
+  if (is_of_queue(kind)) read_queue_request(shape_of(kind), object, request);
   return request;
 }
 
 ReplyFields reply_in(OpKind kind, const FieldsJson& object) {
   ReplyFields reply;
   if (shape_of(kind).reply == Returns::elements) {
-    const FieldsJson& elements = field_or_null(object, "elements");
-    if (!is_list_of_texts(elements)) throw BadField("elements", "a list of strings");
-    reply.elements = elements.get<std::vector<std::string>>();
+    reply.elements = texts_field(object, "elements");
   } else if (shape_of(kind).reply == Returns::steps) {
     reply.txn = steps_field(object);
   } else if (shape_of(kind).reply == Returns::grant) {
@@ -157,6 +217,7 @@ ReplyFields reply_in(OpKind kind, const FieldsJson& object) {
   } else if (shape_of(kind).reply == Returns::revision) {
     reply.revision = optional_number_field(object, "revision");
   }
+  read_queue_reply(shape_of(kind).reply, object, reply);
   return reply;
 }
 
@@ -202,6 +263,7 @@ std::string text_of(OpKind kind, const RequestFields& request) {
     if (request.pause_ms != 0) object["pause_ms"] = request.pause_ms;
     if (request.progress) object["progress"] = true;
   }
+  if (is_of_queue(kind)) write_queue_request(shape_of(kind), request, object);
   return dump_fields(object);
 }
 
@@ -223,6 +285,7 @@ std::string text_of(OpKind kind, const ReplyFields& reply) {
   }
   if (shape_of(kind).reply == Returns::revision && reply.revision != 0)
     object["revision"] = reply.revision;
+  write_queue_reply(shape_of(kind).reply, reply, object);
   return dump_fields(object);
 }
 
@@ -237,7 +300,8 @@ squall::Result<ReplyFields> reply_fields(OpKind kind, std::string_view text) {
 bool only_reads(const Operation& operation) {
   if (shape_of(operation.kind).reply != Returns::steps) {
     return operation.kind == OpKind::get || shape_of(operation.kind).reply == Returns::elements ||
-           shape_of(operation.kind).reply == Returns::events;
+           shape_of(operation.kind).reply == Returns::events ||
+           shape_of(operation.kind).reply == Returns::replica;
   }
   const auto request = request_fields(operation.kind, operation.value);
   return request && std::none_of(request->txn.begin(), request->txn.end(),

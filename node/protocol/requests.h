@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The fields of the operations on sets, lists, locks and watches. They travel as a JSON object in
-// Operation::value and OpResult::value, with the names that a driver sees, and the history has the
-// same text. docs/reference/protocols.md lists them.
+// The fields of the operations on sets, lists, locks, watches and queues. They travel as a JSON
+// object in Operation::value and OpResult::value, with the names that a driver sees, and the
+// history has the same text. docs/reference/protocols.md lists them.
 #pragma once
 
 #include <array>
@@ -19,11 +19,23 @@ namespace node {
 // The groups of RequestFields, as bits.
 namespace sends {
 inline constexpr unsigned kElement = 1, kSteps = 2, kOwner = 4, kTtl = 8, kGrant = 16, kValue = 32,
-                          kStream = 64;
+                          kStream = 64, kMessage = 128, kCount = 256, kReceipts = 512,
+                          kChange = 1024;
 }  // namespace sends
 
 // The groups of ReplyFields.
-enum class Returns : std::uint8_t { nothing, elements, steps, grant, events, revision };
+enum class Returns : std::uint8_t {
+  nothing,
+  elements,
+  steps,
+  grant,
+  events,
+  revision,
+  position,
+  deliveries,
+  confirmation,
+  replica
+};
 
 // Code outside a workload treats an operation by its shape, and never by its name.
 struct OpShape {
@@ -54,12 +66,48 @@ inline constexpr auto kOpShapes = std::to_array<OpShape>({
     {"fenced_write", sends::kOwner | sends::kGrant | sends::kValue},
     {"delete", 0, Returns::revision},
     {"watch", sends::kStream, Returns::events},
+    {"create_queue", sends::kTtl},
+    {"publish", sends::kMessage, Returns::position, "no such queue"},
+    {"fetch", sends::kCount | sends::kTtl, Returns::deliveries, "no such queue"},
+    {"ack", sends::kReceipts, Returns::confirmation},
+    {"administer", sends::kChange},
+    {"inspect_queue", 0, Returns::replica},
 });
 inline constexpr auto kLastOpKind = static_cast<OpKind>(kOpShapes.size() - 1);
 
 constexpr const OpShape& shape_of(OpKind kind) {
   return kOpShapes.at(static_cast<std::size_t>(kind));
 }
+
+constexpr bool is_of_queue(OpKind kind) {
+  return kind >= OpKind::create_queue;
+}
+
+// A node may answer a poll without the cluster.
+constexpr bool shows_service(OpKind kind) {
+  return is_of_queue(kind) ? kind == OpKind::publish || kind == OpKind::create_queue
+                           : kind != OpKind::watch;
+}
+
+enum class QueueChange : std::uint8_t { trim, purge, remove, scale, remove_peer, add_peer };
+constexpr std::array<std::string_view, 6> words_of(QueueChange) {
+  return {"trim", "purge", "delete", "scale", "remove_peer", "add_peer"};
+}
+
+constexpr bool empties(QueueChange change) {
+  return change == QueueChange::purge || change == QueueChange::remove;
+}
+
+// A driver sees a message's id with its padding, as `value`. The history has the id alone.
+inline constexpr char kPadding = '_';
+
+struct QueueDelivery {
+  std::string value{};
+  std::string receipt{};      // by which the same driver acknowledges it
+  std::int64_t position = 0;  // 0: unknown
+  bool is_first = false;      // the server says that it has not delivered the message before
+  friend bool operator==(const QueueDelivery&, const QueueDelivery&) = default;
+};
 
 struct TxnStep {
   bool appends = false;
@@ -97,6 +145,14 @@ struct RequestFields {
   std::int64_t subscription = 0;  // counts the times that the watcher began anew, without resuming
   std::int64_t pause_ms = 0;      // after each event that the driver reads from this stream
   bool progress = false;          // asks the server for a progress notification
+  // Of queues, beside `ttl_ms`, which is the time for an ack.
+  std::string id{};                     // publish
+  std::int64_t size = 0;                // publish: with the padding
+  std::int64_t count = 0;               // fetch: the most messages; scale: the replicas
+  std::vector<std::string> receipts{};  // ack
+  QueueChange change{};                 // administer
+  std::int64_t position = 0;            // trim: the first one that stays
+  std::string peer{};                   // remove_peer, add_peer
   friend bool operator==(const RequestFields&, const RequestFields&) = default;
 };
 
@@ -109,6 +165,11 @@ struct ReplyFields {
   std::vector<WatchEvent> events{};      // watch
   std::int64_t compacted = 0;  // watch: the stream has ended, and only this revision on remains
   std::int64_t revision = 0;   // delete; 0: the key was absent
+  std::int64_t position = 0;   // publish; 0: unknown
+  std::vector<QueueDelivery> messages{};  // fetch
+  bool confirmed = false;                 // ack: by the server
+  std::vector<std::string> members{};     // inspect_queue; empty: the node has no replica
+  std::string digest{};                   // inspect_queue
   friend bool operator==(const ReplyFields&, const ReplyFields&) = default;
 };
 

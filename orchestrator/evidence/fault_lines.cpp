@@ -109,7 +109,9 @@ void write_promises(JsonLine& line, const node::Promises& promises) {
       .field("events", words_of(promises.events).at(static_cast<std::size_t>(promises.events)));
   if (!promises.departs_from.empty())
     write_array(line, "departs_from", promises.departs_from, std::identity{});
-  if (promises.leader_resigns) line.field("leader_resigns", true);
+  for (const auto& [key, flag] : node::kPromisedFlags)
+    if (promises.*flag) line.field(key, true);
+  if (!promises.fresh_fetches) line.field("fresh_fetches", false);
   if (promises.draws_own_timeouts) line.field("draws_own_timeouts", true);
   if (promises.own_election_timeout.count() > 0)
     line.field("own_election_timeout_us", promises.own_election_timeout.count());
@@ -145,7 +147,9 @@ node::Promises read_promises(Fields&& f) {
       promises.*time = f.time(name);
   }
   if (f.has("departs_from")) promises.departs_from = f.texts("departs_from");
-  promises.leader_resigns = f.has("leader_resigns") && f.flag("leader_resigns");
+  for (const auto& [key, flag] : node::kPromisedFlags)
+    promises.*flag = f.has(key) && f.flag(key);
+  promises.fresh_fetches = !f.has("fresh_fetches") || f.flag("fresh_fetches");
   promises.draws_own_timeouts = f.has("draws_own_timeouts") && f.flag("draws_own_timeouts");
   if (f.has("own_election_timeout_us"))
     promises.own_election_timeout = f.time("own_election_timeout_us");

@@ -54,7 +54,7 @@ Service::Open* Service::open_of(const std::string& client) {
 void Service::on_operation(const evidence::Operation& event) {
   using Phase = evidence::Operation::Phase;
   constexpr std::chrono::milliseconds kConflictWindow{250};
-  if (shape_of(event.op).reply == node::Returns::events) return;
+  if (!node::shows_service(event.op)) return;
   Open* const open = open_of(event.client);
   if (open == nullptr) return;
   if (event.phase == Phase::invoke) {

@@ -44,11 +44,32 @@ std::string steps_text(const std::vector<node::TxnStep>& steps, bool is_reply) {
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
+std::string change_words(const node::RequestFields& request) {
+  std::string words(words_of(request.change).at(static_cast<std::size_t>(request.change)));
+  if (request.position != 0) words += fmt::format(" below position {}", request.position);
+  if (request.count != 0) words += fmt::format(" to {} replicas", request.count);
+  return request.peer.empty() ? words : words + ' ' + quoted_item(request.peer);
+}
+
+std::string queue_reply_words(node::Returns returns, const node::ReplyFields& reply) {
+  if (reply.position != 0) return fmt::format("position {}", reply.position);
+  if (returns == node::Returns::confirmation) return reply.confirmed ? "confirmed" : "unconfirmed";
+  if (returns == node::Returns::replica)
+    return reply.members.empty() ? "no replica" : evidence::in_quotes(reply.digest);
+  if (returns != node::Returns::deliveries) return {};
+  const auto show = [](const node::QueueDelivery& one) { return quoted_item(one.value); };
+  return evidence::count(reply.messages.size(), "message") + ' ' + last_items(reply.messages, show);
+}
+
 std::string request_words(node::OpKind op, const node::RequestFields& request) {
   const node::OpShape& shape = shape_of(op);
   if (shape.has(node::sends::kElement)) return evidence::in_quotes(request.element);
   if (shape.has(node::sends::kSteps)) return steps_text(request.txn, false);
   if (shape.has(node::sends::kGrant)) return fmt::format("token {}", request.token);
+  if (shape.has(node::sends::kMessage)) return evidence::in_quotes(request.id);
+  if (shape.has(node::sends::kCount)) return fmt::format("up to {}", request.count);
+  if (shape.has(node::sends::kReceipts)) return evidence::count(request.receipts.size(), "message");
+  if (shape.has(node::sends::kChange)) return change_words(request);
   if (shape.has(node::sends::kTtl)) return fmt::format("for {} ms", request.ttl_ms);
   if (!shape.has(node::sends::kStream)) return {};
   return fmt::format("stream {} after revision {}{}", request.stream, request.after,
@@ -56,6 +77,7 @@ std::string request_words(node::OpKind op, const node::RequestFields& request) {
 }
 
 std::string reply_words(node::OpKind op, const node::ReplyFields& reply) {
+  if (is_of_queue(op)) return queue_reply_words(shape_of(op).reply, reply);
   if (shape_of(op).reply == node::Returns::elements)
     return evidence::count(reply.elements.size(), "element");
   if (shape_of(op).reply == node::Returns::steps) return steps_text(reply.txn, true);

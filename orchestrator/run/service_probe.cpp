@@ -53,14 +53,15 @@ void ServiceProbe::set_active(bool is_active) {
 void ServiceProbe::on_request(raft::NodeId node, const node::ClientRequest& request) {
   constexpr std::size_t kMaxOpen = 50'000;  // a node need not answer
   const node::OpKind kind = request.operation.kind;
-  if (shape_of(kind).reply == node::Returns::events) return;
+  if (!node::shows_service(kind)) return;
   const bool reads = node::only_reads(request.operation);
   if (open_.size() == kMaxOpen) open_.erase(open_.begin());
   open_.try_emplace({request.request, request.client}, Sent{reads, run_.now(), kind});
   if (run_.workload() == nullptr || !run_.workload()->has_client(request.client)) return;
   Requests& requests = requests_.at(reads ? 1 : 0);
   requests.kind = kind;
-  requests.asked[node] = run_.now();
+  // A queue may be deleted, or have its few replicas on the minority. So a probe must tell.
+  if (!node::is_of_queue(kind)) requests.asked[node] = run_.now();
 }
 
 void ServiceProbe::on_reply(raft::NodeId node, const node::ClientReply& reply,

@@ -71,9 +71,11 @@ void fields_beyond_registers(Form& f, WorkloadSpec& w) {
     return type != nullptr && std::ranges::count(type->own_keys, key) > 0;
   };
   const auto refuse_if_foreign = [&](std::string_view key, std::string_view shown) {
+    std::vector<std::string_view> owners;
     for (const workloads::Descriptor* other : workloads::all())
-      f.check(accepts(own, key) || !accepts(other, key), {key},
-              fmt::format("only `type: {}` has {}", other->name, shown));
+      if (accepts(other, key)) owners.push_back(other->name);
+    f.check(accepts(own, key), {key},
+            fmt::format("only `type: {}` has {}", fmt::join(owners, "` or `type: "), shown));
   };
   if (accepts(own, "ttl") || !f.writing())
     f.optional("ttl", duration(w.ttl, milliseconds(10), hours(1)));
@@ -86,9 +88,20 @@ void fields_beyond_registers(Form& f, WorkloadSpec& w) {
   share_field("jumps", w.jumps);
   share_field("progress_requests", w.progress_requests);
   share_field("slow_reads", w.slow_reads);
-  f.check(w.is_of_registers() || (!w.private_keys && w.value_bytes == 0),
+  const auto administers = [&w] { return std::ranges::max(w.administration) > 0; };
+  if (administers() || !f.writing()) {
+    f.optional("administration", map("administration", [&shares = w.administration](Form& inside) {
+                 for (std::size_t i = 0; i < shares.size(); ++i)
+                   if (shares[i] != 0 || !inside.writing())
+                     inside.optional(workloads::kAdministration.at(i), percent(shares[i]));
+               }));
+  }
+  if (administers()) refuse_if_foreign("administration", "administration");
+  const bool pads = accepts(own, "value_size");
+  f.check(w.is_of_registers() || (!w.private_keys && (pads || w.value_bytes == 0)),
           {"private_keys", "value_size"},
-          fmt::format("`type: {}` has no private_keys and no value_size", name_of(w.type)));
+          fmt::format("`type: {}` has no private_keys{}", name_of(w.type),
+                      pads ? "" : " and no value_size"));
   if (own == nullptr || own->why_two_clients.empty()) return;
   f.check(
       w.clients >= 2, {"clients"},

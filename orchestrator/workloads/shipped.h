@@ -7,11 +7,12 @@
 
 namespace workloads {
 
-extern const Descriptor kSet, kTransactions, kLocks, kWatch;
+extern const Descriptor kSet, kTransactions, kLocks, kWatch, kQueue;
 
 Analysis decide_set(const Record& record, const checks::Model& model);
 Analysis decide_transactions(const Record& record, const checks::Model& model);
 Analysis decide_locks(const Record& record, const checks::Model& model);
+Analysis decide_queue(const Record& record, const checks::Model& model);
 Analysis decide_watch(const Record& record, const checks::Model& model);
 
 }  // namespace workloads

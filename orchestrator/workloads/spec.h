@@ -2,7 +2,9 @@
 // The key `workload` of a scenario.
 #pragma once
 
+#include <array>
 #include <cstdint>
+#include <string_view>
 
 #include "raft/types.h"
 
@@ -15,6 +17,10 @@ struct Mix {  // relative weights
   unsigned cas = 10;
   friend bool operator==(const Mix&, const Mix&) = default;
 };
+
+// In the order of node::QueueChange. A deleted queue is created again, and a removed peer is added.
+inline constexpr std::array<std::string_view, 5> kAdministration{"trim", "purge", "delete", "scale",
+                                                                 "remove_peer"};
 
 // Clients that work from the first step until the last one is over. Each has at most one open
 // operation.
@@ -47,7 +53,7 @@ struct WorkloadSpec {
   };
   Type type = Type::mixed;
   bool is_of_registers() const { return type < Type::first_described; }
-  raft::Duration ttl{1'000'000};  // of a lock
+  raft::Duration ttl{1'000'000};  // of a lock, or of a delivery that awaits its ack
   // Of watches, in percent:
   double deletes = 0;            // of the writes
   double jumps = 0;              // of the answers with events: the watcher begins anew elsewhere
@@ -55,6 +61,7 @@ struct WorkloadSpec {
   double slow_reads = 0;         // of the streams
   bool private_keys = false;     // client cN uses the key kN alone; `keys` equals `clients`
   std::uint64_t operations = 0;  // of each client; 0: no limit
+  std::array<double, kAdministration.size()> administration{};  // of queues, in percent
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 

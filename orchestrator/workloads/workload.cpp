@@ -10,7 +10,7 @@
 namespace workloads {
 
 std::span<const Descriptor* const> all() {
-  static constexpr std::array kAll{&kSet, &kTransactions, &kLocks, &kWatch};
+  static constexpr std::array kAll{&kSet, &kTransactions, &kLocks, &kWatch, &kQueue};
   return kAll;
 }
 
@@ -48,6 +48,10 @@ WorkloadSpec::Type type_named(std::string_view name) {
 node::Operation operation_with(node::OpKind kind, std::string key,
                                const node::RequestFields& fields) {
   return {kind, std::move(key), node::text_of(kind, fields), {}};
+}
+
+bool draws_percent(double percent, raft::Random& random) {
+  return percent > 0 && static_cast<double>(random.below(10'000)) < 100 * percent;
 }
 
 bool draws_read(const Mix& mix, raft::Random& random) {

@@ -47,6 +47,9 @@ class OperationGenerator {
   virtual std::optional<node::Operation> next_final(const std::string& /*id*/) {
     return std::nullopt;
   }
+  // Of the latest of these: the node to which it is pinned, and the pause after it.
+  virtual raft::NodeId final_node() const { return {}; }
+  virtual raft::Duration final_pause() const { return {}; }
   // The period of the slowest timer that the final requests wait for, if there is one.
   virtual std::optional<raft::Duration> final_timer() const { return std::nullopt; }
   // Whether the client goes on during the finish, because something is still owed to it.
@@ -93,6 +96,8 @@ std::unique_ptr<OperationGenerator> make(const WorkloadSpec& spec, unsigned node
 
 node::Operation operation_with(node::OpKind kind, std::string key,
                                const node::RequestFields& fields = {});
+// It takes no random number for 0, so that a workload without the key keeps its operations.
+bool draws_percent(double percent, raft::Random& random);
 // True with the probability of a read in the mix.
 bool draws_read(const Mix& mix, raft::Random& random);
 // The fields of a success. Empty ones for any other outcome.

@@ -22,9 +22,14 @@ command:
 ready: {port: 4222}
 driver: [/usr/bin/python3, -SB, -Xsquall_preload, "{here}/nats_driver.py", "{state}"]
 operations: [read, put, cas, append]
-workloads: [set, watch]
+workloads: [set, watch, queue]
+administration: [trim, purge, delete, scale, remove_peer]
+environment: {RETENTION: limits, BLOCKS: usual}
+thresholds: {RETENTION: [workqueue, limits], BLOCKS: [small]}
 watches: [slow_reads]
-promises: {survives: [failover], events: at_least_once, clocks: [rate], leader_resigns: true, by_default: false}
+# A consumer reads the replica on its own leader, which may not have applied a purge yet.
+promises: {survives: [failover], stale: [fetch], events: at_least_once, clocks: [rate], leader_resigns: true,
+           queues_keep_order: true, by_default: false}
 # Scenarios speak of the first stream's group, which is the bucket's.
 wire:
   protocol: nats
@@ -35,7 +40,7 @@ wire:
 options:
   WIRE=off: {wire: []}
   SYNC=always:
-    promises: {events: at_least_once, clocks: [rate], leader_resigns: true}
+    promises: {stale: [fetch], events: at_least_once, clocks: [rate], leader_resigns: true, queues_keep_order: true}
     wire: {protocol: nats, port: 6222, main_group: "S-*", log_files: ["jetstream/*/_js_/*"]}
     # An older server refuses the file, and prints its name.
     files: {sync_always_needs_nats_2.10.conf: "jetstream: {sync_interval: always}\n"}

@@ -12,6 +12,16 @@ from server_driver import NO_EFFECT, TROUBLE, UNKNOWN, Failure, Json, connect, s
 ELECTIONS = b"$JS.EVENT.ADVISORY.STREAM.LEADER_ELECTED.*"
 
 
+def error_of(answer: Json) -> int | None:
+    return int(answer["error"].get("err_code", 0)) if "error" in answer else None
+
+
+def succeeded(answer: Json) -> Json:
+    if "error" in answer:
+        raise Failure(UNKNOWN, answer["error"].get("description", "an error without a text"))
+    return answer
+
+
 class Message(NamedTuple):
     subject: str
     reply: str
@@ -96,6 +106,10 @@ class Client:
             del self.subscriptions[number]
             if not writer.is_closing():
                 writer.write(b"UNSUB %d\r\n" % number)
+
+    async def send(self, subject: str, reply_to: str, body: str) -> None:
+        writer = await self.connection()
+        writer.write(f"PUB {subject} {reply_to} {len(body.encode())}\r\n{body}\r\n".encode())
 
     async def request(self, subject: str, body: str = "", header: str = "") -> Message:
         writer = await self.connection()

@@ -18,10 +18,11 @@ import sys
 import time
 from collections.abc import AsyncGenerator
 
-from nats_client import Client
+from nats_client import error_of, succeeded
+from nats_queues import Queues
 from nats_store import Store
-from server_driver import (NO_EFFECT, TROUBLE, UNKNOWN, Changes, Driver, Failure, Http, Json,
-                           Replica, choice, describe, digest_of, harmless, serve, spawn)
+from server_driver import (NO_EFFECT, TROUBLE, UNKNOWN, Changes, Failure, Json, Replica, choice,
+                           describe, digest_of, harmless, serve, spawn)
 
 READS = choice("READS", "fenced", "leader", "direct")
 choice("SYNC", "late", "always")  # the kind file acts on it, but would ignore a misspelt value
@@ -30,7 +31,6 @@ STREAM = "KV_squall"
 NO_MESSAGE, NO_STREAM = 10037, 10059
 # "wrong last sequence". Since 2.11, the second one says that another write of the key is under way.
 CONFLICTS = (10071, 10164)
-MAX_REPLICAS = 5
 REVISIONS = 1_000_000  # of one key; a fenced read must find them without a gap
 LEADER_SECONDS = 0.2  # how long status caches its answer; elections take seconds
 STEADY_SECONDS = 2  # the same if no election was announced, which a partition may hide
@@ -49,22 +49,9 @@ def value_of(message: Json) -> str:
     return base64.b64decode(message.get("data", "")).decode(errors="replace")
 
 
-def error_of(answer: Json) -> int | None:
-    return int(answer["error"].get("err_code", 0)) if "error" in answer else None
-
-
-def succeeded(answer: Json) -> Json:
-    if "error" in answer:
-        raise Failure(UNKNOWN, answer["error"].get("description", "an error without a text"))
-    return answer
-
-
-class Nats(Driver):
+class Nats(Queues):
     def __init__(self, init: Json) -> None:
         super().__init__(init)
-        # A reply to an earlier process of this node must not fit a request of this one.
-        self.client = Client(self.address, f"_INBOX.{self.name}.{time.time_ns()}")
-        self.monitor = Http(self.address, 8222)
         self.leader: str | None = None
         self.leader_known_at = 0.0
         self.lost_leader = asyncio.Event()
@@ -95,7 +82,7 @@ class Nats(Driver):
     async def create_bucket(self) -> None:
         succeeded(await self.client.call(f"$JS.API.STREAM.CREATE.{STREAM}", json.dumps({
             "name": STREAM, "subjects": ["$KV.squall.>"], "storage": "file", "discard": "new",
-            "num_replicas": min(len(self.addresses), MAX_REPLICAS), "allow_direct": True,
+            "num_replicas": self.replicas, "allow_direct": True,
             "max_msgs_per_subject": REVISIONS, "allow_rollup_hdrs": True, "deny_delete": True})))
         print(f"The cluster had no stream {STREAM}. Created an empty one.", file=sys.stderr)
 
@@ -220,17 +207,10 @@ class Nats(Driver):
             async for sequence, _, value in messages:
                 yield sequence, value
 
-    async def local_streams(self) -> list[Json]:
-        """The bucket's stream, if the server has it. The monitoring port asks no other node."""
-        status, content = await self.monitor.request("GET /jsz?accounts=true&streams=true")
-        accounts = json.loads(content).get("account_details", []) if status == 200 else []
-        return [stream for account in accounts for stream in account.get("stream_detail", [])
-                if stream["name"] == STREAM]
-
     async def replica(self, position: int | None) -> Replica:
         """From the files, since another replica may answer a direct get unnoticed. They count only
         as far as the server has them loaded."""
-        loaded = [stream["state"]["last_seq"] for stream in await self.local_streams()]
+        loaded = [stream["state"]["last_seq"] for stream in await self.local_streams(STREAM)]
         hashes = self.store.read(f"{sys.argv[1]}/jetstream/$G/streams/{STREAM}/msgs")
         last = min(max(loaded, default=0), max(hashes, default=0))
         if last == 0 or last < (position or 0):
@@ -261,7 +241,7 @@ class Nats(Driver):
         return {"leader": self.leader}
 
     async def query_leader(self) -> str | None:
-        groups = [stream.get("cluster", {}) for stream in await self.local_streams()]
+        groups = [stream.get("cluster", {}) for stream in await self.local_streams(STREAM)]
         # Until a restarted server has joined the group, it names itself, without replicas.
         leaders = [group.get("leader") for group in groups
                    if group.get("replicas") or len(self.addresses) == 1]

@@ -16,6 +16,7 @@ files:
     appendonly yes
     auto-aof-rewrite-min-size {REWRITE_FROM}
     save ""
+    stream-node-max-entries 8
     repl-diskless-sync-delay 0
     END
     cat > sentinel.conf <<END
@@ -42,9 +43,10 @@ processes:
 formed: [/usr/bin/python3, -B, "{here}/redis_driver.py", formed, "{address}", "{nodes}"]
 driver: [/usr/bin/python3, -B, -Xsquall_preload, "{here}/redis_driver.py"]
 operations: [read, put, cas, append]
-workloads: [set]
+workloads: [set, queue]
+administration: [trim, purge, delete]
 # Replication is asynchronous, the log is synced once a second, and a deposed primary serves on.
-promises: {stale: [read, read_set], survives: []}
+promises: {stale: [read, read_set], survives: [], queues_keep_order: true}
 data_files: ["appendonlydir/*.aof", "appendonlydir/*.rdb"]
 actions:
   rewrite_log: {command: [redis-cli, BGREWRITEAOF]}

@@ -14,8 +14,8 @@ from collections import defaultdict
 from collections.abc import AsyncIterator
 from typing import Any
 
-from server_driver import (NO_EFFECT, TROUBLE, UNKNOWN, Driver, Failure, Json, describe, harmless,
-                           serve)
+from server_driver import (NO_EFFECT, NO_SUCH_KEY, TROUBLE, UNKNOWN, Delivery, Driver, Failure,
+                           Json, describe, digest_of, harmless, serve)
 
 try:
     from redis import exceptions  # type: ignore[import]
@@ -29,6 +29,9 @@ GROUP = "squall"
 SWAP = """if redis.call('GET', KEYS[1]) ~= (ARGV[2] or false) then return 0 end
           redis.call('SET', KEYS[1], ARGV[1])
           return 1"""
+CREATE = """if redis.call('EXISTS', KEYS[1]) == 0 then
+            redis.call('XGROUP', 'CREATE', KEYS[1], ARGV[1], 0, 'MKSTREAM') end"""
+IDS_PER_MILLISECOND = 1 << 20
 
 idle: defaultdict[tuple[str, int], list[Any]] = defaultdict(list)
 
@@ -67,6 +70,11 @@ def fields(words: list[str]) -> dict[str, str]:
     return dict(zip(words[::2], words[1::2]))
 
 
+def position_of(entry_id: str) -> int:
+    milliseconds, number = map(int, entry_id.split("-"))
+    return milliseconds * IDS_PER_MILLISECOND + number
+
+
 class Redis(Driver):
     async def at_primary(self, *command: str) -> Any:
         address, _ = await harmless(ask_sentinel(self.address, "GET-MASTER-ADDR-BY-NAME"))
@@ -96,6 +104,46 @@ class Redis(Driver):
     async def read_set(self, key: str) -> list[str]:
         elements: list[str] = await self.at_primary("LRANGE", key, "0", "-1")
         return elements
+
+    async def create_queue(self, key: str, ttl_ms: int) -> None:
+        """A queue is a stream with one consumer group."""
+        await self.at_primary("EVAL", CREATE, "1", key, GROUP)
+
+    async def publish(self, key: str, message_id: str, value: str) -> int | None:
+        entry_id = await self.at_primary("XADD", key, "NOMKSTREAM", "*", "value", value)
+        if entry_id is None:
+            raise Failure(NO_SUCH_KEY, "no such stream")
+        return position_of(entry_id)
+
+    async def fetch(self, key: str, count: int, ttl_ms: int) -> list[Delivery]:
+        """Redis redelivers nothing by itself: a consumer claims what another has left."""
+        limit = ("COUNT", str(count))
+        _, overdue, *_ = await self.at_primary("XAUTOCLAIM", key, GROUP, self.name, str(ttl_ms),
+                                               "0", *limit)
+        streams = [(key, overdue)] if overdue else await self.at_primary(
+            "XREADGROUP", "GROUP", GROUP, self.name, *limit, "STREAMS", key, ">")
+        return [Delivery(content[1], entry_id, position_of(entry_id), first=not overdue)
+                for _, entries in streams or [] for entry_id, content in entries]
+
+    async def ack(self, key: str, receipts: list[str]) -> bool:
+        return bool(await self.at_primary("XACK", key, GROUP, *receipts) == len(receipts))
+
+    async def administer(self, key: str, request: Json) -> None:
+        match request["change"]:
+            case "trim":
+                milliseconds, number = divmod(request["position"], IDS_PER_MILLISECOND)
+                await self.at_primary("XTRIM", key, "MINID", f"{milliseconds}-{number}")
+            case "purge":
+                await self.at_primary("XTRIM", key, "MAXLEN", "0")
+            case "delete":
+                await self.at_primary("DEL", key)
+            case _:
+                await super().administer(key, request)
+
+    async def inspect_queue(self, key: str) -> tuple[list[str], str]:
+        async with connection_to(self.address, REDIS_PORT) as local:
+            entries = await call(local, "XRANGE", key, "-", "+")
+        return list(self.addresses), digest_of(entries, "entries")
 
     async def status(self) -> Json:
         primary = fields(await ask_sentinel(self.address, "MASTER"))

@@ -30,7 +30,8 @@ class ServiceMetFaults final : public Check {
     if (!is_ok && event.error != node::ClientError::mismatch) return;
     note_service(event.at);
     const bool is_cas = event.op == node::OpKind::cas;
-    const bool returns_state = is_cas || shape_of(event.op).reply == node::Returns::grant ||
+    const bool returns_state = is_cas || shape_of(event.op).reply == node::Returns::deliveries ||
+                               shape_of(event.op).reply == node::Returns::grant ||
                                (is_ok && shape_of(event.op).reply == node::Returns::steps);
     const Answer answer{event.at, is_read || returns_state,
                         is_ok && !is_read && (!is_cas || event.swapped),

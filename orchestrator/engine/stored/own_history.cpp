@@ -171,10 +171,11 @@ squall::Result<std::string> rewrite_for_models(std::string& text) {
   }
   if (!op || node::is_of_register(*op)) return std::string();
   if (!has_model(*op)) {
-    return squall::Error{fmt::format(
-        "{}: locks and watches have no model, and their checks need the faults of the run; give "
-        "the run's folder, without --model or --initial",
-        event.line)};
+    return squall::Error{
+        fmt::format("{}: queues, locks and watches have no model, and their checks need the faults "
+                    "of the run; give "
+                    "the run's folder, without --model or --initial",
+                    event.line)};
   }
   std::string rewritten;
   std::set<std::string> registers;

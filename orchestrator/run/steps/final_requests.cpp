@@ -32,14 +32,18 @@ bool FinalRequests::advance(RunContext& context) {
     workload.usage()->on_end(workloads::OperationGenerator::kFinalClient, *open_,
                              caller_.end().value());
     open_.reset();
-    if (!caller_.ok()) next_at_ = context.now() + pause_;
+    next_at_ = context.now() + workload.usage()->final_pause();
+    if (!caller_.ok()) next_at_ += pause_;
   }
   const bool is_late = context.now() >= deadline_;
   if (!open_ && !has_asked_all_ && !is_late && context.now() >= next_at_) {
     open_ = workload.usage()->next_final(caller_.next_id());
     has_asked_all_ = !open_;
     // An acquire that its client abandons may still take the lock, and the wait starts over.
-    if (open_) caller_.invoke(*open_, context, {.request_timeout = workload.give_up_after()});
+    Conduct conduct{.request_timeout = workload.give_up_after()};
+    if (const raft::NodeId node = workload.usage()->final_node(); node != raft::NodeId{})
+      conduct = {.only = {node}, .retry = false, .give_up_after = workload.give_up_after()};
+    if (open_) caller_.invoke(*open_, context, conduct);
   }
   if (!is_late && !(has_asked_all_ && workload.is_finished())) return false;
   caller_.give_up(context);

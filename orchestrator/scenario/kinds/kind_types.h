@@ -91,8 +91,9 @@ struct ServerKind {
   std::map<std::string, KindThreshold> thresholds{};
   Words chosen{};  // the flags and variables after its colon
 
-  Words workloads{};  // beyond registers
-  Words watches{};    // what its watches can do: any_revision, progress, slow_reads
+  Words workloads{};       // beyond registers
+  Words watches{};         // what its watches can do: any_revision, progress, slow_reads
+  Words administration{};  // of its queues
   std::map<std::string, ActionUse> actions{};
   Words final_check{};         // a command over the folders of all members
   bool stops_removed = false;  // a server that was removed would keep running

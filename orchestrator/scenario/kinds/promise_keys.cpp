@@ -36,9 +36,10 @@ void fields_of_promises(Form& f, ServerKind& kind) {
     return std::ranges::count(words, one) > 0;
   };
   NodeKind::Words stale;
-  f.optional("stale", any_of_words(stale, {"read", "read_set"}));
+  f.optional("stale", any_of_words(stale, {"read", "read_set", "fetch"}));
   promises.fresh_reads = !lists(stale, "read");
   promises.fresh_set_reads = !lists(stale, "read_set");
+  promises.fresh_fetches = !lists(stale, "fetch");
 
   NodeKind::Words survives{"power_loss", "failover"};
   f.optional("survives", any_of_words(survives, {"power_loss", "failover"}));
@@ -52,7 +53,8 @@ void fields_of_promises(Form& f, ServerKind& kind) {
   f.optional("clocks", any_of_words(kind.tolerated_clocks, {"jump", "rate"}));
   f.optional("disk_model", word<bool>(kind.survives_posix, {{"linux", false}, {"posix", true}}));
   f.optional("available", word(kind.available, {"majority", "all"}));
-  f.optional("leader_resigns", flag(promises.leader_resigns));
+  for (const auto& [key, is_made] : node::kPromisedFlags)
+    f.optional(key, flag(promises.*is_made));
   for (const auto& [key, time] : node::kPromisedTimes)
     f.optional(key, duration(promises.*time, Duration{}, std::chrono::hours(1)));
   f.optional("by_default", flag(kind.promises_by_default));
@@ -63,6 +65,9 @@ void fields_of_promises(Form& f, ServerKind& kind) {
 void promise_fields(Form& f, ServerKind& kind) {
   f.optional("workloads", any_of_words(kind.workloads, workloads::names()));
   f.optional("watches", any_of_words(kind.watches, {"any_revision", "progress", "slow_reads"}));
+  f.optional("administration",
+             any_of_words(kind.administration,
+                          {workloads::kAdministration.begin(), workloads::kAdministration.end()}));
   f.optional("promises",
              map("promises", [&kind](Form& inside) { fields_of_promises(inside, kind); }));
 }
@@ -79,7 +84,9 @@ squall::Result<void> combine_promises(ServerKind& kind, const ServerKind& plain,
   using node::Promises;
   for (bool Promises::*flag :
        {&Promises::fresh_reads, &Promises::fresh_set_reads, &Promises::survives_power_loss,
-        &Promises::survives_failover, &Promises::writes_once, &Promises::leader_resigns}) {
+        &Promises::survives_failover, &Promises::writes_once, &Promises::leader_resigns,
+        &Promises::fresh_fetches, &Promises::queues_keep_order,
+        &Promises::redelivers_only_after_timeout}) {
     kind.promises.*flag = combined([flag](const ServerKind& one) { return one.promises.*flag; });
   }
   for (const auto& [key, time] : node::kPromisedTimes)
@@ -113,6 +120,7 @@ NodeKind::Words weaker_promises(const node::Promises& promises) {
   NodeKind::Words weaker;
   if (!promises.fresh_reads) weaker.emplace_back("read may be stale");
   if (!promises.fresh_set_reads) weaker.emplace_back("read_set may be stale");
+  if (!promises.fresh_fetches) weaker.emplace_back("fetch may be stale");
   if (!promises.survives_power_loss) weaker.emplace_back("a power loss may lose writes");
   if (!promises.survives_failover) weaker.emplace_back("a failover may lose writes");
   if (!promises.writes_once) weaker.emplace_back("writes at_least_once");

@@ -47,8 +47,10 @@ node::Promises promises_of(const Scenario& scenario) {
       return kind->server().available.empty() ? reports_roles(*kind) || scenario.fails_over
                                               : kind->server().available == "majority";
     });
-    weakest.leader_resigns = std::ranges::all_of(
-        kinds, [](const NodeKind* kind) { return kind->server().promises.leader_resigns; });
+    for (const auto& [key, flag] : node::kPromisedFlags) {
+      weakest.*flag = std::ranges::all_of(
+          kinds, [of = flag](const NodeKind* kind) { return kind->server().promises.*of; });
+    }
     weakest.draws_own_timeouts = std::ranges::all_of(kinds, draws_own_timeouts);
     weakest.own_election_timeout = own_election_timeout_of(kinds) * scenario.time_scale;
     weakest.members_may_change =
@@ -67,6 +69,7 @@ node::Promises promises_of(const Scenario& scenario) {
     const node::Promises& own = kind->server().promises;
     weakest.fresh_reads &= own.fresh_reads;
     weakest.fresh_set_reads &= own.fresh_set_reads;
+    weakest.fresh_fetches &= own.fresh_fetches;
     weakest.survives_power_loss &= own.survives_power_loss;
     weakest.survives_failover &= own.survives_failover;
     weakest.writes_once &= own.writes_once;

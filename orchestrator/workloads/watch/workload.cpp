@@ -20,11 +20,6 @@ constexpr std::uint64_t kAnswersPerStream = 30;
 constexpr std::uint64_t kMaxJumpAhead = 40;  // revisions
 constexpr int kPausesPerTimeout = 4;         // of a slow reader
 
-// It takes no random number for 0, so that a workload without the key keeps its operations.
-bool draws_percent(double percent, raft::Random& random) {
-  return percent > 0 && static_cast<double>(random.below(10'000)) < 100 * percent;
-}
-
 class WatchGenerator final : public OperationGenerator {
  public:
   // Watchers can disagree only if a key has two of them.

@@ -16,7 +16,7 @@ class Plant(NamedTuple):
 
 
 SET, TRANSACTIONS, LOCKS, WATCH = ("set",), ("transactions",), ("locks",), ("watch",)
-REGISTER = ("register",)
+REGISTER, QUEUE = ("register",), ("queue",)
 SAME_STREAM, RECONNECTION = ".*on the same stream", ".*across a reconnection"
 NO_ORDER = "linearizable.no_order"
 MISSED = f"lost_write|stale_read|{NO_ORDER}"
@@ -48,6 +48,19 @@ PLANTS = {
     "events_reordered_at_reconnection": Plant(WATCH, "watch.out_of_order" + RECONNECTION),
     "stream_stalls": Plant(WATCH, "watch.silent|watch.missing_event.*never got it", "3500ms"),
     "watchers_disagree": Plant(WATCH, "watch.disagreement"),
+    "queue_loses": Plant(QUEUE, "queue.lost_message"),
+    "queue_invents": Plant(QUEUE, "queue.never_written"),
+    "queue_keeps_failed": Plant(QUEUE, "queue.failed_publish"),
+    "queue_duplicates": Plant(QUEUE, "queue.duplicated"),
+    "queue_reuses_position": Plant(QUEUE, "queue.shared_position"),
+    "queue_reorders": Plant(QUEUE, "queue.out_of_order"),
+    "queue_strands": Plant(QUEUE, "queue.never_redelivered"),
+    "queue_redelivers_early": Plant(QUEUE, "queue.early_redelivery"),
+    "queue_forgets_ack": Plant(QUEUE, "queue.forgotten_ack"),
+    "queue_keeps_removed": Plant(QUEUE, "queue.resurrected"),
+    "queue_stalls": Plant(QUEUE, "queue.unavailable"),
+    "queue_diverges": Plant(QUEUE, "queue.replicas_differ"),
+    "queue_loses_member": Plant(QUEUE, "queue.members_differ"),
     "stale_reads": Plant(("register", "set"), f"stale_read|set.resurrected|{NO_ORDER}"),
     "stale_value": Plant(REGISTER, MISSED),
     "values_lag": Plant(REGISTER, MISSED),

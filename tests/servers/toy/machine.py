@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The toy server's state: registers, sets, lists and locks. It depends only on the ledger."""
+"""The toy server's state: registers, sets, lists, locks and queues. It depends only on the
+ledger."""
 from collections import defaultdict
 
 NO_EFFECT, UNKNOWN, REFUSED, CONFLICT = 11, 13, 22, 30
 REQUESTS = {"read", "write", "cas", "add", "read_set", "txn", "acquire", "renew", "release",
-            "fenced_write"}
+            "fenced_write", "create_queue", "publish", "fetch", "ack", "administer",
+            "inspect_queue"}
 
 
 def error(code, text):
@@ -24,6 +26,12 @@ class Lease:
         self.until = max(self.until, now + self.ttl)
 
 
+class Queue:
+    def __init__(self):
+        self.last = 0  # the position
+        self.values, self.hidden_until = {}, {}  # by position
+
+
 class Machine:
     def __init__(self):
         self.term, self.leader = 0, None
@@ -31,7 +39,7 @@ class Machine:
         self.done = set()  # the ids of requests, since nodes repeat them and so does the network
         # One counter numbers all changes, as in etcd. So a key's revisions and tokens have gaps.
         self.revision = 0
-        self.values, self.leases = {}, {}
+        self.values, self.leases, self.queues = {}, {}, {}
         self.changes, self.sets, self.lists = (defaultdict(list) for _ in range(3))
         self.just_appended = set()
 
@@ -58,6 +66,8 @@ class Machine:
         return {op["id"]: self.execute(op) for op in batch}
 
     def execute(self, op):
+        if op["type"] in ("publish", "fetch", "ack", "administer") and op["key"] not in self.queues:
+            return error(REFUSED, "no such queue")
         return {"type": op["type"] + "_ok", **(getattr(self, op["type"])(op) or {})}
 
     def read(self, op):
@@ -121,6 +131,42 @@ class Machine:
         if not self.holds(op):
             return error(REFUSED, "the lease has ended")
         return self.write(op)
+
+    def create_queue(self, op):
+        self.queues.setdefault(op["key"], Queue())
+
+    def publish(self, op):
+        queue = self.queues[op["key"]]
+        queue.last += 1
+        queue.values[queue.last] = op["value"]
+        return {"position": queue.last}
+
+    def due_in(self, queue):
+        return [at for at in queue.values if queue.hidden_until.get(at, 0) <= self.now]
+
+    def fetch(self, op):
+        queue = self.queues[op["key"]]
+        due = self.due_in(queue)[:op["count"]]
+        messages = [{"value": queue.values[at], "receipt": str(at), "position": at,
+                     "first": at not in queue.hidden_until} for at in due]
+        queue.hidden_until.update(dict.fromkeys(due, self.now + op["ttl_ms"] / 1000))
+        return {"messages": messages}
+
+    def ack(self, op):
+        for receipt in op["receipts"]:
+            self.queues[op["key"]].values.pop(int(receipt), None)
+        return {"confirmed": True}
+
+    def administer(self, op):
+        queue = self.queues[op["key"]]
+        first = op.get("position", queue.last + 1)
+        queue.values = {at: value for at, value in queue.values.items() if at >= first}
+        if op["change"] == "delete":
+            del self.queues[op["key"]]
+
+    def inspect_queue(self, op):
+        return {"members": [f"n{number}" for number in range(1, 10)],
+                "digest": str(self.queues.get(op["key"], Queue()).last)}
 
 
 class Stream:

@@ -197,6 +197,8 @@ class Node:
             self.reply(op, error(10, op["type"]))
         elif not self.knows_leader():
             self.serve_without_leader(op)
+        elif op["type"] == "publish":  # its padding would not fit into a datagram
+            self.open[op["id"]] = {**op, "value": op["value"].rstrip("_")}
         else:
             self.open[op["id"]] = op
 

@@ -556,8 +556,8 @@ class StreamStalls(WrongStream):
         return [] if self.has_stalled else events
 
 
-def node_with(plant):
-    part = globals()[plant.title().replace("_", "")]
+def node_with(plant, parts):
+    part = parts[plant.title().replace("_", "")]
     if issubclass(part, Node):
         return part
     if issubclass(part, Machine):

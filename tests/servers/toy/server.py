@@ -16,7 +16,8 @@ elif plant == "liberties":
     node_type = liberties.Liberties
 elif plant:
     import plants  # only now, because compiling it takes a third of the start
-    node_type = plants.node_with(plant)
+    import queue_plants
+    node_type = plants.node_with(plant, vars(plants) | vars(queue_plants))
 try:
     node = node_type(name, ledger, [peer for peer in peers.split(",") if peer])
     print("the toy is up", flush=True)

@@ -15,7 +15,9 @@ environment: {CONFIG: "{config}"}
 ready: {text: the toy is up}
 driver: [/usr/bin/python3, -SB, -Xsquall_preload, "{here}/driver.py"]
 operations: [read, put, cas]
-workloads: [set, transactions, locks, watch]
+workloads: [set, transactions, locks, watch, queue]
+administration: [trim, purge, delete]
+promises: {queues_keep_order: true, redelivers_only_after_timeout: true}
 evidence: [leader]
 ignores: [all]
 time_scale: 1

@@ -109,6 +109,11 @@ std::string DriverProtocol::request(const ClientRequest& request) {
   if (!is_of_register(op.kind)) {
     DriverJson body = DriverJson::parse(op.value);
     if (shape_of(op.kind).has_key()) body["key"] = op.key;
+    if (shape_of(op.kind).has(sends::kMessage)) {
+      std::string value = body.at("id");
+      value.resize(std::max<std::size_t>(value.size(), body.at("size")), kPadding);
+      body["value"] = std::move(value);
+    }
     return line_for({name_of(op.kind), request.client, request.request, op.kind, op.key, op.value},
                     std::move(body));
   }

@@ -159,6 +159,11 @@ std::string clients_sentence(const scenario::WorkloadSpec& workload) {
   if (workload.jumps > 0) work += ". Some watches start at another revision";
   if (workload.progress_requests > 0) work += ". Watchers ask for progress notifications";
   if (workload.slow_reads > 0) work += ". Some watchers read slowly";
+  for (std::size_t i = 0; i < workload.administration.size(); ++i) {
+    if (workload.administration[i] > 0)
+      work += fmt::format(". {}% of the operations are a `{}`", workload.administration[i],
+                          workloads::kAdministration.at(i));
+  }
   const std::string rate = workload.rate > 0
                                ? fmt::format("about {:.3g} requests a second in all", workload.rate)
                                : "as many requests as they can";

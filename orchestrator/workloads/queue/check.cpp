@@ -1,0 +1,348 @@
+// SPDX-License-Identifier: Apache-2.0
+// The workload `queue`: follows each message from its publish to its ack or its removal.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/workloads/queue/ending.h"
+#include "orchestrator/workloads/shipped.h"
+
+namespace workloads {
+namespace queue {
+namespace {
+
+const Rule kLostMessage{"queue.lost_message", Rule::safety, "Queues",
+                        "a confirmed message is delivered, unless a client has removed it.",
+                        by::kLossEverywhere};
+const Rule kNeverReturned{"queue.never_redelivered", Rule::safety, "Queues",
+                          "a message without an ack is delivered again.", by::kLossEverywhere};
+const Rule kInventedMessage{"queue.never_written", Rule::safety, "Queues",
+                            "a queue delivers only what a client has published to it.",
+                            by::kNothing};
+const Rule kFailedPublish{"queue.failed_publish", Rule::safety, "Queues",
+                          "a publish that has failed for certain has no effect.",
+                          by::kRepeatedWrites};
+const Rule kSharedPosition{"queue.shared_position", Rule::safety, "Queues",
+                           "a position holds one message.", by::kAnyLoss};
+const Rule kTwoPositions{"queue.duplicated", Rule::safety, "Queues", "a message has one position.",
+                         by::kWipe | by::kRepeatedWrites};
+const Rule kForgottenAck{"queue.forgotten_ack", Rule::safety, "Queues",
+                         "a message is not delivered after its ack was confirmed.",
+                         by::kAnyLoss | by::kRepeatedWrites};
+const Rule kRemovedReturns{"queue.resurrected", Rule::safety, "Queues",
+                           "a message that was trimmed, purged or deleted never returns.",
+                           by::kAnyLoss};
+const Rule kQueueOrder{"queue.out_of_order", Rule::safety, "The kind",
+                       "positions and first deliveries follow the order of the publishes.",
+                       by::kAnyLoss};
+const Rule kEarlyRedelivery{"queue.early_redelivery", Rule::safety, "The kind",
+                            "a message is delivered again only after its ack has timed out.",
+                            by::kAnyLoss | by::kFastClock | by::kRepeatedWrites};
+
+// The most severe first.
+enum Harm : std::uint8_t {
+  kLost,
+  kStranded,
+  kInvented,
+  kOfFailure,
+  kOverwritten,
+  kCopied,
+  kUnacked,
+  kRevived,
+  kOvertaken,
+  kEarly,
+};
+constexpr auto kHarms = std::to_array<Metric>({
+    {&kLostMessage, "Lost message", "confirmed messages lost"},
+    {&kNeverReturned, "Never redelivered", "messages without an ack never returned"},
+    {&kInventedMessage, "Never written", "messages never published"},
+    {&kFailedPublish, "Failed, but delivered", "failed publishes took effect"},
+    {&kSharedPosition, "Shared position", "messages at the position of another"},
+    {&kTwoPositions, "Duplicated message", "messages at two positions"},
+    {&kForgottenAck, "Forgotten ack", "confirmed acks forgotten"},
+    {&kRemovedReturns, "Resurrected message", "removed messages returned"},
+    {&kQueueOrder, "Out of order", "messages out of order"},
+    {&kEarlyRedelivery, "Early redelivery", "redeliveries before the timeout"},
+});
+
+class QueueDecision {
+ public:
+  explicit QueueDecision(const Record& record)
+      : record_(record), promises_(record.incidents.promises()) {}
+
+  Analysis decide() {
+    const std::map<std::string, QueueHistory> queues = queues_in(record_);
+    for (const auto& [name, queue] : queues)
+      judge(queue);
+    conclude(queues.size());
+    judge_endings(queues, record_, analysis_);
+    return std::move(analysis_);
+  }
+
+ private:
+  using Messages = std::vector<const Message*>;
+
+  void judge(const QueueHistory& queue) {
+    queue_ = &queue;
+    empty_since_ = empty_since(queue);
+    const std::size_t lane = analysis_.picture.add_lane(queue.name);
+    std::map<std::size_t, Messages> generations;
+    for (const auto& [id, message] : queue.messages) {
+      if (message.known.call == nullptr) {
+        judged_[kOfFailure] += message.publish != nullptr && message.publish->failed() ? 1U : 0U;
+        continue;
+      }
+      const Moment at = message.known.call->ended;
+      shapes_[&message] = analysis_.picture.shapes.size();
+      analysis_.picture.shapes.push_back(
+          {lane, at.at, at.at, message.deliveries.empty() ? Tone::plain : Tone::good, at.line, id});
+      if (!judge_origin(message)) continue;
+      judge_loss(message);
+      judge_acks(message);
+      judge_removal(message);
+      judge_redeliveries(message);
+      if (const auto generation = queue.generation_of(message))
+        generations[*generation].push_back(&message);
+    }
+    for (auto& [generation, messages] : generations) {
+      judge_positions(messages);
+      if (promises_.queues_keep_order) judge_order(messages);
+    }
+    changes_ += static_cast<std::uint64_t>(std::ranges::count_if(queue.changes, &Call::ok));
+  }
+
+  // "the fetch c2/9 on n3 at 5.120 s"
+  std::string shown(const Call& call) const {
+    const node::QueueChange change = call.asked.change;
+    return fmt::format("the {} {} on {} at {}",
+                       call.op == node::OpKind::administer
+                           ? words_of(change).at(static_cast<std::size_t>(change))
+                           : name_of(call.op),
+                       call.name(), node::node_name(call.node), record_.clock(call.ended.at));
+  }
+  std::string shown(const Sighting& sighting) const {
+    return shown(*sighting.call) +
+           (sighting.position == 0 ? "" : fmt::format(", at position {}", sighting.position));
+  }
+
+  // The loss of `forgotten` would explain it.
+  Violation& add(Harm harm, const Message& message, const std::string& fate,
+                 std::initializer_list<const Call*> proof, const Call* forgotten = nullptr) {
+    Violation& violation = analysis_.add(kHarms.at(harm),
+                                         fmt::format("{} in {} {}", evidence::in_quotes(message.id),
+                                                     evidence::in_quotes(queue_->name), fate),
+                                         proof);
+    violation.subject_at = message.known.call->ended.at;
+    if (forgotten != nullptr) violation.missing = forgotten->as_write();
+    analysis_.picture.shapes.at(shapes_.at(&message)).violations.push_back(analysis_.latest());
+    return violation;
+  }
+
+  // Returns whether a client has published it.
+  bool judge_origin(const Message& message) {
+    const Call* known = message.known.call;
+    ++judged_[kInvented];
+    if (message.publish == nullptr || known->precedes(*message.publish)) {
+      add(kInvented, message,
+          fmt::format("was in {}, but no client had published it", shown(message.known)), {known});
+      return false;
+    }
+    if (message.publish->failed()) {
+      ++judged_[kOfFailure];
+      add(kOfFailure, message,
+          fmt::format("was in {}, although {} failed", shown(*known), shown(*message.publish)),
+          {known, message.publish});
+    }
+    return true;
+  }
+
+  void judge_loss(const Message& message) {
+    const bool was_delivered = !message.deliveries.empty();
+    judged_[kLost] += was_delivered && message.publish->ok() ? 1U : 0U;
+    judged_[kStranded] += message.deliveries.size() > 1 ? 1U : 0U;
+    if (queue_->may_have_acknowledged(message) || queue_->may_have_removed(message)) return;
+    if (empty_since_ == nullptr) {
+      ++undrained_;
+      return;
+    }
+    const Harm harm = was_delivered ? kStranded : kLost;
+    judged_.at(harm) += message.deliveries.size() > 1 ? 0U : 1U;
+    const Sighting& latest = was_delivered ? message.deliveries.back() : message.known;
+    const Call* last = queue_->final_fetches.back();
+    add(harm, message,
+        fmt::format("was last seen in {}, and got no ack. The queue was empty from {} until {}",
+                    shown(latest), record_.clock(empty_since_->ended.at),
+                    record_.clock(last->ended.at)),
+        {last, latest.call, message.publish, empty_since_}, message.publish)
+        .late = wait_between(*empty_since_, *last);
+  }
+
+  // A redelivery may be on its way already, so only a fetch that began later counts.
+  void judge_acks(const Message& message) {
+    for (const Call* ack : message.acks) {
+      if (!ack->reply.confirmed) continue;
+      ++judged_[kUnacked];
+      const auto again = std::ranges::find_if(
+          message.deliveries, [ack](const Sighting& one) { return ack->precedes(*one.call); });
+      if (again == message.deliveries.end()) continue;
+      add(kUnacked, message, fmt::format("was in {}, after {}", shown(*again), shown(*ack)),
+          {again->call, ack}, ack);
+    }
+  }
+
+  void judge_removal(const Message& message) {
+    bool was_removed = empty_since_ != nullptr && queue_->removal_before(message, *empty_since_);
+    for (const Sighting& delivery : message.deliveries) {
+      const Call* removal = queue_->removal_before(message, *delivery.call);
+      if (removal == nullptr) continue;
+      was_removed = true;
+      // A replica may lag, but only for as long as a healthy member may need to catch up.
+      const raft::Time at = delivery.call->began.at;
+      const raft::Time calm = std::max(removal->ended.at, record_.incidents.stable_since(at));
+      const bool may_lag = delivery.call->is_final()
+                               ? at - calm < record_.incidents.election_timeout()
+                               : at - calm < record_.incidents.grace();
+      if (!promises_.fresh_fetches && may_lag) {
+        ++stale_deliveries_;
+        continue;
+      }
+      add(kRevived, message, fmt::format("was in {}, after {}", shown(delivery), shown(*removal)),
+          {delivery.call, removal, message.known.call}, removal);
+      break;
+    }
+    judged_[kRevived] += was_removed ? 1U : 0U;
+  }
+
+  void judge_redeliveries(const Message& message) {
+    deliveries_ += message.deliveries.size();
+    for (std::size_t i = 1; i < message.deliveries.size(); ++i) {
+      ++redeliveries_;
+      if (!promises_.redelivers_only_after_timeout) continue;
+      ++judged_[kEarly];
+      const Call& before = *message.deliveries[i - 1].call;
+      const Call& again = *message.deliveries[i].call;
+      const Call& earlier = before.began.at < again.began.at ? before : again;
+      // A server may measure in whole milliseconds.
+      const raft::Time due = earlier.began.at + std::chrono::milliseconds(before.asked.ttl_ms - 1);
+      if (again.ended.at >= due) continue;
+      add(kEarly, message,
+          fmt::format("was in {}, and within {} ms in {}", shown(before), before.asked.ttl_ms,
+                      shown(again)),
+          {&again, &before}, &earlier)
+          .early = Timing{earlier.began.at, due - again.ended.at};
+    }
+  }
+
+  void judge_positions(Messages& messages) {
+    std::ranges::stable_sort(messages, {},
+                             [](const Message* one) { return one->known.call->ended.line; });
+    std::map<std::int64_t, const Message*> holders;
+    for (const Message* message : messages) {
+      if (message->position == 0) continue;
+      ++judged_[kOverwritten];
+      ++judged_[kCopied];
+      if (const Message* other = std::exchange(holders[message->position], message)) {
+        add(kOverwritten, *message,
+            fmt::format("has position {}, which {} had in {}", message->position,
+                        evidence::in_quotes(other->id), shown(*other->known.call)),
+            {message->known.call, other->known.call}, other->publish);
+      }
+      for (const Sighting& sighting : message->sightings()) {
+        if (sighting.position == 0 || sighting.position == message->position) continue;
+        add(kCopied, *message,
+            fmt::format("was in {}, and in {}", shown(message->known), shown(sighting)),
+            {sighting.call, message->known.call});
+        break;
+      }
+    }
+  }
+
+  // Null unless the server has said that no delivery, which might have been lost, came before it.
+  static const Call* first_delivery_of(const Message* message) {
+    if (message == nullptr || message->deliveries.size() != 1) return nullptr;
+    return message->deliveries[0].is_first_delivery ? message->deliveries[0].call : nullptr;
+  }
+
+  // Compares each message with the last, in either order, of all that were stored before it.
+  void judge_order(const Messages& by_sighting) {
+    Messages by_publish = by_sighting;
+    std::ranges::sort(by_publish, {}, [](const Message* one) { return one->publish->began.line; });
+    auto stored = by_sighting.begin();
+    const Message* highest = nullptr;
+    const Message* latest = nullptr;
+    for (const Message* message : by_publish) {
+      for (; (*stored)->known.call->precedes(*message->publish); ++stored) {
+        if (highest == nullptr || (*stored)->position > highest->position) highest = *stored;
+        const Call* fetch = first_delivery_of(*stored);
+        if (fetch && (!latest || fetch->began.line > first_delivery_of(latest)->began.line))
+          latest = *stored;
+      }
+      const bool has_position = highest != nullptr && message->position != 0;
+      const bool has_delivery = latest != nullptr && !message->deliveries.empty();
+      judged_[kOvertaken] += has_position || has_delivery ? 1U : 0U;
+      if (has_position && message->position < highest->position) {
+        add_overtaking(*message, message->known, *highest, highest->known);
+      } else if (has_delivery &&
+                 message->deliveries[0].call->precedes(*first_delivery_of(latest))) {
+        add_overtaking(*message, message->deliveries[0], *latest, latest->deliveries[0]);
+      }
+    }
+  }
+
+  void add_overtaking(const Message& newer, const Sighting& ahead, const Message& older,
+                      const Sighting& behind) {
+    const Call* last = ahead.call->ended.line > behind.call->ended.line ? ahead.call : behind.call;
+    add(kOvertaken, newer,
+        fmt::format("was in {}. {} was published before it, but was in {}", shown(ahead),
+                    evidence::in_quotes(older.id), shown(behind)),
+        {last, ahead.call, behind.call, newer.publish, older.known.call}, older.publish);
+  }
+
+  void conclude(std::size_t queues) {
+    Findings& findings = analysis_.findings;
+    for (std::size_t harm = 0; harm < kHarms.size(); ++harm)
+      findings.tallies.push_back({kHarms.at(harm), judged_.at(harm), harm == kLost});
+    if (redeliveries_ > 0)
+      findings.measured.push_back({"deliveries were redeliveries", redeliveries_, deliveries_});
+    if (stale_deliveries_ > 0)
+      findings.measured.push_back({"deliveries were stale", stale_deliveries_, deliveries_});
+    findings.saw = fmt::format(
+        "{}, {} and {} in {}", evidence::count(judged_[kInvented], "message"),
+        evidence::count(judged_[kUnacked], "confirmed ack"),
+        evidence::count(changes_, "administrative change"), evidence::count(queues, "queue"));
+    if (undrained_ > 0) {
+      findings.unknown = fmt::format("the drain did not end, so the loss of {} was not judged",
+                                     evidence::count(undrained_, "message"));
+    } else if (deliveries_ == 0) {
+      findings.unknown = "no message was delivered, so nothing was judged";
+    }
+    analysis_.picture.title = "Messages by their queue, at the time of their publish";
+    analysis_.picture.legend = {{Tone::good, "delivered"},
+                                {Tone::plain, "removed, or not judged"},
+                                {Tone::documented, "as documented"},
+                                {Tone::wrong, "violation"}};
+  }
+
+  const Record& record_;
+  const node::Promises& promises_;
+  const QueueHistory* queue_ = nullptr;
+  const Call* empty_since_ = nullptr;  // of that queue
+  std::map<const Message*, std::size_t> shapes_;
+  std::array<std::uint64_t, kHarms.size()> judged_{};
+  std::uint64_t deliveries_ = 0;
+  std::uint64_t redeliveries_ = 0;
+  std::uint64_t stale_deliveries_ = 0;
+  std::uint64_t changes_ = 0;
+  std::uint64_t undrained_ = 0;
+  Analysis analysis_;
+};
+
+}  // namespace
+}  // namespace queue
+
+Analysis decide_queue(const Record& record, const Model& /*model*/) {
+  return queue::QueueDecision(record).decide();
+}
+
+}  // namespace workloads

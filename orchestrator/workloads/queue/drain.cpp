@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/workloads/queue/drain.h"
+
+#include <algorithm>
+#include <set>
+
+namespace workloads::queue {
+namespace {
+
+constexpr int kQuietTimeoutsIfOwed = 15;
+constexpr std::int64_t kDrainedAtOnce = 50;
+
+}  // namespace
+
+bool have_equal_members(const Replicas& replicas) {
+  std::set<std::vector<std::string>> lists;
+  for (const auto& [node, replica] : replicas)
+    if (!replica.members.empty()) lists.insert(replica.members);
+  return lists.empty() || (lists.size() == 1 && std::ranges::all_of(replicas, [&](const auto& one) {
+                             const bool is_listed =
+                                 std::ranges::count(*lists.begin(), node::node_name(one.first)) > 0;
+                             return is_listed != one.second.members.empty();
+                           }));
+}
+
+bool have_equal_content(const Replicas& replicas) {
+  std::set<std::string> digests;
+  for (const auto& [node, replica] : replicas)
+    if (!replica.members.empty()) digests.insert(replica.digest);
+  return digests.size() <= 1;
+}
+
+void Drain::add(std::string name, Positions owed) {
+  queues_.push_back({std::move(name), std::move(owed)});
+}
+
+std::optional<OperationGenerator::Call> Drain::next() const {
+  if (queues_.empty()) return std::nullopt;
+  const Queue& queue = queues_.front();
+  const node::RequestFields fields{
+      .ttl_ms = std::chrono::ceil<std::chrono::milliseconds>(ack_timeout_).count(),
+      .count = queue.next == node::OpKind::fetch ? kDrainedAtOnce : 0,
+      .receipts = queue.receipts};
+  return {{operation_with(queue.next, queue.name, fields), queue.node}};
+}
+
+raft::Duration Drain::on_end(const evidence::Operation& end) {
+  Queue& queue = queues_.front();
+  Turn turn = Turn::goes_on;
+  if (end.op == node::OpKind::fetch) {
+    turn = on_fetch(queue, end);
+  } else if (end.op == node::OpKind::inspect_queue) {
+    turn = on_inspection(queue, end);
+  } else {
+    queue.next = node::OpKind::fetch;
+    queue.node = {};
+  }
+  if (turn == Turn::goes_on) return {};
+  if (turn == Turn::passes) queues_.push_back(std::move(queue));
+  queues_.pop_front();
+  return turn == Turn::passes ? ack_timeout_ / 2 / std::ssize(queues_) : raft::Duration{};
+}
+
+Drain::Turn Drain::on_fetch(Queue& queue, const evidence::Operation& end) const {
+  if (end.phase != evidence::Operation::Phase::ok) {
+    queue.empty_since.reset();
+    queue.next = node::OpKind::create_queue;
+    return Turn::passes;
+  }
+  queue.receipts.clear();
+  for (const node::QueueDelivery& message : reply_of(end).messages) {
+    queue.owed.erase(message.value);
+    queue.receipts.push_back(message.receipt);
+  }
+  if (!queue.receipts.empty()) {
+    queue.empty_since.reset();
+    queue.next = node::OpKind::ack;
+    queue.node = end.node;
+    return Turn::goes_on;
+  }
+  if (!queue.empty_since) queue.empty_since = end.at;
+  const int timeouts = queue.owed.empty() ? kQuietTimeouts : kQuietTimeoutsIfOwed;
+  if (end.at - *queue.empty_since < timeouts * ack_timeout_) return Turn::passes;
+  queue.next = node::OpKind::inspect_queue;
+  queue.node = raft::NodeId{1};
+  return Turn::goes_on;
+}
+
+Drain::Turn Drain::on_inspection(Queue& queue, const evidence::Operation& end) const {
+  if (end.error == node::ClientError::malformed) return Turn::was_last;  // the driver lacks it
+  if (end.phase == evidence::Operation::Phase::ok) queue.replicas[queue.node] = reply_of(end);
+  queue.node = raft::NodeId{queue.node.value % nodes_ + 1};
+  if (queue.node.value > 1) return Turn::goes_on;
+  return have_equal_members(queue.replicas) && have_equal_content(queue.replicas) ? Turn::was_last
+                                                                                  : Turn::passes;
+}
+
+}  // namespace workloads::queue

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/workloads/queue/history.h"
+
+#include <algorithm>
+
+namespace workloads::queue {
+namespace {
+
+// An ack is for messages of its client's previous call.
+void add_ack(QueueHistory& queue, const Call& ack, const Call& fetch) {
+  for (const node::QueueDelivery& one : fetch.reply.messages) {
+    if (std::ranges::count(ack.asked.receipts, one.receipt) == 0) continue;
+    queue.messages[one.value].acks.push_back(&ack);
+    if (one.position != 0) queue.acks_by_position.emplace(one.position, &ack);
+  }
+}
+
+std::uint32_t end_of(const Sighting& sighting) {
+  return sighting.call->ended.line;
+}
+
+}  // namespace
+
+std::vector<Sighting> Message::sightings() const {
+  std::vector<Sighting> all = deliveries;
+  if (publish != nullptr && publish->ok()) all.push_back({publish, publish->reply.position});
+  std::ranges::stable_sort(all, {}, end_of);
+  return all;
+}
+
+bool QueueHistory::may_have_removed(const Message& message) const {
+  return std::ranges::any_of(changes, [&](const Call* change) {
+    return !change->precedes(*message.publish) &&
+           (empties(change->asked.change) || message.position < change->asked.position);
+  });
+}
+
+// A queue that was created again uses its positions again, so a late ack may hit another message.
+bool QueueHistory::may_have_acknowledged(const Message& message) const {
+  const auto [first, last] = acks_by_position.equal_range(message.position);
+  return !message.acks.empty() ||
+         (generation_of(message) != 0U && std::any_of(first, last, [&](const auto& ack) {
+            return !ack.second->precedes(*message.publish) || !ack.second->reply.confirmed;
+          }));
+}
+
+const Call* QueueHistory::removal_before(const Message& message, const Call& fetch) const {
+  const auto found = std::ranges::find_if(changes, [&](const Call* change) {
+    const bool is_trimmed = message.position != 0 && message.position < change->asked.position;
+    return message.known.call->precedes(*change) && change->precedes(fetch) &&
+           (empties(change->asked.change) || is_trimmed);
+  });
+  return found == changes.end() ? nullptr : *found;
+}
+
+std::optional<std::size_t> QueueHistory::generation_of(const Message& message) const {
+  std::size_t generation = 0;
+  for (const Call* change : changes) {
+    if (change->asked.change != node::QueueChange::remove || message.known.call->precedes(*change))
+      continue;
+    if (!change->precedes(*message.publish)) return std::nullopt;
+    ++generation;
+  }
+  return generation;
+}
+
+bool QueueHistory::was_resized() const {
+  return std::ranges::any_of(
+      changes, [](const Call* change) { return change->asked.change >= node::QueueChange::scale; });
+}
+
+std::map<std::string, QueueHistory> queues_in(const Record& record) {
+  using node::OpKind;
+  std::map<std::string, QueueHistory> queues;
+  std::map<std::string, const Call*> last_fetches;  // by client
+  for (const Call& call : record.calls) {
+    if (!is_of_queue(call.op)) continue;
+    QueueHistory& queue = queues[call.key];
+    if (call.op == OpKind::publish) queue.messages[call.asked.id].publish = &call;
+    if (call.op == OpKind::fetch) last_fetches[call.client] = &call;
+    if (call.op == OpKind::fetch && call.is_final()) queue.final_fetches.push_back(&call);
+    if (call.failed()) continue;
+    if (call.op == OpKind::administer) queue.changes.push_back(&call);
+    if (call.op == OpKind::inspect_queue && call.ok()) queue.inspections.push_back(&call);
+    if (call.op == OpKind::ack && last_fetches.contains(call.client))
+      add_ack(queue, call, *last_fetches.at(call.client));
+    for (const node::QueueDelivery& one : call.reply.messages)
+      queue.messages[one.value].deliveries.push_back({&call, one.position, one.is_first});
+  }
+  for (auto& [name, queue] : queues) {
+    queue.name = name;
+    for (auto& [id, message] : queue.messages) {
+      message.id = id;
+      std::ranges::stable_sort(message.deliveries, {}, end_of);
+      for (const Sighting& sighting : message.sightings()) {
+        if (message.known.call == nullptr) message.known = sighting;
+        if (message.position == 0) message.position = sighting.position;
+      }
+    }
+  }
+  return queues;
+}
+
+}  // namespace workloads::queue

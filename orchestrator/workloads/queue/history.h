@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// The calls of one queue, by the messages that they concern.
+#pragma once
+
+#include "orchestrator/workloads/record.h"
+
+namespace workloads::queue {
+
+// A call that has shown a message: a successful publish, or a fetch.
+struct Sighting {
+  const Call* call = nullptr;
+  std::int64_t position = 0;  // 0: unknown
+  bool is_first_delivery = false;
+};
+
+struct Message {
+  std::string id;
+  const Call* publish = nullptr;
+  std::vector<Sighting> deliveries;  // in the order of their ends
+  std::vector<const Call*> acks;     // that have not failed
+  Sighting known;                    // the first sighting, if any
+  std::int64_t position = 0;         // the first that was told
+
+  std::vector<Sighting> sightings() const;
+};
+
+struct QueueHistory {
+  std::string name;
+  std::map<std::string, Message> messages;
+  std::vector<const Call*> changes;  // that have not failed
+  std::vector<const Call*> final_fetches;
+  std::vector<const Call*> inspections;  // that have succeeded
+  std::multimap<std::int64_t, const Call*> acks_by_position;
+
+  // An operation without an outcome may take effect at any later time.
+  bool may_have_removed(const Message& message) const;
+  bool may_have_acknowledged(const Message& message) const;
+  // The change that had surely removed the message before the fetch began; null if there is none.
+  const Call* removal_before(const Message& message, const Call& fetch) const;
+  // The number of deletions before a known message was stored. Nothing if that is uncertain.
+  std::optional<std::size_t> generation_of(const Message& message) const;
+  // Whether it may have fewer replicas than the cluster has nodes.
+  bool was_resized() const;
+};
+
+std::map<std::string, QueueHistory> queues_in(const Record& record);
+
+}  // namespace workloads::queue
