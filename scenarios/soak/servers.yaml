@@ -43,6 +43,17 @@ workloads:
     jumps: {one_of: [~, {weight: 3, value: 10..40}]}
     progress_requests: {one_of: [~, 10..50]}
     slow_reads: {one_of: [~, ~, 10..50]}
+  queue:
+    keys: 2..3
+    ttl: 1T
+    request_timeout: 1T
+    value_size: {one_of: [~, ~, {weight: 3, value: 300..3000}, 20000..60000]}
+    administration:
+      trim: {one_of: [0, 2, 5]}
+      purge: {one_of: [0, 0, 1]}
+      delete: {one_of: [0, 0, 1]}
+      scale: {one_of: [0, 1, 3]}
+      remove_peer: {one_of: [0, 3]}
 
 rules:
   # The commonest crash leaves the machine up, so that its peers' connections are refused.
@@ -315,6 +326,21 @@ motifs:
           - {when: {event: {type: disk_call, new: true, nth: 1..3, by: $who}, timeout: 2T}, with: $_strike}
           - - {when: {message: {messages: [install_snapshot], dst: $who}, timeout: 3T}, sleep: 1ms..0.3T}
             - $_strike
+      - {one_of: [$settle, $_let_it_lead]}
+
+  # The backlog fills blocks, and exceeds the window of a catch-up.
+  megabytes_behind:
+    only_for: clerks
+    weight: 6
+    let: {who: lagging}
+    steps:
+      - {mark: lagging, nodes: follower}
+      - {with: $_kill, target: lagging}
+      - put: {client: writer, key: bulk, value_size: 60000, times: 50..90, may_fail: true, retry: false, timeout: 0.1T, at: leader}
+      - {fault: delay, dst: lagging, latency: 0.005T..0.02T, duration: 3T}
+      - restart: all
+      - wait_for: {message: {messages: [append_entries, install_snapshot], dst: lagging, after: 3..30}, timeout: 2T}
+      - {one_of: [$_strike, {fault: hold, src: lagging, duration: 0.3T..1T}]}
       - {one_of: [$settle, $_let_it_lead]}
 
   # A node must be able to start from each stage of its own snapshots and of its log's compaction.
@@ -680,3 +706,23 @@ motifs:
           - {fault: kill, target: old, restart_after: $downtime}
           - {weight: 2, value: {fault: kill, target: {of: all, except: old}, restart_after: 0ms}}
       - sleep: 3T
+
+  # The others publish, trim and resize without the node. Their restart makes them snapshot, and the
+  # administration goes on while it catches up over a slow link.
+  administration_while_behind:
+    only_for: queue
+    weight: 60
+    let: {who: $node}
+    steps:
+      - {with: $_kill, target: $who}
+      - sleep: 2T
+      - set: {rate: 150..300}
+      - sleep: 1T..2T
+      - one_of: [~, [{fault: terminate, target: {of: all, except: $who}, restart_after: 0ms}, $settle]]
+      - {fault: delay, dst: $who, latency: 0.005T..0.05T, duration: 2T}
+      - restart: all
+      - sleep: 0.2T..1T
+      - {one_of: [~, $_strike]}
+      - sleep: 1T
+      - set: {rate: $usual_rate}
+      - {one_of: [$settle, $_let_it_lead]}
