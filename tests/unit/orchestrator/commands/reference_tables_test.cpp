@@ -180,8 +180,8 @@ TEST(Reference, describes_every_check) {
   const replay::Replay run;
   for (const checks::NamedCheck& one : checks::make_mandatory_checks(run))
     all.insert(one.name);
-  all.insert({"files", "evidence", "scenario", "result"});  // these judge the run's folder
-  all.insert({"set", "transactions", "locks", "watch"});    // and these a workload
+  all.insert({"files", "evidence", "scenario", "result"});         // these judge the run's folder
+  all.insert({"set", "transactions", "locks", "watch", "queue"});  // and these a workload
   Names described;
   for (const auto& [name, text] : described_checks())
     described.insert(name);

@@ -122,7 +122,7 @@ TEST(Writer, random_scenarios_use_every_key) {
     const std::set<std::string> of_servers = {
         "port",    "ttl",      "process",           "text",       "new",
         "deletes", "jumps",    "progress_requests", "slow_reads", "run",
-        "recover", "may_lose", "machine",           "tests"};
+        "recover", "may_lose", "machine",           "tests",      "administration"};
     if (replaced.contains(word.key) || of_servers.contains(word.key) ||
         of_servers.contains(word.map))
       continue;
