@@ -209,8 +209,10 @@ class Nats(Queues):
 
     async def replica(self, position: int | None) -> Replica:
         """From the files, since another replica may answer a direct get unnoticed. They count only
-        as far as the server has them loaded."""
-        loaded = [stream["state"]["last_seq"] for stream in await self.local_streams(STREAM)]
+        as far as the server has them loaded, and once it has a leader: a server that starts first
+        loads its unsynced tail, and then replaces that from its log."""
+        loaded = [stream["state"]["last_seq"] for stream in await self.local_streams(STREAM)
+                  if self.leader_of(stream)]
         hashes = self.store.read(f"{sys.argv[1]}/jetstream/$G/streams/{STREAM}/msgs")
         last = min(max(loaded, default=0), max(hashes, default=0))
         if last == 0 or last < (position or 0):
@@ -241,11 +243,13 @@ class Nats(Queues):
         return {"leader": self.leader}
 
     async def query_leader(self) -> str | None:
-        groups = [stream.get("cluster", {}) for stream in await self.local_streams(STREAM)]
+        return next(map(self.leader_of, await self.local_streams(STREAM)), None)
+
+    def leader_of(self, stream: Json) -> str | None:
+        group = stream.get("cluster", {})
         # Until a restarted server has joined the group, it names itself, without replicas.
-        leaders = [group.get("leader") for group in groups
-                   if group.get("replicas") or len(self.addresses) == 1]
-        return next((name for name in leaders if name in self.addresses), None)
+        has_joined = group.get("replicas") or len(self.addresses) == 1
+        return group["leader"] if has_joined and group.get("leader") in self.addresses else None
 
 
 if __name__ == "__main__":
