@@ -39,6 +39,7 @@ node::Operation probe_like(node::OpKind kind, bool reads, raft::NodeId node, std
 
 ServiceProbe::ServiceProbe(RunContext& run)
     : run_(run),
+      can_read_(scenario::offers(run.scenario(), "read")),
       can_probe_(can_be_probed(run.scenario())),
       period_(scenario::promises_of(run.scenario())
                   .service_grace(run.scenario().cluster.settings.raft.election_timeout_max) /
@@ -108,6 +109,7 @@ std::optional<raft::Time> ServiceProbe::due_at(const Requests& requests) const {
   const bool is_in_use = requests.kind && run_.workload()->is_at_work();
   if (!is_active_ || (!is_in_use && !requests.reads)) return std::nullopt;
   if (!is_in_use) {
+    if (!can_read_) return std::nullopt;
     const raft::Time quiet_until =
         std::max(requests_[0].served_at, requests_[1].served_at) + kProbesPerGrace / 2 * period_;
     return std::max(quiet_until, requests.round.value_or(raft::Time{}) + period_);

@@ -50,6 +50,7 @@ class ServiceProbe {
   void on_served(raft::NodeId node, const std::string& client, const Sent& sent, bool is_late);
 
   RunContext& run_;
+  const bool can_read_;
   const bool can_probe_;
   const raft::Duration period_;
   bool is_active_ = false;

@@ -58,7 +58,7 @@ std::vector<VerifyStep> steps_with_driver() {
   return {
       {"the nodes get ready, their drivers answer init, and they form a cluster", "",
        "- sleep: 1ms", "", 0, kForms},
-      {"a write is acknowledged, and a read returns it", "", R"(
+      {"a write is acknowledged, and a read returns it", "read", R"(
 - get: {key: absent, value: "", timeout: 1m}
 - put: {key: k1, value: one, timeout: 1m}
 - get: {key: k1, value: one, timeout: 1m})",
@@ -148,6 +148,10 @@ std::vector<VerifyStep> steps_without_driver() {
            "If a node does not get ready, `ready` may depend on the others.", kForms, kRestarts}};
 }
 
+bool can_read(const scenario::NodeKind& kind) {
+  return std::ranges::count(kind.operations, "read") > 0;
+}
+
 std::vector<VerifyStep> verify_steps(const scenario::NodeKind& kind) {
   std::vector steps = kind.takes_requests() ? steps_with_driver() : steps_without_driver();
   const auto can_run = [&kind](const VerifyStep& one) {
@@ -168,7 +172,7 @@ std::vector<VerifyStep> verify_steps(const scenario::NodeKind& kind) {
   }
   if (kind.takes_requests()) {
     steps.push_back(
-        {"long values and spaces come back unchanged", "", steps_with_values_of_soak(),
+        {"long values and spaces come back unchanged", "read", steps_with_values_of_soak(),
          "A soak sends values that contain and end in a space, and values of up to 16,000 bytes."});
   }
   return steps;
@@ -176,6 +180,7 @@ std::vector<VerifyStep> verify_steps(const scenario::NodeKind& kind) {
 
 bool applies(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
   if (verify_step.wipes_all && scenario::is_bootstrapped_once(kind)) return false;
+  if (verify_step.wipes_all && !can_read(kind)) return false;
   if (verify_step.word == "wire") return kind.has_wire();
   const auto lists_it = [&verify_step](const scenario::NodeKind::Words* words) {
     return std::ranges::count(*words, verify_step.word) > 0;
@@ -204,6 +209,7 @@ scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
       verify_step.steps);
   auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(text, "verify"));
   scenario.cluster.settings.kind = kind;
+  if (!can_read(kind)) scenario.workload.value().type = workloads::type_named("queue");
   if (!kind.takes_requests()) scenario.workload.reset();
   if (verify_step.word == "replicas") scenario.checks.emplace_back("state_machine_safety");
   if (verify_step.word == "wire")
@@ -225,6 +231,10 @@ scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::N
                       ? read_for(kind, text)
                       : std::get<scenario::Scenario>(scenario::read_scenario(text, "verify"));
   scenario.cluster.settings.kind = kind;
+  for (scenario::Step& step : scenario.steps) {
+    auto* request = std::get_if<scenario::OperationStep>(&step.action);
+    if (request != nullptr && !can_read(kind)) request->kind = node::OpKind::put;
+  }
   scenario.scaled_by = kind.time_scale.value_or(10);  // the clerks wait so much longer
   scenario.log_disk =
       (verify_step.shows & (kForms | kServes)) != 0 && why_no_disk_faults(kind, false).empty();
@@ -330,7 +340,8 @@ VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, Pag
     if (const std::string advice = witness.advice_on_shared_files();
         !advice.empty() && !std::exchange(has_named_shared_files, true))
       page.print(report::indented(advice, kIndent));
-    if (is_ok && (verify_step.shows & kServes) != 0) verified.serves = true;
+    if (is_ok && (verify_step.shows & (can_read(kind) ? kServes : kForms)) != 0)
+      verified.serves = true;
     if (is_ok && verify_step.word == "wire") list_unjudged(run, page);
     if (is_ok) continue;
     explain_failure(advice_for(verify_step, scenario, run, witness), run, witness, page);

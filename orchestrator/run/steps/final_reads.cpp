@@ -42,6 +42,9 @@ std::vector<std::string> final_keys(RunContext& context, bool sees_store) {
 }
 
 std::vector<node::Operation> final_reads(RunContext& context, bool sees_store, bool may_be_stale) {
+  // A broker has nothing to read, but each of its nodes must still serve.
+  if (!scenario::offers(context.scenario(), "read"))
+    return {{node::OpKind::put, "probe", "final", {}}};
   std::vector<node::Operation> reads;
   if (context.workload() != nullptr && context.workload()->usage() != nullptr)
     reads = context.workload()->reads_of_all();

@@ -111,7 +111,8 @@ class RunningFormation final : public RunningStep {
     member.ask_at = context.now() + member.patience;
     member.patience *= 2;
     node::Operation operation{node::OpKind::get, kFormingKey, {}, {}};
-    if (!written_at_) operation = {node::OpKind::put, kFormingKey, std::to_string(requests_), {}};
+    if (!written_at_ || !scenario::offers(context.scenario(), "read"))
+      operation = {node::OpKind::put, kFormingKey, std::to_string(requests_), {}};
     context.send(node, node::ClientRequest{kFormingClient, requests_, std::move(operation), {}});
   }
 

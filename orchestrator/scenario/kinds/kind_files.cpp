@@ -336,7 +336,9 @@ void kind_fields(Form& f, NodeKind& k) {
   NodeKind::Words possible = k.operations;
   if (k.speaks.has_driver) possible.insert(possible.end(), {"append", "delete"});
   f.optional("operations", some_of(k.operations, {possible.begin(), possible.end()}));
-  for (const char* needed : {"read", "put"}) {
+  const bool is_broker = k.server().workloads == NodeKind::Words{"queue"};
+  for (const std::string_view needed : {"read", "put"}) {
+    if (is_broker && needed == "read") continue;
     f.check(std::count(k.operations.begin(), k.operations.end(), needed) > 0, {"operations"},
             fmt::format("every kind needs '{}': a run ends with it", needed));
   }

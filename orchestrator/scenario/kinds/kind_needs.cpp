@@ -191,6 +191,9 @@ const std::vector<KindNeed>& kind_needs() {
       {[](const NodeKind& k) { return k.sessions || k.speaks.gets_requests_once; },
        "has no sessions, so it would execute a repeated request twice",
        {"through_proxy=true"}},
+      {[](const NodeKind& k) { return lists(k.operations, "read") || !k.takes_requests(); },
+       "has no read",
+       {"get"}},
       {[](const NodeKind& k) { return lists(k.operations, "delete"); },
        "has no delete",
        {"deletes"}},
@@ -399,7 +402,7 @@ void refuse_workload(const YamlNode& file, const Scenario& scenario, const NodeK
   if (workload == nullptr || !scenario.workload) return;
   if (!kind.takes_requests())
     return reading.fail_for_kind(workload->key_at, "'workload'", kind, "has no driver");
-  if (scenario.workload->is_of_registers()) return;
+  if (scenario.workload->is_of_registers() && lists(kind.operations, "read")) return;
   const std::string_view type = name_of(scenario.workload->type);
   if (lists(kind.server().workloads, type)) return;
   const YamlNode* given = workload->find("type");
@@ -486,6 +489,7 @@ bool offers(const Scenario& scenario, std::string_view word) {
     return word == "store"      ? k->has_store()
            : word == "sessions" ? k->sessions
            : word == "wire"     ? k->has_wire()
+           : word == "read"     ? lists(k->operations, "read")
            : word == "creates"  ? k->speaks.has_driver
            : word == "requests" ? k->takes_requests()
                                 : lists(k->evidence, word);

@@ -32,6 +32,7 @@ KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
                         .survives_posix = read->server().survives_posix,
                         .source = kind,
                         .takes_requests = read->takes_requests()};
+  features.is_broker = features.takes_requests && std::ranges::count(read->operations, "read") == 0;
   features.can_be_steered = features.takes_requests && scenario::has_timers_in_clock(*read);
   const bool needs_version = std::ranges::any_of(read->server().thresholds, [](const auto& one) {
     return !one.second.since.empty() || !one.second.before.empty();
@@ -71,6 +72,7 @@ std::string choose_workload(const Grammar& grammar, const Tree& settings, const 
       if (std::ranges::count(kind.workloads, other.key) > 0) possible.push_back(other.key);
     }
   }
+  if (kind.is_broker && possible.size() > 1) std::erase(possible, workloads::kRegisters);
   std::vector<std::string> left = possible;
   std::erase_if(left, [&](const std::string& one) {
     return !wanted.empty() && std::ranges::count(wanted, one) == 0;

@@ -23,6 +23,7 @@ struct KindFeatures {
   std::string source{};                // with the thresholds that were drawn
   std::vector<std::string> actions{};  // each as often as its weight says
   bool takes_requests = true;
+  bool is_broker = false;           // it has queues, and no registers
   bool can_be_steered = false;      // by `elect` and `start`
   bool has_remote_clients = false;  // of the scenario: its clients are behind the proxy
 };

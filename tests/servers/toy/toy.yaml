@@ -22,6 +22,7 @@ evidence: [leader]
 ignores: [all]
 time_scale: 1
 options:
+  BROKER=yes: {operations: [put], workloads: [queue]}
   OPERATED=yes:
     operations: [read, put, cas, delete]
     watches: [any_revision, progress]
