@@ -11,6 +11,7 @@ steps:
   - {fault: disk_error, id: failing, target: follower, calls: sync, nth: 1}
   - agree: {nodes: 2, value_size: 10000}
   - sleep: 500ms
+  - {fault: kill, target: failing, may_not_match: true}  # a server may stay up, and refuse writes
   - restart: all
   - agree: {nodes: 3, times: 2}
   - {fault: power_loss, target: failing, restart_after: 0ms}
