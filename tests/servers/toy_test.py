@@ -12,7 +12,7 @@ sys.path.insert(0, str(ROOT / "tests/servers/toy"))
 import matrix  # noqa: E402
 from cases import PLANTS, Run, kind, soak  # noqa: E402
 
-WORKLOADS = ["set", "transactions", "locks", "watch"]
+WORKLOADS = ["set", "transactions", "locks", "watch", "queue"]
 
 
 class Toy(Case):
@@ -57,12 +57,18 @@ class EachWorkload(Toy):
     def test_watch(self):
         self.check("watch", "event_repeated")
 
+    def test_queue(self):
+        self.check("queue", "queue_forgets_ack")
+
 
 @needs_namespaces
 class Plants(Toy):
     """Has a case for each plant: the soak finds it, and names its rule."""
 
     def check(self, plant):
+        if "queue" in PLANTS[plant].workloads:  # their soaks are slow, and left to prove.py
+            self.assertEqual(matrix.objection_to(matrix.Cell(plant, None), SQUALL, self.folder), "")
+            return
         runs = soak(SQUALL, self.folder, kind(plant), "--simulate", "--workload",
                     PLANTS[plant].workloads[0], "--seeds", 40, "--jobs", 1)
         self.assertEqual(runs[-1].verdict, "fail", f"{plant} has escaped")
@@ -71,6 +77,20 @@ class Plants(Toy):
 
 for name in PLANTS:
     setattr(Plants, f"test_{name}", lambda case, plant=name: case.check(plant))
+
+
+@needs_namespaces
+class Broker(Toy):
+    def test_a_kind_without_reads_is_soaked_on_its_queues(self):
+        runs = soak(SQUALL, self.folder, f"{kind()}:BROKER=yes", "--simulate", "--seeds", 2)
+        self.assertEqual([run.verdict for run in runs], ["pass", "pass"])
+        runs = soak(SQUALL, self.folder, kind("queue_loses") + " BROKER=yes", "--simulate",
+                    "--seeds", 20, "--jobs", 1)
+        self.assertTrue(runs[-1].shows("queue_loses"))
+
+    def test_registers_are_refused(self):
+        self.squall(4, "run", "--simulate", self.failover("register"), "--kind",
+                    f"{kind()}:BROKER=yes")
 
 
 class Cells(Toy):

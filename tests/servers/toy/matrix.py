@@ -14,7 +14,8 @@ ALLOWED = {
     "loses_at_power_loss": {"lost_at_power_loss"},
     "loses_at_failover": {"lost_at_power_loss", "lost_at_failover"},
     "writes_at_least_once": {"set_duplicated", "set_keeps_failed_add", "aborted_read",
-                             "cas_repeated"},
+                             "cas_repeated", "queue_duplicates", "queue_keeps_failed",
+                             "queue_forgets_ack"},
     "serializable": {"stale_transaction"},
     "snapshot_isolation": {"stale_transaction", "write_skew"},
     "read_committed": {"stale_transaction", "write_skew", "lost_update"},
@@ -34,7 +35,8 @@ LIKE_A_LOSS = {
     "sets_lag", "values_lag", "cas_repeated", "cas_never_compares", "append_dropped",
     "stale_transaction",
     "lease_ends_early", "token_goes_back", "outdated_token", "release_ignores_owner",
-    "release_ignored",
+    "release_ignored", "queue_loses", "queue_reuses_position", "queue_strands",
+    "queue_forgets_ack", "queue_keeps_removed",
     "event_missing", "event_missing_at_reconnection", "events_reordered",
     "events_reordered_at_reconnection", "watchers_disagree", "stream_stalls"}
 
@@ -53,6 +55,8 @@ SETTLING = {"loses_at_power_loss": "1s", "loses_at_failover": "4s"}
 # These plants need a fault of their own. All others strike on a cue.
 OWN_FAULT = {"stale_reads": "partition", "lost_at_failover": "partition",
              "lost_at_power_loss": "power_loss"}
+# The toy's weaker promises leave out what these break.
+OUTSIDE = {"queue_reorders", "queue_redelivers_early"}
 SEEDS = 12  # a plant strikes only a few times, and no client may be looking
 
 
@@ -68,6 +72,8 @@ class Cell(NamedTuple):
             return "pass"
         if (self.plant, self.fault, self.when) == ("stream_stalls", "power_loss", "before"):
             return None  # all streams end, and the new ones deliver every event: late, not missing
+        if self.plant in ("queue_loses", "queue_strands") and self.when == "before":
+            return None  # only the drain shows them, and by then the fault may have taken them
         is_like_a_loss = self.when == "after" and self.promise in PERMITS and (
             self.plant in LIKE_A_LOSS or self.plant in OWN_FAULT)
         return None if is_like_a_loss or self.plant in UNDECIDABLE.get(self.promise, ()) else "fail"
@@ -78,7 +84,7 @@ class Cell(NamedTuple):
 
 
 def cells():
-    for plant in PLANTS:
+    for plant in (one for one in PLANTS if one not in OUTSIDE):
         yield from (Cell(plant, promise) for promise in [None, *ALLOWED] if promise not in PERMITS)
         for promise, faults in PERMITS.items():
             times = ["before", "after"] + ["long after"] * (plant in LIKE_A_LOSS | set(OWN_FAULT))
@@ -99,6 +105,8 @@ def scenario_of(cell):
             "request_timeout": "300ms", "give_up_after": "900ms"}
     if workload != "register":
         load = {"type": workload, **load, **({"ttl": "300ms"} if workload == "locks" else {})}
+    if workload == "queue":
+        load |= {"ttl": "300ms", "administration": {"trim": 5 * ("removed" in cell.plant)}}
     strike = [{"put": {"key": "cue", "value": "on"}}, *served("struck", 80),
               {"sleep": PLANTS[cell.plant].needs}, {"put": {"key": "cue", "value": "off"}}]
     if cell.plant in OWN_FAULT:

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+// The toy's plants prove each rule. These stories are about the limits of what a rule may demand.
+#include "tests/unit/orchestrator/workloads/written_run.h"
+
+namespace workloads {
+namespace {
+
+using node::QueueChange;
+
+// The message "a" has position 1, and was delivered and acknowledged.
+struct QueueRun : WrittenRun {
+  explicit QueueRun(const node::Promises& promises = {}) : WrittenRun("queue", promises) {
+    publish("a", 1);
+    consume("a");
+  }
+
+  void publish(const std::string& id, std::int64_t position) {
+    invoke("c1", OpKind::publish, "q1", {.id = id});
+    answer("c1", {.position = position});
+  }
+  void begin_fetch(const char* client) {
+    invoke(client, OpKind::fetch, "q1", {.ttl_ms = 100, .count = 1});
+  }
+  void fetch(const std::string& id, const char* client = "c2") {
+    begin_fetch(client);
+    answer(client, {.messages = {{id, id}}});
+  }
+  void consume(const std::string& id, bool confirmed = true, const char* client = "c2") {
+    fetch(id, client);
+    invoke(client, OpKind::ack, "q1", {.receipts = {id}});
+    answer(client, {.confirmed = confirmed});
+  }
+  void change(QueueChange how, std::int64_t position = 0, Phase outcome = Phase::ok) {
+    invoke("c3", OpKind::administer, "q1", {.change = how, .position = position});
+    if (outcome == Phase::ok) answer("c3");
+    if (outcome == Phase::fail) fail("c3");
+    if (outcome == Phase::info) give_up("c3");
+  }
+  // The broken rules, or else the verdict.
+  std::string drained(int milliseconds = 300) {
+    for (const int pause : {milliseconds, 0}) {
+      begin_fetch("final");
+      answer("final");
+      wait(pause);
+    }
+    std::string outcome;
+    for (const std::string& rule : broken())
+      outcome += rule;
+    return !outcome.empty() ? outcome : result().verdict == Verdict::pass ? "pass" : "unknown";
+  }
+};
+
+TEST(QueueCheck, calls_a_message_lost_only_after_a_long_drain) {
+  for (const int quiet : {100, 300}) {
+    QueueRun run;
+    run.publish("b", 2);
+    EXPECT_EQ(run.drained(quiet), quiet == 100 ? "unknown" : "queue.lost_message");
+  }
+}
+
+TEST(QueueCheck, lets_a_trim_remove_only_its_range) {
+  for (const int first : {2, 3}) {
+    QueueRun run;
+    run.publish("b", 2);
+    run.change(QueueChange::trim, first);
+    EXPECT_EQ(run.drained(), first == 3 ? "pass" : "queue.lost_message");
+  }
+}
+
+TEST(QueueCheck, lets_only_an_unanswered_purge_remove_later_messages) {
+  using enum evidence::Operation::Phase;
+  for (const auto outcome : {ok, evidence::Operation::Phase::fail, info}) {
+    QueueRun run;
+    run.change(QueueChange::purge, 0, outcome);
+    run.publish("b", 2);
+    EXPECT_EQ(run.drained(), outcome == info ? "pass" : "queue.lost_message");
+  }
+}
+
+TEST(QueueCheck, lets_only_a_deleted_queue_reuse_its_positions) {
+  for (const QueueChange how : {QueueChange::purge, QueueChange::remove}) {
+    QueueRun run({.queues_keep_order = true});
+    run.change(how);
+    run.publish("b", 1);
+    run.consume("b");
+    EXPECT_EQ(run.drained(), how == QueueChange::remove ? "pass" : "queue.shared_position");
+  }
+}
+
+TEST(QueueCheck, binds_the_server_only_by_a_confirmed_ack_before_the_fetch) {
+  for (const bool confirmed : {false, true}) {
+    for (const bool overlaps : {false, true}) {
+      QueueRun run;
+      run.publish("b", 2);
+      if (overlaps) run.begin_fetch("c4");
+      run.consume("b", confirmed);
+      if (!overlaps) run.begin_fetch("c4");
+      run.answer("c4", {.messages = {{"b", "again"}}});
+      EXPECT_EQ(run.drained(), confirmed && !overlaps ? "queue.forgotten_ack" : "pass");
+    }
+  }
+}
+
+TEST(QueueCheck, lets_a_stale_fetch_lag_but_not_for_good) {
+  for (const int lag : {10, 10'000}) {
+    QueueRun run({.fresh_fetches = false});
+    run.publish("b", 2);
+    run.change(QueueChange::purge);
+    run.wait(lag);
+    run.fetch("b");
+    EXPECT_EQ(run.drained(), lag == 10 ? "pass" : "queue.resurrected");
+  }
+}
+
+TEST(QueueCheck, demands_order_only_where_it_is_promised) {
+  for (const bool is_promised : {false, true}) {
+    QueueRun run({.queues_keep_order = is_promised});
+    run.publish("b", 3);
+    run.publish("c", 2);
+    run.consume("b");
+    run.consume("c");
+    EXPECT_EQ(run.drained(), is_promised ? "queue.out_of_order" : "pass");
+  }
+}
+
+TEST(QueueCheck, excuses_only_a_loss_that_the_permitted_fault_can_have_caused) {
+  for (const bool is_before : {false, true}) {
+    QueueRun run({.survives_power_loss = false});
+    if (is_before) run.publish("b", 2);
+    run.power_loss();
+    run.wait(5000);
+    if (!is_before) run.publish("b", 2);
+    EXPECT_EQ(run.drained(), is_before ? "pass" : "queue.lost_message");
+  }
+}
+
+}  // namespace
+}  // namespace workloads
