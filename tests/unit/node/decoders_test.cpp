@@ -39,6 +39,51 @@ std::string with_length(const std::string& bytes) {
   return eight_bytes(bytes.size()) + bytes;
 }
 
+std::string low_first(std::initializer_list<int> numbers) {
+  std::string bytes;
+  for (const int number : numbers)
+    bytes += static_cast<char>(number) + std::string(7, '\0');
+  return bytes;
+}
+std::string routed(const std::string& subjects, const std::string& payload) {
+  return "RMSG " + subjects + ' ' + std::to_string(payload.size()) + "\r\n" + payload + "\r\n";
+}
+
+TEST(Decoders, nats_finds_the_group_and_the_term_of_a_catch_up) {
+  const std::string two_entries = "\2\0\2\0\0\0\0a\2\0\0\0\0b"s;
+  // The leader, and then the term, the commit index, and the term and index of the previous entry.
+  const std::string stored = "LEADER_1" + low_first({2, 3, 2, 4}) + two_entries;
+  const std::string beat = "LEADER_2" + low_first({5, 9, 5, 9}) + "\0\0"s;
+  const Traffic traffic{{kClient, "PING\r\n" + routed("$G news", "RMSG $NRG.AE.x 1\r\n")},
+                        {kClient, routed("$SYS $NRG.AE.g $NRG.R.a", beat)},
+                        {kClient, routed("$NRG.AE.S-R3M-x $NRG.R.m", beat)},
+                        {kServer, routed("$NRG.R.a $NRG.CR.b", low_first({2, 4}) + "FOLLOWER\0"s)},
+                        {kClient, routed("$NRG.CR.b $NRG.R.a", stored)},
+                        {kClient, routed("$NRG.CR.b $NRG.CP.c", stored + '\6')},
+                        {kServer, routed("$NRG.CP.c", low_first({2, 5}) + "FOLLOWER\1")},
+                        {kServer, routed("$NRG.R.a", low_first({5, 9}) + "FOLLOWER\1")}};
+  EXPECT_EQ(texts_of(WireSpec::Protocol::nats, traffic),
+            (Texts{"heartbeat (group g, term 5, after index 9 of term 5, commit 9)",
+                   "append_entries_reply (group g, term 5, rejected, up to index 4 of term 2)",
+                   "append_entries (group g, term 5, 1 entry, after index 4 of term 2, commit 3)",
+                   "append_entries (group g, term 6, 1 entry, after index 4 of term 2, commit 3)",
+                   "append_entries_reply (group g, term 5, up to index 9)"}));
+}
+
+TEST(Decoders, an_old_nats_votes_with_its_previous_term) {
+  const auto vote_of = [](const std::string& version, std::initializer_list<int> terms) {
+    Traffic traffic{{kServer, R"(INFO {"version":")" + version + "\"}\r\n"}};
+    for (const int term : terms)
+      traffic.emplace_back(kClient,
+                           routed("$NRG.V.g $NRG.R.a", low_first({term, 1, 1}) + "CANDIDAT"));
+    traffic.emplace_back(kServer, routed("$NRG.R.a", low_first({2}) + "VOTER_ID\1"));
+    return texts_of(WireSpec::Protocol::nats, traffic).back();
+  };
+  EXPECT_EQ(vote_of("2.9.10", {3}), "request_vote_reply (group g, term 3, granted)");
+  EXPECT_EQ(vote_of("2.9.10", {2, 3}), "request_vote_reply (group g, term 3)");
+  EXPECT_EQ(vote_of("2.10.10", {2, 3}), "request_vote_reply (group g, term 2, granted)");
+}
+
 TEST(Decoders, etcd_fills_in_what_a_stream_of_appends_omits) {
   const std::string entry = "\x10\x02";  // of term 2
   // The type, sender, term, log term, index, an entry and the commit index.

@@ -411,5 +411,56 @@ TEST(OnTheWire, a_soak_blames_the_port_only_if_no_run_had_traffic) {
   EXPECT_EQ(problem_of({silent, encrypted, decoded}), "encrypted");
 }
 
+WireMessage in(const std::string& group, WireMessage message) {
+  message.group = group;
+  if (message.is_append()) message.voters = {{1}, {2}, {3}};
+  return message;
+}
+
+TEST(WireGroups, each_has_its_own_votes) {
+  for (const char* second : {"a", "b"}) {
+    Story story;
+    story.call(1, 3, in("a", ask(1, 0, 0)), in("a", vote(1)));
+    story.call(2, 3, in(second, ask(1, 0, 0)), in(second, vote(1)));
+    EXPECT_EQ(story.broken(), *second == 'a' ? Ids{"election_safety.two_votes"} : Ids{});
+  }
+}
+
+TEST(WireGroups, a_forgotten_one_is_not_accused_and_a_new_one_is_judged) {
+  for (const bool is_new : {false, true}) {
+    Story story;
+    for (std::size_t i = 0; i < 2 * replay::wire::WireState::kMaxGroups; ++i)
+      story.call(1 + i % 2, 3, in(std::to_string(i), ask(1, 0, 0)), in(std::to_string(i), vote(1)));
+    if (is_new) story.lose(1, 2, in("new", ask(1, 0, 0)));
+    story.pass(1, 2, in(is_new ? "new" : "0", append(1, 0, 0, 0, {{1, "a"}})));
+    EXPECT_EQ(story.broken(), is_new ? Ids{"election_safety.no_quorum"} : Ids{});
+  }
+}
+
+TEST(WireGroups, a_rejection_may_show_an_erased_log) {
+  for (const Number last : {0U, 1U}) {
+    Story story;
+    story.call(2, 1, ask(2, 1, 1), vote(2));
+    story.call(2, 3, append(2, 2, 2, 1),
+               {.type = append_entries_reply,
+                .term = 2,
+                .log_index = last,
+                .log_term = last,
+                .success = false,
+                .ends_log = true});
+    EXPECT_EQ(story.broken(), last == 0 ? Ids{"conformance.persistent_state"} : Ids{});
+  }
+}
+
+TEST(WireGroups, a_candidate_accepts_no_new_entry_of_the_term_that_it_has_left) {
+  for (const bool came_before : {false, true}) {
+    Story story;
+    if (came_before) story.pass(1, 2, append(1, 1, 1, 1, {{1, "b"}}));
+    story.lose(2, 3, ask(2, came_before ? 2 : 1, 1));
+    story.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+    EXPECT_EQ(story.broken(), came_before ? Ids{} : Ids{"election_safety.term_fell"});
+  }
+}
+
 }  // namespace
 }  // namespace wire_stories
