@@ -78,6 +78,8 @@ void ServerEvents::on_received(Server& server, const evidence::OnWire& wire) {
   }
   if (message.term < server.offered_term) return;
   server.offered.add(message);
+  if (server.snapshot && !message.entries.empty() && message.log_index < server.snapshot->index)
+    server.snapshot.reset();  // the leader sends the entries after all
   if (message.type != node::WireType::install_snapshot) return;
   const replay::wire::Position last{message.log_term.value_or(0), message.log_index.value_or(0)};
   if (message.log_index && last <= server.last) return;  // the server ignores it
@@ -99,10 +101,10 @@ void ServerEvents::on_sent(Server& server, const node::WireMessage& message) {
   }
   if (!message.answers_leader() || message.success != true || message.term != server.offered_term)
     return;
-  // Some servers answer a snapshot like an append. One that acknowledges more has got entries.
+  // Some servers answer a snapshot like an append, and some only the appends after it.
   const bool has_installed =
       server.snapshot &&
-      (message.log_index == server.snapshot->index ||
+      (message.log_index >= server.snapshot->index ||
        (message.type == node::WireType::install_snapshot_reply && !message.log_index));
   if (has_installed) {
     ++snapshots_installed_;

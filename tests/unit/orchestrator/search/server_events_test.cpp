@@ -54,10 +54,16 @@ TEST_F(ServerEventsTest, a_snapshot_without_its_acknowledgement_was_interrupted)
   EXPECT_EQ(count("snapshots interrupted").times, 1U);
 }
 
+TEST_F(ServerEventsTest, a_snapshot_may_be_acknowledged_with_later_entries) {
+  log(false, {install_snapshot, 1, 50, 1});
+  acknowledge(1, 52);
+  EXPECT_EQ(count("snapshots installed").times, 1U);
+}
+
 TEST_F(ServerEventsTest, names_the_key_that_a_kind_lacks) {
   EXPECT_EQ(count("learners").missing, "");
   EXPECT_THAT(count("learners", "ovsdb").missing, testing::HasSubstr("serves"));
-  EXPECT_THAT(count("snapshots installed", "nats").missing, testing::HasSubstr("`wire`"));
+  EXPECT_THAT(count("snapshots installed", "dqlite").missing, testing::HasSubstr("`wire`"));
   EXPECT_TRUE(events_.counts(scenario::default_kind()).empty());
 }
 
