@@ -170,8 +170,8 @@ Value check_name(std::string& field) {
 Value needed_setting(std::string& field) {
   static const std::vector<std::string> kSettings = kind_settings();
   std::vector<std::string_view> words(kSettings.begin(), kSettings.end());
-  words.insert(words.end(), {"accepted", "speed", "time_scale", "first_election", "reordering",
-                             "figure2", "squall_files", "beyond_raft"});
+  words.insert(words.end(), {"accepted", "speed", "many_voters", "time_scale", "first_election",
+                             "reordering", "figure2", "squall_files", "beyond_raft"});
   return word(field, words);
 }
 

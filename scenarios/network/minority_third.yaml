@@ -5,6 +5,7 @@ version: 1
 name: minority third
 description: Exactly the five other nodes apply a new entry. After the partition all seven have it.
 tags: [network, partition]
+needs: [many_voters]
 cluster: {nodes: 7}
 steps:
   - agree: {nodes: 7}

@@ -69,6 +69,7 @@ forbidden:
   - {assertion: "*", explained_by: [power_loss, disk_error, disk_full, corrupt_file]}
 # No terms: some versions raise a leader's term before it steps down.
 evidence: [leader, replicas]
+serves: [few_voters]
 ignores: [election_timeout, heartbeat_interval]
 time_scale: 20  # its election timeout is fixed
 caveats:

@@ -108,7 +108,8 @@ void evidence_fields(Form& f, NodeKind& k) {
     server.tells_leader = std::ranges::count(k.evidence, "leader") > 0;
     server.tells_terms = std::ranges::count(k.evidence, "terms") > 0;
     f.check(server.tells_leader || !server.tells_terms, {"evidence"}, "'terms' needs 'leader'");
-    f.check(server.tells_leader || k.serves.empty(), {"serves"},
+    f.check(server.tells_leader || k.serves.empty() || k.serves == NodeKind::Words{"few_voters"},
+            {"serves"},
             "changes of members and transfers go to the leader: add 'evidence: [leader]'");
     return;
   }
@@ -355,7 +356,7 @@ void kind_fields(Form& f, NodeKind& k) {
                                          "elect",         "duplicates",  "slowly"};
   if (k.speaks.sends_packets) servable.clear();
   if (k.speaks.takes_controls) servable.insert(servable.end(), {"members", "transfer"});
-  if (k.speaks.sends_packets) servable.emplace_back("learners");
+  if (k.speaks.sends_packets) servable.insert(servable.end(), {"learners", "few_voters"});
   f.optional("serves", some_of(k.serves, servable));
   evidence_fields(f, k);
 }

@@ -381,6 +381,8 @@ std::string_view lack_for(std::string_view need, const NodeKind& kind) {
   if (need == "noop_on_election" && kind.has_wire()) return "";
   if (need == "check_quorum" && is_server && !understands(kind, need))
     return kind.server().promises.leader_resigns ? "" : "lacks `promises: {leader_resigns: true}`";
+  if (need == "many_voters")
+    return lists(kind.serves, "few_voters") ? "has at most five voters" : "";
   if (need == "speed")
     return lists(kind.serves, "slowly") ? "may hold entries until its next heartbeat" : "";
   if (need == "accepted")
