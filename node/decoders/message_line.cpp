@@ -73,13 +73,14 @@ class LineObject {
 };
 
 WireEntry read_entry_object(const nlohmann::json& json) {
-  const LineObject object(json, {"term", "digest", "change", "nodes", "member"});
+  const LineObject object(json, {"term", "digest", "change", "nodes", "member", "at_once"});
   // The content itself may serve as a digest, whatever its size.
   const auto digest = object.get<std::string>("digest", "a string");
   WireEntry entry{.term = object.term(),
                   .digest = digest ? content_digest(*digest) : "",
                   .nodes = object.nodes("nodes"),
-                  .member = object.text("member")};
+                  .member = object.text("member"),
+                  .at_once = object.get<bool>("at_once", "true or false") == true};
   if (!object.text("change").empty() || !entry.nodes.empty())
     entry.change = object.word<WireChange>("change");
   return entry;

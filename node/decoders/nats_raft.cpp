@@ -13,6 +13,8 @@ constexpr std::size_t kPeerIdBytes = 8;
 constexpr std::size_t kVoteReplyBytes = 17;
 constexpr std::uint64_t kMaxPeers = 256;
 constexpr std::size_t kMaxInboxes = 8192;
+constexpr NatsVersion kVotesHaveTerms{2, 10, 10};  // before, a vote has the voter's previous term
+constexpr NatsVersion kRemovesAtOnce{2, 12, 3};
 enum class NatsEntry : std::uint8_t { peer_state = 2, add_peer = 3, remove_peer = 4, snapshot = 6 };
 
 class LittleEndian {
@@ -117,6 +119,8 @@ std::optional<WireMessage> NatsRaft::read_request(const NatsMessage& message) {
   WireMessage request =
       topic.starts_with('V') ? read_vote_request(message.payload) : read_append(message.payload, 0);
   request.group = topic.substr(topic.find('.') + 1);
+  for (WireEntry& entry : request.entries)
+    entry.at_once = entry.change == WireChange::remove && message.version >= kRemovesAtOnce;
   // A group with its log in memory has no stable storage, and Raft promises nothing then.
   if (::fnmatch("[SC]-R[0-9]M-*", request.group.c_str(), 0) == 0) return std::nullopt;
   Inbox& inbox = open(message.reply, request.group);
@@ -146,7 +150,7 @@ std::optional<WireMessage> NatsRaft::read_reply(const NatsMessage& message) {
   if (!is_vote) reply.log_index = in.number();
   reply.sender_id = in.bytes(kPeerIdBytes);
   reply.success = (in.number(1) & 1U) != 0;
-  if (is_vote && !message.votes_have_terms) {
+  if (is_vote && message.version < kVotesHaveTerms) {
     // The candidate counts it for its latest term, but the voter may have meant an earlier one.
     if (inbox->unanswered_terms > 1 && reply.success == true) reply.success.reset();
     if (inbox->unanswered_terms > 0) --inbox->unanswered_terms;

@@ -12,11 +12,13 @@ namespace node::decoders {
 
 inline constexpr std::string_view kNatsRaftPrefix = "$NRG.";
 
+using NatsVersion = std::array<std::uint32_t, 3>;
+
 struct NatsMessage {
   std::string_view subject;
   std::string_view reply;
   std::string_view payload;
-  bool votes_have_terms = true;  // before 2.10.10, a vote has the voter's previous term
+  NatsVersion version{};  // of the sender
 };
 
 class NatsRaft {

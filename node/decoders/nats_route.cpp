@@ -74,11 +74,10 @@ class RouteDirection {
   void note_version() {
     constexpr std::string_view kKey = R"("version":")";
     const std::size_t at = line_.find(kKey);
-    if (at == std::string::npos || votes_have_terms_) return;
+    if (at == std::string::npos || version_ != NatsVersion{}) return;
     const auto parts = split_at(std::string_view(line_).substr(at + kKey.size()), ".");
     if (parts.size() < 3) return;
-    const std::array version{decimal_in(parts[0]), decimal_in(parts[1]), decimal_in(parts[2])};
-    votes_have_terms_ = version >= std::array{2U, 10U, 10U};
+    version_ = {decimal_in(parts[0]), decimal_in(parts[1]), decimal_in(parts[2])};
   }
 
   void add_to_payload(std::string_view part, NatsRaft& raft, Decoded& out) {
@@ -87,7 +86,7 @@ class RouteDirection {
     append_bounded(payload_, part);
     if (unread_ > 0) return;
     payload_.resize(payload_.size() - kLineEnd.size());
-    if (auto message = raft.read({subject_, reply_, payload_, votes_have_terms_.value_or(true)}))
+    if (auto message = raft.read({subject_, reply_, payload_, version_}))
       out.messages.push_back(*std::move(message));
     payload_.clear();
   }
@@ -97,7 +96,7 @@ class RouteDirection {
   std::string reply_;
   std::string payload_;
   std::size_t unread_ = 0;  // of the payload
-  std::optional<bool> votes_have_terms_;
+  NatsVersion version_{};
 };
 
 class Route final : public Decoder {

@@ -44,6 +44,7 @@ void append_fields(proxy::JsonLine& line, const WireMessage& message) {
     if (!entry.digest.empty()) line.field("digest", entry.digest);
     if (entry.change != WireChange::none) line.word("change", squall::json_value(entry.change));
     if (!entry.member.empty()) line.field("member", entry.member);
+    if (entry.at_once) line.field("at_once", true);
     append_node_names(line, "nodes", entry.nodes);
     line.end_object();
   }

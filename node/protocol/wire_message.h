@@ -51,6 +51,7 @@ struct WireEntry {
   WireChange change = WireChange::none;
   std::vector<raft::NodeId> nodes{};  // all voters after a `set`, or else the node of `member`
   std::string member{};               // the server's own id of the member that changes
+  bool at_once = false;               // a `remove` takes effect when it is appended
 
   friend bool operator==(const WireEntry&, const WireEntry&) = default;
 };

@@ -13,7 +13,8 @@ std::string text_if_any(Fields& f, std::string_view name) {
 node::WireEntry wire_entry(Fields& f) {
   node::WireEntry entry{.term = f.number("term"),
                         .digest = text_if_any(f, "digest"),
-                        .member = text_if_any(f, "member")};
+                        .member = text_if_any(f, "member"),
+                        .at_once = f.has("at_once") && f.flag("at_once")};
   if (f.has("change")) squall::read_value(f, "change", entry.change);
   if (f.has("nodes")) entry.nodes = f.nodes("nodes");
   return entry;

@@ -12,10 +12,46 @@ class Commits final : public WireCheck {
   Commits() : WireCheck({&kNoCommitQuorum, &kOldTermCommit}) {}
 
  private:
+  // A removal that has taken effect when its leader appended it.
+  struct Removal : Cited {
+    Position position;
+    raft::NodeId removed;
+    replay::wire::Configurations before;
+  };
+
+  // No other change can follow before it is committed, so its quorum is one of the other voters.
+  void judge_removal(const Step& step) {
+    Removal& last = removals_.of(step);
+    const std::uint64_t index = last.position.index;
+    if (last.position.term == step.message.term && step.commit_before < index &&
+        index <= step.leading->commit_index && share_with(index, step) != Share::unknown) {
+      const NodeSet holders = holders_of(index, step);
+      const auto is_quorum = [&](NodeSet voters) {
+        voters.erase(last.removed);
+        return replay::wire::share_of(holders, {voters}) >= Share::majority;
+      };
+      if (std::ranges::none_of(last.before, is_quorum)) {
+        broke(kNoCommitQuorum, Cited(step),
+              fmt::format("announced the commit of entry {} at {}, when it knew of copies on only "
+                          "{}. That entry removes {}, which no longer counts",
+                          index, clock(step.event.at), names_of(holders),
+                          node::node_name(last.removed)),
+              {last.where});
+      }
+    }
+    replay::wire::for_each_entry(step.message, [&](Position at, const node::WireEntry& entry) {
+      const raft::NodeId removed = step.cluster.membership.node_of(entry);
+      if (entry.at_once && entry.change == node::WireChange::remove && at > last.position &&
+          removed != raft::NodeId{})
+        last = {Cited(step), at, removed, run().wire().configurations(step)};
+    });
+  }
+
   // A leader may announce less than it has committed, so an index of an earlier term is right if an
   // entry of its own term has a quorum.
   void on_step(const Step& step) override {
     if (step.leading == nullptr) return;
+    judge_removal(step);
     if (step.message.type == WireType::append_entries && !step.message.commit_index) {
       suspend(kNoCommitQuorum, step.event.at, kFieldMissing);
       suspend(kOldTermCommit, step.event.at, kFieldMissing);
@@ -47,6 +83,8 @@ class Commits final : public WireCheck {
                     needed),
         replies);
   }
+
+  Known<kOfServer, Removal> removals_;
 };
 
 class OneChangeAtATime final : public WireCheck {
@@ -55,11 +93,10 @@ class OneChangeAtATime final : public WireCheck {
 
  private:
   // A young group may add its founders as it discovers them, and has counted them from the start.
-  static bool is_founding(const Step& step) {
-    return !step.message.group.empty() &&
-           std::ranges::none_of(step.cluster.servers, [&step](const auto& one) {
-             return step.cluster.membership.was_removed(one.first);
-           });
+  bool is_founding(const node::WireEntry& entry, const Step& step) const {
+    if (step.message.group.empty() || entry.change == node::WireChange::remove) return false;
+    const replay::wire::Configurations voters = run().wire().configurations(step);
+    return run().wire().is_forming(step.event.at) || voters.size() == 1 || voters.contains({});
   }
 
   void on_step(const Step& step) override {
@@ -68,7 +105,7 @@ class OneChangeAtATime final : public WireCheck {
       if (entry.change == node::WireChange::none || at.term != step.message.term ||
           !seen_.of(step).insert(at).second)
         return;
-      if (is_founding(step)) return;
+      if (is_founding(entry, step)) return;
       if (!judges(kTooEarly, step.event.at, step.message.commit_index ? "" : kFieldMissing)) return;
       judged("membership change");
       const auto previous = step.cluster.membership.change_before(at.index, step.leading->log);

@@ -47,9 +47,7 @@ void Membership::on_message(raft::NodeId sender, const node::WireMessage& messag
     changes_[{at.index, at.term}] = {entry};
     if (!entry.member.empty() && !entry.nodes.empty()) nodes_[entry.member] = entry.nodes.front();
     if (entry.change == WireChange::set) note_named(entry.nodes);
-    if (entry.change != WireChange::remove) return;
-    removed_.insert(entry.nodes.begin(), entry.nodes.end());
-    if (nodes_.contains(entry.member)) removed_.insert(nodes_.at(entry.member));
+    if (entry.change == WireChange::remove) removed_.insert(node_of(entry));
   });
   if (const auto last = position_in(message); last && !message.voters.empty())
     on_voters(*last, message.voters);
@@ -63,6 +61,11 @@ void Membership::on_voters(Position last, const std::vector<raft::NodeId>& voter
     changes_.try_emplace({last.index, last.term},
                          Change{{.change = WireChange::set, .nodes = voters}, true});
   }
+}
+
+raft::NodeId Membership::node_of(const node::WireEntry& change) const {
+  if (!change.nodes.empty()) return change.nodes.front();
+  return nodes_.contains(change.member) ? nodes_.at(change.member) : raft::NodeId{};
 }
 
 void Membership::note_named(const std::vector<raft::NodeId>& voters) {
@@ -92,8 +95,7 @@ Configurations Membership::after(const Change& change, const NodeSet& voters) co
   if (change.change == WireChange::unknown || voters.empty()) return {NodeSet{}};
   if (change.nodes.empty() && !nodes_.contains(change.member))
     return after_change_of_stranger(change, voters);
-  const raft::NodeId member =
-      change.nodes.empty() ? nodes_.at(change.member) : change.nodes.front();
+  const raft::NodeId member = node_of(change);
   NodeSet changed = voters;
   if (change.change == WireChange::add) changed.insert(member);
   if (change.change == WireChange::remove) changed.erase(member);

@@ -39,6 +39,8 @@ class Membership {
   std::optional<Position> change_before(std::uint64_t index, const KnownLog& log) const;
   // Whether the log has shown that this server uses a configuration only once it is committed.
   bool waits_for_commits() const;
+  // The node that an `add` or `remove` concerns; 0 if that is unknown.
+  raft::NodeId node_of(const node::WireEntry& change) const;
   bool was_removed(raft::NodeId node) const { return removed_.contains(node); }
   bool has_changes() const { return !changes_.empty(); }
   bool has_changed_since_formed() const { return changes_.size() > changes_when_formed_; }

@@ -437,6 +437,16 @@ TEST(WireGroups, a_forgotten_one_is_not_accused_and_a_new_one_is_judged) {
   }
 }
 
+TEST(WireGroups, a_node_that_is_removed_at_once_does_not_help_to_commit_that) {
+  for (const Number helper : {2U, 3U}) {
+    Story story;
+    story.call(1, helper, append(1, 1, 1, 1, {{1, "b", WireChange::remove, {{3}}, "", true}}),
+               ack(1, 2));
+    story.pass(1, helper, append(1, 2, 1, 2));
+    EXPECT_EQ(story.broken(), helper == 3 ? Ids{"commit_safety.no_quorum"} : Ids{});
+  }
+}
+
 TEST(WireGroups, a_rejection_may_show_an_erased_log) {
   for (const Number last : {0U, 1U}) {
     Story story;
