@@ -616,6 +616,17 @@ motifs:
         restart_after: 0ms
       - $_let_it_lead
 
+  # Most renames are of small files of metadata. This one would put a rewritten block in place.
+  crash_while_rewriting_data:
+    only_for: queue
+    weight: 25
+    let: {who: $node}
+    steps:
+      - set: {rate: 150}
+      - {fault: power_loss, target: $who, before: {call: rename, file: $data_file}, timeout: 4T, restart_after: 0ms}
+      - set: {rate: $usual_rate}
+      - {one_of: [$settle, $_let_it_lead]}
+
   one_process:
     only_for: processes
     weight: 5

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # `--kind nats:READS=leader` and `nats:READS=direct` use the plain reads, which may be stale.
-# `nats:SYNC=always` syncs each write before it acknowledges it.
+# `nats:SYNC=always` syncs each write before it acknowledges it. Put it before `WIRE=off`.
 name: nats
 description: a key-value bucket of NATS JetStream, unmodified, with a replica on each node
 speaks: ip
@@ -24,8 +24,11 @@ driver: [/usr/bin/python3, -SB, -Xsquall_preload, "{here}/nats_driver.py", "{sta
 operations: [read, put, cas, append]
 workloads: [set, watch, queue]
 administration: [trim, purge, delete, scale, remove_peer]
-environment: {RETENTION: limits, BLOCKS: usual}
-thresholds: {RETENTION: [workqueue, limits], BLOCKS: [small]}
+environment: {RETENTION: limits, BLOCKS: usual, COMPRESSION: none}
+thresholds:
+  RETENTION: [workqueue, limits]
+  BLOCKS: {values: [small], percent: 70}
+  COMPRESSION: {values: [s2], since: "2.10"}
 watches: [slow_reads]
 # A consumer reads the replica on its own leader, which may not have applied a purge yet.
 promises: {survives: [failover], stale: [fetch], events: at_least_once, clocks: [rate], leader_resigns: true,

@@ -13,6 +13,7 @@ from server_driver import (IMPOSSIBLE, NO_EFFECT, UNKNOWN, Delivery, Driver, Fai
 RETENTION = choice("RETENTION", "limits", "workqueue")
 # A stream that is created with so low a limit gets blocks of 32 KB, until its server restarts.
 FIRST_LIMIT = {"usual": -1, "small": 120_000}[choice("BLOCKS", "usual", "small")]
+COMPRESSION = choice("COMPRESSION", "none", "s2")
 MAX_REPLICAS = 5
 NAME_IN_USE, NOT_A_MEMBER = 10058, 10040
 CONSUMER = "workers"
@@ -40,7 +41,7 @@ class Queues(Driver):
     async def create_queue(self, key: str, ttl_ms: int) -> None:
         answer = await self.api(f"STREAM.CREATE.{key}", name=key, subjects=[key], storage="file",
                                 retention=RETENTION, discard="new", max_bytes=FIRST_LIMIT,
-                                num_replicas=self.replicas)
+                                num_replicas=self.replicas, compression=COMPRESSION)
         if error_of(answer) != NAME_IN_USE and succeeded(answer)["config"]["max_bytes"] > 0:
             await self.reconfigure(key, max_bytes=-1)
         config = {"durable_name": CONSUMER, "ack_policy": "explicit", "ack_wait": ttl_ms * 10**6,
@@ -109,6 +110,6 @@ class Queues(Driver):
         hashes = Store().read(f"{sys.argv[1]}/jetstream/$G/streams/{key}/msgs")
         kept = range(state["first_seq"], state["last_seq"] + 1) if state["messages"] else []
         # Whether a message that was deleted between others is still in the files is no state.
-        content = [] if state.get("num_deleted") else map(hashes.get, kept)
+        content = [] if state.get("num_deleted") or COMPRESSION != "none" else map(hashes.get, kept)
         return sorted(members), (f"{state['messages']} messages up to {state['last_seq']}, "
                                  + digest_of(content, "in the files"))

@@ -134,9 +134,11 @@ Tree Drawer::draw_reference(const Tree& pattern) {
   const Tree* rule = rules_->find(name);
   if (!rule && name == "process") return free_text(processes_[random_.below(processes_.size())]);
   if (!rule && name == "action") return free_text(actions_[random_.below(actions_.size())]);
+  if (!rule && name == "data_file")
+    return free_text(data_files_[random_.below(data_files_.size())]);
   if (!rule && name == "usual_rate") return scalar(usual_rate_);
   if (!rule) {
-    std::vector<std::string_view> known = {"node", "process", "action", "usual_rate"};
+    std::vector<std::string_view> known = {"node", "process", "action", "data_file", "usual_rate"};
     for (const Tree* map : {rules_, static_cast<const Tree*>(&variables_)}) {
       for (const Tree& child : map->children)
         known.push_back(child.key);

@@ -36,6 +36,7 @@ class Drawer {
   // Precondition: there is one at least.
   void set_processes(std::vector<std::string> names) { processes_ = std::move(names); }
   void set_actions(std::vector<std::string> names) { actions_ = std::move(names); }  // the same
+  void set_data_files(std::vector<std::string> patterns) { data_files_ = std::move(patterns); }
 
   // Draws the entries of the map in their order, and keeps them as variables.
   void let(const Tree& map);
@@ -57,6 +58,7 @@ class Drawer {
   Tree variables_{.kind = Tree::Kind::map};
   std::uint64_t nodes_ = 1;
   std::vector<std::string> processes_{"main"};
+  std::vector<std::string> data_files_{"*"};
   std::vector<std::string> actions_{"compact"};
   std::string usual_rate_ = "100";
   std::size_t drawn_ = 0;  // values so far

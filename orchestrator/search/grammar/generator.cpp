@@ -237,6 +237,7 @@ class Generator {
     needs_true_clock_ = kind.needs_accurate_clock;
     needs_calm_start_ = kind.needs_fault_free_start;
     if (!kind.processes.empty()) drawer_.set_processes(kind.processes);
+    if (!kind.data_files.empty()) drawer_.set_data_files(kind.data_files);
     if (!kind.actions.empty()) drawer_.set_actions(kind.actions);
     kind.has_remote_clients =
         has_clients_ && text_at(entry(root, "workload"), "through_proxy") == "true";

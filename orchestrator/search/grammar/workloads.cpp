@@ -21,7 +21,7 @@ KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
   if (read == nullptr) return {};
   raft::Random random(seed);
   KindFeatures features{.workloads = read->server().workloads,
-                        .names_data_files = !read->server().data_files.empty(),
+                        .data_files = read->server().data_files,
                         .tolerated_clocks = read->server().tolerated_clocks,
                         .needs_accurate_clock = scenario::is_scheduled(*read) &&
                                                 read->server().tolerated_clocks.empty(),
@@ -97,7 +97,7 @@ bool applies(const Motif& motif, const std::string& workload, const KindFeatures
   if (motif.only_for == "clerks")  // they use registers, beside any workload
     return kind.takes_requests &&
            (wanted.empty() || std::ranges::count(wanted, workloads::kRegisters) > 0);
-  if (motif.only_for == "data_files") return kind.names_data_files;
+  if (motif.only_for == "data_files") return !kind.data_files.empty();
   if (motif.only_for == "members") return kind.changes_members;
   if (motif.only_for == "learners") return kind.changes_members && kind.has_learners;
   if (motif.only_for == "actions") return !kind.actions.empty();

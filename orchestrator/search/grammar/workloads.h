@@ -13,7 +13,7 @@ namespace search {
 struct KindFeatures {
   std::vector<std::string> workloads{};
   std::vector<std::string> processes{};  // empty unless a node has several
-  bool names_data_files = false;
+  std::vector<std::string> data_files{};
   std::vector<std::string> tolerated_clocks{};
   bool needs_accurate_clock = false;    // it promises nothing under clock skew
   bool needs_fault_free_start = false;  // it does not promise to survive a power loss
