@@ -127,10 +127,13 @@ void read_queue_reply(Returns returns, const FieldsJson& object, ReplyFields& re
   if (returns != Returns::deliveries) return;
   for (const FieldsJson& message : list_field(object, "messages")) {
     std::string value = text_field(message, "value");
+    const std::int64_t size = std::ssize(value);
     value.erase(value.find_last_not_of(kPadding) + 1);
+    const std::int64_t padding =
+        std::max<std::int64_t>(size - std::ssize(value), optional_number_field(message, "padding"));
     reply.messages.push_back({std::move(value), text_field(message, "receipt"),
                               optional_number_field(message, "position"),
-                              flag_field(message, "first")});
+                              flag_field(message, "first"), padding});
   }
 }
 
@@ -144,6 +147,7 @@ void write_queue_reply(Returns returns, const ReplyFields& reply, FieldsJson& ob
   for (const QueueDelivery& one : reply.messages) {
     messages.push_back({{"value", one.value}, {"receipt", one.receipt}, {"first", one.is_first}});
     if (one.position != 0) messages.back()["position"] = one.position;
+    if (one.padding != 0) messages.back()["padding"] = one.padding;
   }
 }
 

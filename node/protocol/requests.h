@@ -106,6 +106,7 @@ struct QueueDelivery {
   std::string receipt{};      // by which the same driver acknowledges it
   std::int64_t position = 0;  // 0: unknown
   bool is_first = false;      // the server says that it has not delivered the message before
+  std::int64_t padding = 0;   // the bytes that followed `value`
   friend bool operator==(const QueueDelivery&, const QueueDelivery&) = default;
 };
 

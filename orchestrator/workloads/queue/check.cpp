@@ -148,6 +148,16 @@ class QueueDecision {
           fmt::format("was in {}, but no client had published it", shown(message.known)), {known});
       return false;
     }
+    const std::int64_t padding =
+        std::max<std::int64_t>(message.publish->asked.size - std::ssize(message.id), 0);
+    for (const Sighting& delivery : message.deliveries) {
+      if (delivery.padding == padding) continue;
+      add(kInvented, message,
+          fmt::format("was in {}, with {} bytes of padding in place of {}", shown(delivery),
+                      delivery.padding, padding),
+          {delivery.call, message.publish});
+      break;
+    }
     if (message.publish->failed()) {
       ++judged_[kOfFailure];
       add(kOfFailure, message,

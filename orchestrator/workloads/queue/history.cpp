@@ -85,7 +85,8 @@ std::map<std::string, QueueHistory> queues_in(const Record& record) {
     if (call.op == OpKind::ack && last_fetches.contains(call.client))
       add_ack(queue, call, *last_fetches.at(call.client));
     for (const node::QueueDelivery& one : call.reply.messages)
-      queue.messages[one.value].deliveries.push_back({&call, one.position, one.is_first});
+      queue.messages[one.value].deliveries.push_back(
+          {&call, one.position, one.is_first, one.padding});
   }
   for (auto& [name, queue] : queues) {
     queue.name = name;

@@ -11,6 +11,7 @@ struct Sighting {
   const Call* call = nullptr;
   std::int64_t position = 0;  // 0: unknown
   bool is_first_delivery = false;
+  std::int64_t padding = 0;
 };
 
 struct Message {

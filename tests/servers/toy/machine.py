@@ -138,7 +138,7 @@ class Machine:
     def publish(self, op):
         queue = self.queues[op["key"]]
         queue.last += 1
-        queue.values[queue.last] = op["value"]
+        queue.values[queue.last] = op["value"].ljust(op["size"], "_")
         return {"position": queue.last}
 
     def due_in(self, queue):

@@ -58,6 +58,16 @@ TEST(QueueCheck, calls_a_message_lost_only_after_a_long_drain) {
   }
 }
 
+TEST(QueueCheck, fails_a_message_that_was_cut_short) {
+  for (const std::string value : {"b___", "b_"}) {
+    QueueRun run;
+    run.invoke("c1", OpKind::publish, "q1", {.id = "b", .size = 4});
+    run.answer("c1");
+    run.consume(value);
+    EXPECT_EQ(run.drained(), value.size() == 4 ? "pass" : "queue.never_written");
+  }
+}
+
 TEST(QueueCheck, lets_a_trim_remove_only_its_range) {
   for (const int first : {2, 3}) {
     QueueRun run;
