@@ -94,6 +94,9 @@ constexpr std::array<std::string_view, 6> words_of(QueueChange) {
   return {"trim", "purge", "delete", "scale", "remove_peer", "add_peer"};
 }
 
+constexpr bool resizes(QueueChange change) {
+  return change >= QueueChange::scale;
+}
 constexpr bool empties(QueueChange change) {
   return change == QueueChange::purge || change == QueueChange::remove;
 }

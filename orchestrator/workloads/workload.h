@@ -52,6 +52,8 @@ class OperationGenerator {
   virtual raft::Duration final_pause() const { return {}; }
   // The period of the slowest timer that the final requests wait for, if there is one.
   virtual std::optional<raft::Duration> final_timer() const { return std::nullopt; }
+  // Whether they also wait for parts of the system that the probe has not shown to be healthy.
+  virtual bool awaits_recovery() const { return false; }
   // Whether the client goes on during the finish, because something is still owed to it.
   virtual bool waits_at_finish(std::size_t /*client*/) const { return false; }
   // Together they read all that the clients may have written.

@@ -7,8 +7,8 @@ import time
 
 from nats_client import Client, error_of, succeeded
 from nats_store import Store
-from server_driver import (IMPOSSIBLE, NO_EFFECT, UNKNOWN, Delivery, Driver, Failure, Http, Json,
-                           choice, digest_of, harmless)
+from server_driver import (NO_EFFECT, UNKNOWN, Delivery, Driver, Failure, Http, Json, choice,
+                           digest_of, harmless)
 
 RETENTION = choice("RETENTION", "limits", "workqueue")
 # A stream that is created with so low a limit gets blocks of 32 KB, until its server restarts.
@@ -84,14 +84,22 @@ class Queues(Driver):
             case "purge" | "delete" as change:
                 succeeded(await self.api(f"STREAM.{change.upper()}.{key}"))
             case "scale":
-                await self.reconfigure(key, num_replicas=min(request["count"], MAX_REPLICAS))
+                await self.reconfigure(key, num_replicas=request["count"])
             case "remove_peer":
-                answer = await self.api(f"STREAM.PEER.REMOVE.{key}", peer=request["peer"])
-                if error_of(answer) == NOT_A_MEMBER:
-                    raise Failure(IMPOSSIBLE, "the node has no replica")
-                succeeded(answer)
+                await self.remove_peer(key, request["peer"])
             case "add_peer":  # the server chooses the peers, so only all of them include this one
-                await self.reconfigure(key, num_replicas=self.replicas)
+                await self.reconfigure(key, num_replicas=len(self.addresses))
+
+    async def remove_peer(self, key: str, peer: str) -> None:
+        """The server moves the replica to a spare node, so there must be one."""
+        if (await harmless(self.config_of(key)))["num_replicas"] == len(self.addresses):
+            await self.reconfigure(key, num_replicas=len(self.addresses) - 1)
+        try:
+            answer = await self.api(f"STREAM.PEER.REMOVE.{key}", peer=peer)
+        except Failure as error:  # the first step may have had its effect
+            raise Failure(UNKNOWN, str(error)) from error
+        if error_of(answer) != NOT_A_MEMBER:
+            succeeded(answer)
 
     async def local_streams(self, name: str) -> list[Json]:
         """The stream, if the server has it. The monitoring port asks no other node."""

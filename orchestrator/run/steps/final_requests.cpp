@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "orchestrator/scenario/kinds/kinds.h"
+
 namespace run {
 namespace {
 
@@ -11,7 +13,11 @@ raft::Duration time_for_final_requests(RunContext& context) {
   const raft::Duration elections =
       10 * context.scenario().cluster.settings.raft.election_timeout_max;
   const std::optional<raft::Duration> timer = context.workload()->usage()->final_timer();
-  return 3 * timer.value_or(context.scaled(std::chrono::seconds(1))) + elections;
+  const raft::Duration recovery =
+      context.workload()->usage()->awaits_recovery()
+          ? scenario::promises_of(context.scenario()).grace(elections / 10)
+          : raft::Duration{};
+  return 3 * timer.value_or(context.scaled(std::chrono::seconds(1))) + elections + recovery;
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/workloads/queue/drain.h"
 #include "orchestrator/workloads/queue/ending.h"
 #include "orchestrator/workloads/shipped.h"
 
@@ -85,7 +86,8 @@ class QueueDecision {
 
   void judge(const QueueHistory& queue) {
     queue_ = &queue;
-    empty_since_ = empty_since(queue);
+    empty_since_ = empty_since(queue, kQuietTimeouts);
+    drained_ += empty_since_ != nullptr ? 1U : 0U;
     const std::size_t lane = analysis_.picture.add_lane(queue.name);
     std::map<std::size_t, Messages> generations;
     for (const auto& [id, message] : queue.messages) {
@@ -172,7 +174,7 @@ class QueueDecision {
     judged_[kLost] += was_delivered && message.publish->ok() ? 1U : 0U;
     judged_[kStranded] += message.deliveries.size() > 1 ? 1U : 0U;
     if (queue_->may_have_acknowledged(message) || queue_->may_have_removed(message)) return;
-    if (empty_since_ == nullptr) {
+    if (empty_since(*queue_, kQuietTimeoutsIfOwed) == nullptr) {
       ++undrained_;
       return;
     }
@@ -317,13 +319,16 @@ class QueueDecision {
       findings.measured.push_back({"deliveries were redeliveries", redeliveries_, deliveries_});
     if (stale_deliveries_ > 0)
       findings.measured.push_back({"deliveries were stale", stale_deliveries_, deliveries_});
-    findings.saw = fmt::format(
-        "{}, {} and {} in {}", evidence::count(judged_[kInvented], "message"),
-        evidence::count(judged_[kUnacked], "confirmed ack"),
-        evidence::count(changes_, "administrative change"), evidence::count(queues, "queue"));
+    findings.saw = fmt::format("{}, {} and {} in {}; {} drained",
+                               evidence::count(judged_[kInvented], "message"),
+                               evidence::count(judged_[kUnacked], "confirmed ack"),
+                               evidence::count(changes_, "administrative change"),
+                               evidence::count(queues, "queue"), drained_);
     if (undrained_ > 0) {
       findings.unknown = fmt::format("the drain did not end, so the loss of {} was not judged",
                                      evidence::count(undrained_, "message"));
+    } else if (drained_ == 0) {
+      findings.unknown = "no queue was drained, so no loss could show";
     } else if (deliveries_ == 0) {
       findings.unknown = "no message was delivered, so nothing was judged";
     }
@@ -344,7 +349,8 @@ class QueueDecision {
   std::uint64_t redeliveries_ = 0;
   std::uint64_t stale_deliveries_ = 0;
   std::uint64_t changes_ = 0;
-  std::uint64_t undrained_ = 0;
+  std::uint64_t drained_ = 0;    // queues
+  std::uint64_t undrained_ = 0;  // messages
   Analysis analysis_;
 };
 

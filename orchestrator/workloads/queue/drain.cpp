@@ -3,11 +3,11 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace workloads::queue {
 namespace {
 
-constexpr int kQuietTimeoutsIfOwed = 15;
 constexpr std::int64_t kDrainedAtOnce = 50;
 
 }  // namespace
@@ -23,6 +23,16 @@ bool have_equal_members(const Replicas& replicas) {
                            }));
 }
 
+bool have_members_of(const node::RequestFields& change, const Replicas& replicas) {
+  return std::ranges::all_of(replicas, [&change](const auto& one) {
+    const std::vector<std::string>& members = one.second.members;
+    if (members.empty() || !resizes(change.change)) return true;
+    if (change.change == node::QueueChange::scale) return std::ssize(members) == change.count;
+    return (std::ranges::count(members, change.peer) > 0) ==
+           (change.change == node::QueueChange::add_peer);
+  });
+}
+
 bool have_equal_content(const Replicas& replicas) {
   std::set<std::string> digests;
   for (const auto& [node, replica] : replicas)
@@ -30,17 +40,18 @@ bool have_equal_content(const Replicas& replicas) {
   return digests.size() <= 1;
 }
 
-void Drain::add(std::string name, Positions owed) {
-  queues_.push_back({std::move(name), std::move(owed)});
+void Drain::add(std::string name, Positions owed, node::RequestFields last_resize) {
+  queues_.push_back({std::move(name), std::move(owed), std::move(last_resize)});
 }
 
 std::optional<OperationGenerator::Call> Drain::next() const {
   if (queues_.empty()) return std::nullopt;
   const Queue& queue = queues_.front();
-  const node::RequestFields fields{
+  node::RequestFields fields{
       .ttl_ms = std::chrono::ceil<std::chrono::milliseconds>(ack_timeout_).count(),
-      .count = queue.next == node::OpKind::fetch ? kDrainedAtOnce : 0,
-      .receipts = queue.receipts};
+      .count = queue.next == node::OpKind::fetch ? kDrainedAtOnce : 0};
+  for (const node::QueueDelivery& message : queue.fetched)
+    fields.receipts.push_back(message.receipt);
   return {{operation_with(queue.next, queue.name, fields), queue.node}};
 }
 
@@ -52,6 +63,8 @@ raft::Duration Drain::on_end(const evidence::Operation& end) {
   } else if (end.op == node::OpKind::inspect_queue) {
     turn = on_inspection(queue, end);
   } else {
+    for (const node::QueueDelivery& message : std::exchange(queue.fetched, {}))
+      if (end.phase != evidence::Operation::Phase::fail) queue.owed.erase(message.value);
     queue.next = node::OpKind::fetch;
     queue.node = {};
   }
@@ -67,12 +80,8 @@ Drain::Turn Drain::on_fetch(Queue& queue, const evidence::Operation& end) const 
     queue.next = node::OpKind::create_queue;
     return Turn::passes;
   }
-  queue.receipts.clear();
-  for (const node::QueueDelivery& message : reply_of(end).messages) {
-    queue.owed.erase(message.value);
-    queue.receipts.push_back(message.receipt);
-  }
-  if (!queue.receipts.empty()) {
+  queue.fetched = reply_of(end).messages;
+  if (!queue.fetched.empty()) {
     queue.empty_since.reset();
     queue.next = node::OpKind::ack;
     queue.node = end.node;
@@ -91,8 +100,10 @@ Drain::Turn Drain::on_inspection(Queue& queue, const evidence::Operation& end) c
   if (end.phase == evidence::Operation::Phase::ok) queue.replicas[queue.node] = reply_of(end);
   queue.node = raft::NodeId{queue.node.value % nodes_ + 1};
   if (queue.node.value > 1) return Turn::goes_on;
-  return have_equal_members(queue.replicas) && have_equal_content(queue.replicas) ? Turn::was_last
-                                                                                  : Turn::passes;
+  const bool is_settled = have_equal_members(queue.replicas) &&
+                          have_equal_content(queue.replicas) &&
+                          have_members_of(queue.last_resize, queue.replicas);
+  return is_settled ? Turn::was_last : Turn::passes;
 }
 
 }  // namespace workloads::queue

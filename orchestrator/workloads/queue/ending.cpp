@@ -16,8 +16,10 @@ const Rule kQueueStuck{"queue.unavailable", Rule::timing, "Queues",
                        "after the faults, each queue serves again."};
 const Rule kQueueCopiesDiffer{"queue.replicas_differ", Rule::timing, "Queues",
                               "at rest, the replicas of a queue have the same content."};
-const Rule kQueueMembersDiffer{"queue.members_differ", Rule::timing, "Queues",
-                               "at rest, the nodes agree on which of them have a replica."};
+const Rule kQueueMembersDiffer{
+    "queue.members_differ", Rule::timing, "Queues",
+    "at rest, the nodes agree on which of them have a replica, as the last change has left it.",
+    by::kLossEverywhere};
 constexpr Metric kStuck{&kQueueStuck, "Unavailable queue", "queues unavailable"};
 constexpr Metric kCopies{&kQueueCopiesDiffer, "Diverged queue", "queues with diverged replicas"};
 constexpr Metric kMembers{&kQueueMembersDiffer, "Disputed members", "queues with disputed members"};
@@ -36,22 +38,32 @@ class EndingOfQueue {
     report(kStuck, **failing.base(), *fetches.back(), "no fetch succeeded");
   }
 
-  // Returns whether two replicas were compared.
-  bool judge_replicas() {
-    Replicas replicas;
+  // The last answer of each node that can be compared.
+  Replicas replicas() const {
+    Replicas all;
     for (const Call* call : queue_.inspections)
-      replicas[call->node] = call->reply;
+      all[call->node] = call->reply;
     for (const replay::Incidents::Outage& outage : record_.incidents.outages())
-      if (is_impaired(outage)) replicas.erase(outage.node);
-    if (replicas.size() < 2 || may_lack_quorum()) return false;
-    const bool has_equal_members = have_equal_members(replicas);
-    if (has_equal_members && have_equal_content(replicas)) return true;
+      if (is_impaired(outage)) all.erase(outage.node);
+    return may_lack_quorum() ? Replicas() : all;
+  }
+
+  void judge(const Replicas& replicas) {
+    const Call* resize = queue_.last_resize();
+    const bool is_undone = resize != nullptr && !have_members_of(resize->asked, replicas);
+    const bool has_equal_members = have_equal_members(replicas) && !is_undone;
+    if (has_equal_members && have_equal_content(replicas)) return;
     const Call& first = *queue_.inspections.front();
     const Call& last = *queue_.inspections.back();
-    if (!is_long(first, last)) {
+    const auto has_late_answer = [&](const auto& replica) {
+      return std::ranges::any_of(queue_.inspections, [&](const Call* call) {
+        return call->node == replica.first && is_long(first, *call);
+      });
+    };
+    if (!std::ranges::all_of(replicas, has_late_answer)) {
       analysis_.findings.unknown = fmt::format(
           "the replicas of {} differed, and had too little time to agree", quoted_name());
-      return false;
+      return;
     }
     std::vector<std::string> answers;
     for (const auto& [node, replica] : replicas) {
@@ -61,9 +73,12 @@ class EndingOfQueue {
           node::node_name(node) + " reports " +
           (replica.members.empty() ? "no replica" : fmt::format("{:?}", text.substr(0, 200))));
     }
-    report(has_equal_members ? kCopies : kMembers, first, last,
-           fmt::format("the nodes did not agree: {}", fmt::join(answers, ", ")));
-    return true;
+    report(
+        has_equal_members ? kCopies : kMembers, first, last,
+        fmt::format("{}: {}",
+                    is_undone ? resize->name() + " was not in effect" : "the nodes did not agree",
+                    fmt::join(answers, ", ")));
+    if (is_undone) analysis_.findings.violations.back().missing = resize->as_write();
   }
 
  private:
@@ -96,7 +111,7 @@ class EndingOfQueue {
 
 }  // namespace
 
-const Call* empty_since(const QueueHistory& queue) {
+const Call* empty_since(const QueueHistory& queue, int timeouts) {
   const std::vector<const Call*>& fetches = queue.final_fetches;
   const auto busy = std::find_if(fetches.rbegin(), fetches.rend(), [](const Call* fetch) {
     return !fetch->ok() || !fetch->reply.messages.empty();
@@ -105,24 +120,29 @@ const Call* empty_since(const QueueHistory& queue) {
   const Call* first = *busy.base();
   // The request has the timeout rounded up.
   const std::chrono::milliseconds timeout(first->asked.ttl_ms - 1);
-  return fetches.back()->ended.at - first->ended.at >= kQuietTimeouts * timeout ? first : nullptr;
+  return fetches.back()->ended.at - first->ended.at >= timeouts * timeout ? first : nullptr;
 }
 
 void judge_endings(const std::map<std::string, QueueHistory>& queues, const Record& record,
                    Analysis& analysis) {
   std::uint64_t asked = 0;
+  std::uint64_t listed = 0;
   std::uint64_t compared = 0;
   for (const auto& [name, queue] : queues) {
     EndingOfQueue ending(queue, record, analysis);
     ending.judge_service();
     asked += queue.final_fetches.empty() ? 0U : 1U;
-    compared += ending.judge_replicas() ? 1U : 0U;
+    const Replicas replicas = ending.replicas();
+    ending.judge(replicas);
+    const auto has_members = [](const auto& one) { return !one.second.members.empty(); };
+    const auto has_digest = [](const auto& one) { return !one.second.digest.empty(); };
+    listed += std::ranges::count_if(replicas, has_members) > 1 ? 1U : 0U;
+    compared += std::ranges::count_if(replicas, has_digest) > 1 ? 1U : 0U;
   }
   Findings& findings = analysis.findings;
   findings.tallies.insert(findings.tallies.end(),
-                          {{kStuck, asked}, {kCopies, compared}, {kMembers, compared}});
-  findings.saw +=
-      fmt::format("; the replicas of {} were compared", evidence::count(compared, "queue"));
+                          {{kStuck, asked}, {kCopies, compared}, {kMembers, listed}});
+  findings.saw += fmt::format("; {} with compared replicas", compared);
 }
 
 }  // namespace workloads::queue

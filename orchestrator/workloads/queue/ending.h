@@ -8,8 +8,9 @@
 
 namespace workloads::queue {
 
-// The first of the empty fetches with which the drain has ended. Null if it did not get so far.
-const Call* empty_since(const QueueHistory& queue);
+// The first of the empty fetches with which the drain has ended. Null unless they span so many ack
+// timeouts.
+const Call* empty_since(const QueueHistory& queue, int timeouts);
 
 void judge_endings(const std::map<std::string, QueueHistory>& queues, const Record& record,
                    Analysis& analysis);

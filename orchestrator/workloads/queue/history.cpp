@@ -65,8 +65,18 @@ std::optional<std::size_t> QueueHistory::generation_of(const Message& message) c
 }
 
 bool QueueHistory::was_resized() const {
-  return std::ranges::any_of(
-      changes, [](const Call* change) { return change->asked.change >= node::QueueChange::scale; });
+  return std::ranges::any_of(changes,
+                             [](const Call* change) { return resizes(change->asked.change); });
+}
+
+const Call* QueueHistory::last_resize() const {
+  const Call* last = nullptr;
+  for (const Call* change : changes) {
+    if (resizes(change->asked.change) && !change->ok()) return nullptr;
+    if (resizes(change->asked.change)) last = change;
+    if (change->asked.change == node::QueueChange::remove) last = nullptr;
+  }
+  return last;
 }
 
 std::map<std::string, QueueHistory> queues_in(const Record& record) {

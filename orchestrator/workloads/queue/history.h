@@ -42,6 +42,8 @@ struct QueueHistory {
   std::optional<std::size_t> generation_of(const Message& message) const;
   // Whether it may have fewer replicas than the cluster has nodes.
   bool was_resized() const;
+  // The change that has surely been the last to decide its members; null if there is none.
+  const Call* last_resize() const;
 };
 
 std::map<std::string, QueueHistory> queues_in(const Record& record);

@@ -17,7 +17,7 @@ namespace {
 using node::OpKind, node::QueueChange;
 
 constexpr double kAbandonedPercent = 10;  // of the deliveries
-constexpr int kTimeoutsOfFinalTimer = 20;
+constexpr unsigned kMaxReplicas = 5;
 
 class QueueGenerator final : public OperationGenerator {
  public:
@@ -31,7 +31,7 @@ class QueueGenerator final : public OperationGenerator {
     if (std::optional<Call> ack = next_ack(client, random)) return *std::move(ack);
     Queue& queue = queues_[random.below(queues_.size())];
     const std::int64_t ttl_ms = std::chrono::ceil<std::chrono::milliseconds>(spec_.ttl).count();
-    if (!queue.exists && !queue.is_administered)
+    if (!queue.is_administered && (!queue.exists || std::exchange(queue.may_be_gone, false)))
       return {operation_with(OpKind::create_queue, queue.name, {.ttl_ms = ttl_ms})};
     if (const std::optional<node::RequestFields> change = draw_change(queue, random))
       return begin_change(queue, *change);
@@ -54,17 +54,27 @@ class QueueGenerator final : public OperationGenerator {
     const node::RequestFields asked = *node::request_fields(operation.kind, operation.value);
     if (end.op == OpKind::administer) return end_change(*queue, asked, end.phase);
     if (end.error == node::ClientError::mismatch) queue->exists = false;
+    if (end.op == OpKind::publish) queue->may_be_gone = end.phase == Phase::fail;
+    if (end.op == OpKind::ack && end.phase != Phase::fail) {
+      for (const node::QueueDelivery& message : acks_[client].messages)
+        queue->owed.erase(message.value);
+    }
     if (end.phase != Phase::ok) return;
     if (end.op == OpKind::create_queue) queue->exists = true;
     if (end.op == OpKind::publish) queue->owed[asked.id] = reply_of(end).position;
-    if (end.op == OpKind::fetch) acks_[client] = {queue->name, end.node, reply_of(end).messages};
+    if (end.op != OpKind::fetch) return;
+    acks_[client] = {queue->name, end.node, reply_of(end).messages};
+    for (const node::QueueDelivery& message : acks_[client].messages)
+      if (!queue->removed.contains(message.value)) queue->owed[message.value] = message.position;
   }
 
   std::optional<node::Operation> next_final(const std::string& /*id*/) override {
     if (!drain_) {
       drain_.emplace(spec_.ttl, nodes_);
       for (const Queue& queue : queues_)
-        if (queue.is_used) drain_->add(queue.name, queue.owed);
+        if (queue.is_used)
+          drain_->add(queue.name, queue.owed,
+                      queue.has_open_resize ? node::RequestFields{} : queue.last_resize);
     }
     const std::optional<Call> call = drain_->next();
     if (!call) return std::nullopt;
@@ -74,8 +84,9 @@ class QueueGenerator final : public OperationGenerator {
   raft::NodeId final_node() const override { return final_node_; }
   raft::Duration final_pause() const override { return final_pause_; }
   std::optional<raft::Duration> final_timer() const override {
-    return kTimeoutsOfFinalTimer * spec_.ttl;
+    return kQuietTimeoutsIfOwed * spec_.ttl;
   }
+  bool awaits_recovery() const override { return true; }
 
  private:
   using Phase = evidence::Operation::Phase;
@@ -83,12 +94,15 @@ class QueueGenerator final : public OperationGenerator {
   struct Queue {
     std::string name;
     bool exists = false;
+    bool may_be_gone = false;  // not every server tells a missing queue from one without a leader
     bool is_used = false;
     bool is_administered = false;  // by an open operation
     Positions owed{};              // published, and neither acknowledged nor removed
     Positions doomed{};            // by the open operation
     std::set<std::string> removed{};
     std::string removed_peer{};
+    node::RequestFields last_resize{};
+    bool has_open_resize = false;  // its outcome is unknown
   };
   struct Fetched {
     std::string queue;
@@ -104,16 +118,15 @@ class QueueGenerator final : public OperationGenerator {
 
   // A removed message gets no ack. If it has really returned, the drain then finds it.
   std::optional<Call> next_ack(std::size_t client, raft::Random& random) {
-    const Fetched fetched = std::exchange(acks_[client], {});
-    Queue* const queue = find(fetched.queue);
+    Fetched& fetched = acks_[client];
+    const Queue* const queue = find(std::exchange(fetched.queue, {}));
     if (queue == nullptr) return std::nullopt;
+    std::erase_if(fetched.messages, [&](const node::QueueDelivery& message) {
+      return queue->removed.contains(message.value) || draws_percent(kAbandonedPercent, random);
+    });
     node::RequestFields fields;
-    for (const node::QueueDelivery& message : fetched.messages) {
-      if (queue->removed.contains(message.value) || draws_percent(kAbandonedPercent, random))
-        continue;
-      queue->owed.erase(message.value);
+    for (const node::QueueDelivery& message : fetched.messages)
       fields.receipts.push_back(message.receipt);
-    }
     if (fields.receipts.empty()) return std::nullopt;
     return Call{operation_with(OpKind::ack, queue->name, fields), fetched.node};
   }
@@ -133,8 +146,9 @@ class QueueGenerator final : public OperationGenerator {
     // A single replica would survive less than the kind promises.
     if (nodes_ < 3) return std::nullopt;
     if (draws(QueueChange::scale) && queue.removed_peer.empty()) {
-      return {{.count = static_cast<std::int64_t>(random.between(2, nodes_)),
-               .change = QueueChange::scale}};
+      return {
+          {.count = static_cast<std::int64_t>(random.between(2, std::min(nodes_, kMaxReplicas))),
+           .change = QueueChange::scale}};
     }
     if (!draws(QueueChange::remove_peer)) return std::nullopt;
     if (!queue.removed_peer.empty())
@@ -164,6 +178,8 @@ class QueueGenerator final : public OperationGenerator {
       queue.owed.erase(id);
       if (outcome == Phase::ok) queue.removed.insert(id);
     }
+    if (resizes(asked.change) || asked.change == QueueChange::remove) queue.last_resize = asked;
+    if (resizes(asked.change) && outcome != Phase::ok) queue.has_open_resize = true;
     if (asked.change == QueueChange::remove) queue.exists = false;
     if (asked.change == QueueChange::remove_peer) queue.removed_peer = asked.peer;
     if (asked.change == QueueChange::remove ||

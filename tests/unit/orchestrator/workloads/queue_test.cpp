@@ -37,7 +37,7 @@ struct QueueRun : WrittenRun {
     if (outcome == Phase::info) give_up("c3");
   }
   // The broken rules, or else the verdict.
-  std::string drained(int milliseconds = 300) {
+  std::string drained(int milliseconds = 1500) {
     for (const int pause : {milliseconds, 0}) {
       begin_fetch("final");
       answer("final");
@@ -51,10 +51,10 @@ struct QueueRun : WrittenRun {
 };
 
 TEST(QueueCheck, calls_a_message_lost_only_after_a_long_drain) {
-  for (const int quiet : {100, 300}) {
+  for (const int quiet : {300, 1500}) {
     QueueRun run;
     run.publish("b", 2);
-    EXPECT_EQ(run.drained(quiet), quiet == 100 ? "unknown" : "queue.lost_message");
+    EXPECT_EQ(run.drained(quiet), quiet == 300 ? "unknown" : "queue.lost_message");
   }
 }
 
@@ -120,6 +120,25 @@ TEST(QueueCheck, lets_a_stale_fetch_lag_but_not_for_good) {
     run.fetch("b");
     EXPECT_EQ(run.drained(), lag == 10 ? "pass" : "queue.resurrected");
   }
+}
+
+TEST(QueueCheck, compares_the_members_with_a_confirmed_change_after_a_grace_period) {
+  const auto outcome = [](std::int64_t count, unsigned late_answers) {
+    QueueRun run;
+    run.invoke("c3", OpKind::administer, "q1", {.count = count, .change = QueueChange::scale});
+    run.answer("c3");
+    for (const unsigned nodes : {3U, late_answers}) {
+      for (unsigned node = 1; node <= nodes; ++node) {
+        run.invoke("final", OpKind::inspect_queue, "q1");
+        run.answer("final", {.members = {"n1", "n2", "n3"}}, node);
+      }
+      run.wait(10'000);
+    }
+    return run.drained();
+  };
+  EXPECT_EQ(outcome(3, 3), "pass");
+  EXPECT_EQ(outcome(2, 3), "queue.members_differ");
+  EXPECT_EQ(outcome(2, 2), "unknown");
 }
 
 TEST(QueueCheck, demands_order_only_where_it_is_promised) {
