@@ -1,0 +1,22 @@
+# The deposed leader's messages reach a candidate while a vote is on its way. They are of an old term,
+# so the election goes on. A split vote or an early timeout spoils an attempt.
+# Fails with: old_term_not_rejected
+version: 1
+name: candidate meets the old leader
+description: A candidate wins its election, although it hears from the leader of an earlier term.
+tags: [availability, election]
+cluster: {nodes: 3}
+steps:
+  - attempts: 12
+    steps:
+      - heal: all
+      - agree: {nodes: 3}
+      - wait_for: {leader: stable, as: old}
+      - {fault: hold, dst: old}
+      - {fault: hold, id: late, src: old}
+      - {fault: hold, id: votes, messages: [request_vote_reply]}
+      - {wait_for: {message: {messages: [request_vote_reply]}}, premise: true}
+      - heal: late
+      - sleep: 20ms
+      - heal: votes
+      - wait_for: {message: {src: {of: all, except: old}, messages: [append_entries]}, timeout: 60ms}
