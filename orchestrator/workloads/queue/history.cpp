@@ -19,6 +19,16 @@ std::uint32_t end_of(const Sighting& sighting) {
   return sighting.call->ended.line;
 }
 
+// AMQP's purge spares the messages that await an ack.
+bool may_be_spared(const Message& message, const Call& change, const Call* unanswered_fetch) {
+  if (change.asked.change != node::QueueChange::purge) return false;
+  const bool may_be_held = unanswered_fetch != nullptr && !change.precedes(*unanswered_fetch) &&
+                           std::ranges::none_of(message.deliveries, &Sighting::is_first_delivery);
+  return may_be_held || std::ranges::any_of(message.deliveries, [&change](const Sighting& one) {
+           return !change.precedes(*one.call);
+         });
+}
+
 }  // namespace
 
 std::vector<Sighting> Message::sightings() const {
@@ -48,7 +58,8 @@ const Call* QueueHistory::removal_before(const Message& message, const Call& fet
   const auto found = std::ranges::find_if(changes, [&](const Call* change) {
     const bool is_trimmed = message.position != 0 && message.position < change->asked.position;
     return message.known.call->precedes(*change) && change->precedes(fetch) &&
-           (empties(change->asked.change) || is_trimmed);
+           (empties(change->asked.change) || is_trimmed) &&
+           !may_be_spared(message, *change, first_unanswered_fetch);
   });
   return found == changes.end() ? nullptr : *found;
 }
@@ -90,6 +101,8 @@ std::map<std::string, QueueHistory> queues_in(const Record& record) {
     if (call.op == OpKind::fetch) last_fetches[call.client] = &call;
     if (call.op == OpKind::fetch && call.is_final()) queue.final_fetches.push_back(&call);
     if (call.failed()) continue;
+    if (call.op == OpKind::fetch && !call.ok() && queue.first_unanswered_fetch == nullptr)
+      queue.first_unanswered_fetch = &call;
     if (call.op == OpKind::administer) queue.changes.push_back(&call);
     if (call.op == OpKind::inspect_queue && call.ok()) queue.inspections.push_back(&call);
     if (call.op == OpKind::ack && last_fetches.contains(call.client))

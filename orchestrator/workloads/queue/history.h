@@ -30,6 +30,7 @@ struct QueueHistory {
   std::map<std::string, Message> messages;
   std::vector<const Call*> changes;  // that have not failed
   std::vector<const Call*> final_fetches;
+  const Call* first_unanswered_fetch = nullptr;
   std::vector<const Call*> inspections;  // that have succeeded
   std::multimap<std::int64_t, const Call*> acks_by_position;
 

@@ -111,6 +111,17 @@ TEST(QueueCheck, binds_the_server_only_by_a_confirmed_ack_before_the_fetch) {
   }
 }
 
+TEST(QueueCheck, lets_a_purge_spare_only_a_message_that_awaits_its_ack) {
+  for (const bool is_held : {false, true}) {
+    QueueRun run;
+    run.publish("b", 2);
+    if (is_held) run.fetch("b");
+    run.change(QueueChange::purge);
+    run.consume("b");
+    EXPECT_EQ(run.drained(), is_held ? "pass" : "queue.resurrected");
+  }
+}
+
 TEST(QueueCheck, lets_a_stale_fetch_lag_but_not_for_good) {
   for (const int lag : {10, 10'000}) {
     QueueRun run({.fresh_fetches = false});
