@@ -120,7 +120,7 @@ void read_queue_reply(Returns returns, const FieldsJson& object, ReplyFields& re
   if (returns == Returns::position) reply.position = optional_number_field(object, "position");
   if (returns == Returns::confirmation) reply.confirmed = flag_field(object, "confirmed");
   if (returns == Returns::replica) {
-    reply.members = texts_field(object, "members");
+    if (!field_or_null(object, "members").is_null()) reply.members = texts_field(object, "members");
     std::ranges::sort(reply.members);
     if (!field_or_null(object, "digest").is_null()) reply.digest = text_field(object, "digest");
   }

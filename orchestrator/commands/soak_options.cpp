@@ -85,7 +85,7 @@ Command declare_soak(CLI::App& soak) {
       ->delimiter(',');
   add_disk_faults(&soak, o);
   add("--workload", only.workloads, "LIST",
-      "only these workloads: register, set, transactions, locks, watch")
+      "only these workloads: register, set, transactions, locks, watch, queue")
       ->delimiter(',');
   add("--nodes", only.nodes, "LIST", "only these cluster sizes: 3,5")
       ->delimiter(',')
