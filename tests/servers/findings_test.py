@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The shipped kinds of unmodified servers, with the findings of docs/findings.md."""
+import os
 import shutil
 import subprocess
 
@@ -25,6 +26,7 @@ SIGNS = {
     "nats/failed_write.yaml": "fail watch.* Watchers disagree",
     "nats/flipped_bit.yaml": r"^(?=.*fail acknowledged_writes_survive).*\.blk` has bit \d of byte",
     "nats/power_loss.yaml": "fail acknowledged_writes_survive.lost_write.* That is documented",
+    "nats/slow_rollback.yaml": "fail liveness.unavailable",
     "nats/stale_direct_read.yaml": "fail no_stale_read.* Stale read",
     "nats/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
     "ovsdb/ack_after_truncation.yaml": "fail acknowledged_when_durable.early_ack",
@@ -53,9 +55,14 @@ class Shipped(ClockCase):
             self.skipTest(f"{path.parent.name} is not installed")
         if "etcdctl" in path.read_text() and not shutil.which("etcdctl"):
             self.skipTest("etcd-client is not installed")
+        newer = []
+        if "needs_newer_version" in path.read_text():
+            if not (binary := os.environ.get("SQUALL_NEWER_NATS")):
+                self.skipTest("SQUALL_NEWER_NATS does not name a binary of NATS 2.15")
+            newer = ["--kind", f"nats:{binary}"]
         name = str(path.relative_to(SERVERS))
         if "known_bug" in path.read_text():
-            self.squall(FAIL, "run", "--simulate", path, says=SIGNS[name])
+            self.squall(FAIL, "run", "--simulate", path, *newer, says=SIGNS[name])
         else:
             self.squall(PASS, "run", "--simulate", path, says=SIGNS.get(name, ""))
 
