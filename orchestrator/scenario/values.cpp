@@ -334,7 +334,11 @@ Value word(const std::vector<std::string_view>& words, std::function<std::size_t
                                                                         Reading& reading) {
     const auto at = std::find(words.begin(), words.end(), node.text);
     if (node.kind != YamlNode::Kind::scalar || at == words.end()) {
-      return reading.refuse(node, expected, did_you_mean(node.text, words));
+      // A list of many lines would bury the suggestion.
+      constexpr std::size_t kMaxListBeforeHint = 400;
+      const std::string hint = did_you_mean(node.text, words);
+      const bool is_long = !hint.empty() && expected.size() > kMaxListBeforeHint;
+      return reading.refuse(node, is_long ? "a known word" : expected, hint);
     }
     set(static_cast<std::size_t>(at - words.begin()));
   };
