@@ -153,6 +153,8 @@ class QueueGenerator final : public OperationGenerator {
     if (!draws(QueueChange::remove_peer)) return std::nullopt;
     if (!queue.removed_peer.empty())
       return {{.change = QueueChange::add_peer, .peer = queue.removed_peer}};
+    const bool may_have_two_replicas = queue.has_open_resize || queue.last_resize.count == 2;
+    if (may_have_two_replicas) return std::nullopt;
     return {{.change = QueueChange::remove_peer,
              .peer = node::node_name(raft::NodeId{random.between(1, nodes_)})}};
   }
