@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
+#include <map>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -26,6 +27,8 @@ namespace scenario {
 namespace {
 
 constexpr std::size_t kLongestKindText = 4096;
+constexpr std::uintmax_t kLargestCachedKind = 65536;
+constexpr std::size_t kMaxCachedKinds = 64;
 
 bool is_present(const std::filesystem::path& path) {
   std::error_code ignored;
@@ -231,6 +234,28 @@ std::variant<NodeKind, Errors> read_and_build(const std::string& source,
   return read_kind(std::move(document), source, path);
 }
 
+// Checking a grammar reads its kind thousands of times. Only a server's kind is cached, because
+// that of a program depends on what its build prints.
+std::variant<NodeKind, Errors> read_cached(const std::string& source,
+                                           const std::filesystem::path& path,
+                                           const AfterColon& changes) {
+  std::error_code ignored;
+  // The size of a pipe is the largest number, so it is not read twice.
+  if (std::filesystem::file_size(path, ignored) > kLargestCachedKind)
+    return read_and_build(source, path, changes);
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  NodeKind::Words key{source, path.string(), text.str(), with_home("~/")};
+  key.insert(key.end(), changes.assignments.begin(), changes.assignments.end());
+  thread_local std::map<NodeKind::Words, NodeKind> cache;
+  if (const auto known = cache.find(key); known != cache.end()) return known->second;
+  auto found = read_and_build(source, path, changes);
+  if (cache.size() >= kMaxCachedKinds) cache.clear();
+  if (const auto* kind = std::get_if<NodeKind>(&found); kind != nullptr && kind->speaks.is_binary())
+    cache.emplace(std::move(key), *kind);
+  return found;
+}
+
 std::variant<NodeKind, Errors> find_kind_file(const std::string& source,
                                               const std::filesystem::path& beside,
                                               const AfterColon& changes = {}) {
@@ -243,7 +268,7 @@ std::variant<NodeKind, Errors> find_kind_file(const std::string& source,
   if (is_present(path)) {
     path = std::filesystem::absolute(path).lexically_normal();
     proxy::diagnostics::info(fmt::format("reads the kind {:?}", path.string()));
-    return read_and_build(is_name ? source : path.string(), path, changes);
+    return read_cached(is_name ? source : path.string(), path, changes);
   }
   const std::vector<std::string> names = shipped_kinds();
   std::string hint = did_you_mean(source, {names.begin(), names.end()});
