@@ -102,6 +102,20 @@ void Flows::remember(Flow& flow, const Segment& segment, std::string_view bytes,
   if (is_after(segment.end, flow.sent)) flow.sent = segment.end;
 }
 
+// A SYN times out after one real second. The kernel then starts with a short retransmission
+// timeout, and after a second one with a window of one segment, unless the SYN-ACK echoes the first
+// SYN's timestamp. No other timestamp may count, since PAWS would drop old segments by real time.
+std::optional<std::string> Flows::edited_handshake(const Packet& packet,
+                                                   std::string_view bytes) const {
+  if (!kernel_timers_disabled_ || !packet.tcp || !packet.tcp->has(Segment::kSyn))
+    return std::nullopt;
+  if (!packet.tcp->has(Segment::kAck)) return without_timestamp(bytes);
+  const auto found = flows_.find({packet.src.value, packet.dst_port, packet.src_port});
+  if (found == flows_.end() || found->second.is_open || found->second.waiting.empty())
+    return std::nullopt;
+  return with_timestamp_echo(bytes, found->second.waiting.front().bytes);
+}
+
 bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::Time now,
                         Added& added) {
   std::uint32_t& newest = incarnations_[packet.src.value];

@@ -28,6 +28,8 @@ class Flows {
   // These two return whether to forward the packet. `added` goes before it.
   bool on_sent(const Packet& packet, std::string_view bytes, raft::Time now, Added& added);
   bool on_received(const Packet& packet, std::uint32_t incarnation, raft::Time now, Added& added);
+  // What the kernel gets in place of a received packet, if that differs. Ask before on_received().
+  std::optional<std::string> edited_handshake(const Packet& packet, std::string_view bytes) const;
 
   // Retransmits the oldest segment of each connection that has had no ACK for kRetransmitInterval.
   void retransmit(raft::Time now, Added& added);

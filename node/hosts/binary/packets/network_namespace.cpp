@@ -52,7 +52,7 @@ constexpr std::array<std::array<const char*, 2>, 7> kNamespaceSettings{{
 }};
 
 // These settings and Netlink::stop_timers() turn the timers of TCP off, or make them very long.
-constexpr std::array<std::array<const char*, 2>, 15> kSettingsOfStoppedTimers{{
+constexpr std::array<std::array<const char*, 2>, 16> kSettingsOfStoppedTimers{{
     {"/proc/sys/net/ipv4/tcp_rto_max_ms", "120000"},
     {"/proc/sys/net/ipv4/tcp_syn_retries", "127"},
     {"/proc/sys/net/ipv4/tcp_syn_linear_timeouts", "0"},
@@ -67,6 +67,8 @@ constexpr std::array<std::array<const char*, 2>, 15> kSettingsOfStoppedTimers{{
     {"/proc/sys/net/ipv4/tcp_fastopen", "0"},
     {"/proc/sys/net/ipv4/icmp_ratemask", "0"},
     {"/proc/sys/net/ipv4/tcp_ecn", "0"},
+    // Between nodes, Flows limits them to the handshake.
+    {"/proc/sys/net/ipv4/tcp_timestamps", "1"},
     // So that Flows can read a window without knowing its scale.
     {"/proc/sys/net/ipv4/tcp_window_scaling", "0"},
 }};

@@ -11,6 +11,10 @@ constexpr std::size_t kTcpHeader = 20;
 constexpr std::size_t kUdpHeader = 8;
 constexpr std::uint32_t kTcp = 6;
 constexpr std::uint32_t kUdp = 17;
+constexpr std::size_t kMaxTcpHeader = 60;
+constexpr char kNoOption = 1;
+constexpr char kTimestampOption = 8;
+constexpr char kTimestampBytes = 10;
 
 std::uint32_t big_endian_at(std::string_view bytes, std::size_t at, std::size_t size) {
   std::uint32_t number = 0;
@@ -50,6 +54,37 @@ std::optional<Segment> parse_segment(std::string_view bytes) {
   return segment;
 }
 
+std::size_t tcp_header_begin(std::string_view bytes) {
+  return std::size_t{big_endian_at(bytes, 0, 1) & 0xf} * 4;
+}
+
+std::size_t tcp_header_size(std::string_view bytes) {
+  return std::size_t{big_endian_at(bytes, tcp_header_begin(bytes) + 12, 1) >> 4} * 4;
+}
+
+std::optional<std::size_t> find_timestamp(std::string_view bytes) {
+  const std::size_t end = tcp_header_begin(bytes) + tcp_header_size(bytes);
+  for (std::size_t at = tcp_header_begin(bytes) + kTcpHeader; at + kTimestampBytes <= end;) {
+    if (bytes[at] == kTimestampOption) return at;
+    const std::size_t size = bytes[at] == kNoOption ? 1 : big_endian_at(bytes, at + 1, 1);
+    if (size == 0) break;
+    at += size;
+  }
+  return std::nullopt;
+}
+
+void put_length_and_checksums(std::string& bytes) {
+  const std::string_view all = bytes;
+  const std::size_t tcp = tcp_header_begin(all);
+  put_big_endian(bytes, 2, 2, all.size());
+  put_big_endian(bytes, 10, 2, 0);
+  put_big_endian(bytes, 10, 2, internet_checksum(all.substr(0, tcp), 0));
+  const std::size_t pseudo_header =
+      kTcp + all.size() - tcp + big_endian_at(all, 12, 4) + big_endian_at(all, 16, 4);
+  put_big_endian(bytes, tcp + 16, 2, 0);
+  put_big_endian(bytes, tcp + 16, 2, internet_checksum(all.substr(tcp), pseudo_header));
+}
+
 }  // namespace
 
 std::string address_of(raft::NodeId node) {
@@ -86,12 +121,10 @@ std::string tcp_packet(const Packet& packet, std::string_view data) {
   std::string bytes(kIpHeader + kTcpHeader, '\0');
   bytes += data;
   put_big_endian(bytes, 0, 1, 0x40 | kIpHeader / 4);
-  put_big_endian(bytes, 2, 2, bytes.size());
   put_big_endian(bytes, 8, 1, 64);  // time to live
   put_big_endian(bytes, 9, 1, kTcp);
   put_big_endian(bytes, 12, 4, ip_of(packet.src));
   put_big_endian(bytes, 16, 4, ip_of(packet.dst));
-  put_big_endian(bytes, 10, 2, internet_checksum(std::string_view(bytes).substr(0, kIpHeader), 0));
   put_big_endian(bytes, kIpHeader, 2, packet.src_port);
   put_big_endian(bytes, kIpHeader + 2, 2, packet.dst_port);
   put_big_endian(bytes, kIpHeader + 4, 4, segment.seq);
@@ -99,11 +132,31 @@ std::string tcp_packet(const Packet& packet, std::string_view data) {
   put_big_endian(bytes, kIpHeader + 12, 1, kTcpHeader / 4 << 4);
   put_big_endian(bytes, kIpHeader + 13, 1, segment.flags);
   put_big_endian(bytes, kIpHeader + 14, 2, segment.window);
-  // The pseudo-header: the two addresses, which end the IP header, the protocol and the length.
-  put_big_endian(
-      bytes, kIpHeader + 16, 2,
-      internet_checksum(std::string_view(bytes).substr(12), kTcp + bytes.size() - kIpHeader));
+  put_length_and_checksums(bytes);
   return bytes;
+}
+
+std::string without_timestamp(std::string_view bytes) {
+  std::string edited(bytes);
+  if (const auto at = find_timestamp(bytes)) {
+    edited.replace(*at, kTimestampBytes, kTimestampBytes, kNoOption);
+    put_length_and_checksums(edited);
+  }
+  return edited;
+}
+
+std::string with_timestamp_echo(std::string_view bytes, std::string_view echoed) {
+  std::string edited(bytes);
+  const auto at = find_timestamp(echoed);
+  if (!at) return edited;
+  std::string option{kNoOption, kNoOption, kTimestampOption, kTimestampBytes, 0, 0, 0, 1};
+  option += echoed.substr(*at + 2, 4);
+  const std::size_t header = tcp_header_size(bytes) + option.size();
+  if (header > kMaxTcpHeader) return edited;
+  edited.insert(tcp_header_begin(bytes) + kTcpHeader, option);
+  put_big_endian(edited, tcp_header_begin(bytes) + 12, 1, header / 4 << 4);
+  put_length_and_checksums(edited);
+  return edited;
 }
 
 }  // namespace node

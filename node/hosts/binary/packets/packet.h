@@ -60,4 +60,8 @@ std::string_view tcp_data(const Packet& packet, std::string_view bytes);
 // A TCP packet with its checksums. `packet.tcp` must be set; its `end` is not used.
 std::string tcp_packet(const Packet& packet, std::string_view data = {});
 
+// These two take and return TCP packets. They edit the timestamp option of RFC 7323.
+std::string without_timestamp(std::string_view bytes);
+std::string with_timestamp_echo(std::string_view bytes, std::string_view echoed);
+
 }  // namespace node

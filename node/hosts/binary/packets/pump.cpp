@@ -62,6 +62,8 @@ void Pump::forward_all(Instant now) {
 void Pump::deliver(std::string_view bytes, std::uint32_t incarnation, Instant now) {
   const auto packet = parse_packet(bytes);
   if (!packet || packet->dst != self_) return;
+  const std::optional<std::string> edited = flows_.edited_handshake(*packet, bytes);
+  if (edited) bytes = *edited;
   const bool goes_on = flows_.on_received(*packet, incarnation, true_time(now), added_);
   pass_added(now);
   if (goes_on) pass(*packet, bytes, now);
