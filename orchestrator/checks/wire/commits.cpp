@@ -105,7 +105,11 @@ class OneChangeAtATime final : public WireCheck {
       if (entry.change == node::WireChange::none || at.term != step.message.term ||
           !seen_.of(step).insert(at).second)
         return;
-      if (is_founding(entry, step)) return;
+      if (is_founding(entry, step)) {
+        if (!run().wire().is_forming(step.event.at))
+          suspend(kTooEarly, step.event.at, "an added node may have been a founder of its group");
+        return;
+      }
       if (!judges(kTooEarly, step.event.at, step.message.commit_index ? "" : kFieldMissing)) return;
       judged("membership change");
       const auto previous = step.cluster.membership.change_before(at.index, step.leading->log);
