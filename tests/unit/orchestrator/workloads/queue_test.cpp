@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The toy's plants prove each rule. These stories are about the limits of what a rule may demand.
+#include "orchestrator/workloads/workload.h"
+#include "raft/random.h"
 #include "tests/unit/orchestrator/workloads/written_run.h"
 
 namespace workloads {
@@ -172,6 +174,33 @@ TEST(QueueCheck, excuses_only_a_loss_that_the_permitted_fault_can_have_caused) {
     if (!is_before) run.publish("b", 2);
     EXPECT_EQ(run.drained(), is_before ? "pass" : "queue.lost_message");
   }
+}
+
+TEST(QueueGenerator, NeverLeavesASingleReplica) {
+  WorkloadSpec spec;
+  spec.keys = 1;
+  spec.mix = {0, 100, 0, 0};
+  for (const QueueChange change : {QueueChange::scale, QueueChange::remove_peer})
+    spec.administration.at(static_cast<std::size_t>(change)) = 30;
+  const auto generator = named("queue")->generator(spec, 3);
+  raft::Random random(1);
+  std::int64_t replicas = 3;
+  int removals = 0;
+  for (int id = 0; id < 300; ++id) {
+    const node::Operation operation = generator->next(0, std::to_string(id), random).operation;
+    evidence::Operation end;
+    end.phase = evidence::Operation::Phase::ok;
+    end.op = operation.kind;
+    generator->on_end(0, operation, end);
+    if (end.op != OpKind::administer) continue;
+    const node::RequestFields asked = *node::request_fields(end.op, operation.value);
+    if (asked.change == QueueChange::scale) replicas = asked.count;
+    if (asked.change == QueueChange::add_peer) ++replicas;
+    if (asked.change != QueueChange::remove_peer) continue;
+    ++removals;
+    ASSERT_GE(--replicas, 2);
+  }
+  EXPECT_GT(removals, 0);
 }
 
 }  // namespace
