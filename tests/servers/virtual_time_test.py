@@ -14,6 +14,18 @@ from server_kit import TOY, ClockCase  # noqa: E402
 WAITS = {"sleep", "futex", "select", "poll", "epoll", "timerfd", "date", "sigtimedwait", "alarm",
          "timer", "shell"}
 PLAIN = ROOT / "tests/kinds/plain.py"
+DIALER = """import socket, sys, time
+listener, dialed = socket.create_server(("", 7000), backlog=1000), []
+while sys.argv[1] == "n2":
+    if listener.accept()[1][0] == "10.77.0.1":
+        print("accepted", time.time(), file=sys.stderr)
+time.sleep(5)
+for _ in range(900):
+    dialed.append(socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK))
+    dialed[-1].connect_ex(("10.77.0.2", 7000))
+    time.sleep(0.1)
+time.sleep(1000)
+"""
 
 
 class Waits(ClockCase):
@@ -85,6 +97,20 @@ class ClockFaults(ClockCase):
         fast = "{fault: clock, target: n1, rate: 10}"
         self.squall(PASS, "run", "--simulate", self.waiting("200", first=fast))
         self.assertEqual(self.said().keys(), WAITS)
+
+
+class LongPause(ClockCase):
+    def test_no_answer_to_the_waiting_packets_is_lost(self):
+        self.write("dialer.py", DIALER)
+        self.kind(speaks="ip", command=["/usr/bin/python3", "{here}/dialer.py", "{host}"],
+                  ready={"port": 7000}, time_scale=1)
+        self.squall(PASS, "run", "--simulate", self.scenario(
+            "kind.yaml", "{fault: pause, target: n2, duration: 100s}, sleep: 102s",
+            "time_limit: 5m", "nodes: 2"))
+        text = (self.folder / "runs/latest/nodes/n2.stderr").read_text()
+        times = [float(at) for at in re.findall(r"accepted (.*)", text)]
+        # The others would have waited for a retransmit of their SYN.
+        self.assertGreaterEqual(sum(at < times[0] + 0.3 for at in times), 900)
 
 
 class EtcdTwice(ClockCase):

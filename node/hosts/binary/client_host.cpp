@@ -66,7 +66,7 @@ class ClientHost final : public Host {
 
   void on_wake() override {
     const unsigned readable = poller_.readable();
-    if ((readable & kPacketsBit) != 0) pump_.forward(now_);
+    if ((readable & kPacketsBit) != 0 || pump_.has_deferred()) pump_.forward(now_);
     if ((readable & kTestsBit) != 0) tests_.read();
   }
 
@@ -78,6 +78,7 @@ class ClientHost final : public Host {
     }
     const bool needs_pulse = pump_.needs_pulse() || !tests_.is_idle();
     kind_wake_at_ = needs_pulse ? std::optional(pulse_at_) : std::nullopt;
+    if (pump_.has_deferred()) kind_wake_at_ = now_.mono;
     pump_.flush();
   }
 

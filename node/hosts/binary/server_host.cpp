@@ -135,7 +135,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   void on_wake() override {
     guarded([this] {
       const unsigned readable = poller_.readable();
-      if ((readable & kPacketsBit) != 0) pump_.forward(now_);
+      if ((readable & kPacketsBit) != 0 || pump_.has_deferred()) pump_.forward(now_);
       if ((readable & kServerBit) != 0) lifecycle_.read();
       if ((readable & kDriverBit) != 0) driver_.read();
       if ((readable & kBootstrapBit) != 0) bootstrap_.read();
@@ -147,6 +147,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   void on_step_end() override {
     if (!failure_ && now_.mono >= pulse_at_) guarded([this] { on_pulse(); });
     if (!failure_) kind_wake_at_ = needs_pulse() ? std::optional(pulse_at_) : std::nullopt;
+    if (!failure_ && pump_.has_deferred()) kind_wake_at_ = now_.mono;
     pump_.flush();
     // The run asks for these when the node is ready, and then gets the earlier ones too.
     for (; wire_ && reports_wire_ && !wire_->seen().empty(); wire_->seen().pop_front())

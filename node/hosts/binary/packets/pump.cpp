@@ -2,11 +2,14 @@
 #include "node/hosts/binary/packets/pump.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace node {
 namespace {
 
 constexpr int kMaxForwardCalls = 64;  // a server may never stop sending
+// The answers to so many packets fit the default limit of a socket's buffer.
+constexpr int kMaxDeliveriesPerRead = 128;
 
 // A jump of the node's clock must not make its connections seem abandoned.
 raft::Time true_time(Instant now) {
@@ -40,6 +43,13 @@ Pump::Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const std::string
 }
 
 bool Pump::forward(Instant now) {
+  for (const std::string& bytes : std::exchange(deferred_, {}))
+    pass(parse_packet(bytes).value(), bytes, now);
+  return read_socket(now);
+}
+
+bool Pump::read_socket(Instant now) {
+  deliveries_since_read_ = 0;
   const auto packets = socket_.receive();
   for (std::size_t i = 0; i < packets.size(); ++i) {
     const std::string_view bytes = packets[i];
@@ -67,6 +77,13 @@ void Pump::deliver(std::string_view bytes, std::uint32_t incarnation, Instant no
   const bool goes_on = flows_.on_received(*packet, incarnation, true_time(now), added_);
   pass_added(now);
   if (goes_on) pass(*packet, bytes, now);
+  if (!is_in_virtual_time_ || ++deliveries_since_read_ < kMaxDeliveriesPerRead) return;
+  // After a long pause, the kernel's answers would overflow the socket, and only its real timers
+  // would repeat them. Peers must not get them yet, since the node may be ahead of `now`.
+  is_deferring_ = true;
+  while (read_socket(now)) {
+  }
+  is_deferring_ = false;
 }
 
 void Pump::retransmit(Instant now) {
@@ -93,6 +110,10 @@ void Pump::flush() {
 }
 
 void Pump::pass(const Packet& packet, std::string_view bytes, Instant now) {
+  if (is_deferring_ && packet.dst != self_) {
+    deferred_.emplace_back(bytes);
+    return;
+  }
   if (capture_) capture_->add(now.wall, bytes);
   if (packet.dst != self_) return to_peer_(packet, bytes);
   if (watch_) watch_(packet, bytes);

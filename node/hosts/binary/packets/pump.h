@@ -27,6 +27,8 @@ class Pump {
 
   // Readable when forward() has something to do.
   int descriptor() const { return socket_.descriptor(); }
+  // It also has while this is true.
+  bool has_deferred() const { return !deferred_.empty(); }
   // Passes some waiting packets to the peers. Returns false if there were none.
   bool forward(Instant now);
   void forward_all(Instant now);
@@ -41,6 +43,7 @@ class Pump {
   void flush();
 
  private:
+  bool read_socket(Instant now);
   void pass(const Packet& packet, std::string_view bytes, Instant now);
   void pass_added(Instant now);
 
@@ -49,6 +52,9 @@ class Pump {
   ToPeer to_peer_;
   ToPeer watch_;
   std::vector<std::string> unreleased_;
+  std::vector<std::string> deferred_;  // for peers
+  bool is_deferring_ = false;
+  int deliveries_since_read_ = 0;
   bool is_in_virtual_time_;
   PacketSocket socket_;
   Flows flows_;
