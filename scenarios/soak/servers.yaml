@@ -336,7 +336,7 @@ motifs:
     steps:
       - {mark: lagging, nodes: follower}
       - {with: $_kill, target: lagging}
-      - put: {client: writer, key: bulk, value_size: 60000, times: 50..90, may_fail: true, retry: false, timeout: 0.1T, at: leader}
+      - put: {client: writer, key: bulk, value_size: 16000, times: 170..300, may_fail: true, retry: false, timeout: 0.1T, at: leader}
       - {fault: delay, dst: lagging, latency: 0.005T..0.02T, duration: 3T}
       - restart: all
       - wait_for: {message: {messages: [append_entries, install_snapshot], dst: lagging, after: 3..30}, timeout: 2T}

@@ -150,7 +150,6 @@ class Generator {
     Tree root = draw_settings(seed);
     fit_to_kind(root);
     add(draw_steps(drawer_, grammar_.first));
-    if (is_long(limits_.length)) bound_growth(root, grammar_.is_built_in);
     if (limits_.length) {
       add_loop(*limits_.length);
     } else if (!limits_.upgrade_from.empty()) {
@@ -163,6 +162,7 @@ class Generator {
     ++motifs_;
     add(draw_steps(drawer_, grammar_.last));
     put(root, "steps", std::move(steps_));
+    if (is_long(limits_.length)) bound_growth(root, grammar_.is_built_in);
     if (!limits_.start_date.empty()) put(root, "start_date", scalar(limits_.start_date));
     if (!root.find("time_limit")) {
       const Duration limit = std::chrono::ceil<std::chrono::minutes>(

@@ -80,10 +80,12 @@ void bound_growth(Tree& root, bool is_built_in) {
       (built_in_text(cluster, "profile") == "figure2" && !cluster.find("snapshot_threshold"));
   if (has_no_snapshots) put(cluster, "snapshot_threshold", scalar("1000"));
   const bool has_kind = cluster.find("kind") != nullptr;
+  // A server may keep every version of a value.
+  walk(root, [&](Tree& tree) {
+    if (has_kind && !built_in_text(tree, "value_size").empty()) drop(tree, "value_size");
+  });
   if (!root.find("workload")) return;
   Tree& workload = entry(root, "workload");
-  // A server may keep every version of a value.
-  if (has_kind && !built_in_text(workload, "value_size").empty()) drop(workload, "value_size");
   const std::string type = built_in_text(workload, "type");
   if (type == "list_append") put(workload, "type", scalar("append"));
   if (type == "unique_ids") put(workload, "type", scalar("counter"));

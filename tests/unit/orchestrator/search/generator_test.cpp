@@ -55,6 +55,23 @@ TEST(Generator, draws_every_fault_and_the_rare_settings) {
     EXPECT_NE(all.find(word), all.npos) << word;
 }
 
+TEST(Generator, values_have_at_most_the_verified_size_and_are_small_in_a_long_soak) {
+  Grammar grammar = built_in_grammar("servers");
+  std::erase_if(grammar.motifs, [](const Motif& one) { return one.name != "megabytes_behind"; });
+  const auto max_size = [&](const Limits& limits) {
+    const std::string text = scenario::write_scenario(generate(grammar, {1}, limits));
+    constexpr std::string_view kKey = "value_size: ";
+    int most = 0;
+    for (auto at = text.find(kKey); at != text.npos; at = text.find(kKey, at + 1))
+      most = std::max(most, std::stoi(text.substr(at + kKey.size(), 10)));
+    return most;
+  };
+  Limits limits{.kind = "etcd"};
+  EXPECT_EQ(max_size(limits), 16'000);
+  limits.length = std::chrono::hours(1);
+  EXPECT_EQ(max_size(limits), 0);
+}
+
 TEST(Generator, seeds_take_the_workloads_of_the_kind_in_turn) {
   const auto type_at = [](std::uint64_t seed, const Limits& limits) {
     return scenario::name_of(
