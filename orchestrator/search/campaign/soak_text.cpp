@@ -267,11 +267,11 @@ std::vector<std::string> soak_status(const Campaign& campaign, const TrialProgre
 
 std::string one_run_status(const TrialProgress& running, raft::Duration length) {
   Activity activity = running.activity;
-  return fmt::format(
-      "{} of {}, {}, {}{}", stopwatch(std::chrono::duration<double>(running.elapsed).count()),
-      stopwatch(std::chrono::duration<double>(length).count()),
-      evidence::count(activity["restarts"], "restart"),
-      evidence::count(activity["operations"], "operation"), outage_clause(", ", running.activity));
+  return fmt::format("{} of {}, {}, {}",
+                     stopwatch(std::chrono::duration<double>(running.elapsed).count()),
+                     stopwatch(std::chrono::duration<double>(length).count()),
+                     evidence::count(activity["restarts"], "restart"),
+                     evidence::count(activity["operations"], "operation"));
 }
 
 std::string interrupted_text(std::uint64_t seed, const Trial& trial) {

@@ -30,7 +30,7 @@ std::vector<std::string> soak_status(const Campaign& campaign, const TrialProgre
                                      double elapsed, std::optional<double> left,
                                      const std::string& last_violation);
 
-// "0:12:07 of 8:00:00, 85 restarts, 7,210 operations, longest outage 1.2 s", for a single seed.
+// "0:12:07 of 8:00:00, 85 restarts, 7,210 operations", for a single seed.
 std::string one_run_status(const TrialProgress& running, raft::Duration length);
 // What a run survived until a signal ended it.
 std::string interrupted_text(std::uint64_t seed, const Trial& trial);
