@@ -505,7 +505,9 @@ async def answer(driver: Driver, request: Json) -> None:
         reply = {"type": "error", "code": code, "text": describe(error)}
     reply["in_reply_to"] = body["msg_id"]
     line = json.dumps({"src": request["dest"], "dest": request["src"], "body": reply})
-    sys.stdout.buffer.write(line.encode() + b"\n")
+    unwritten = line.encode() + b"\n"
+    while unwritten:  # With python -u, a pause can cut a write short.
+        unwritten = unwritten[sys.stdout.buffer.write(unwritten):]
     sys.stdout.buffer.flush()
 
 

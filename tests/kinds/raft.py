@@ -6,6 +6,7 @@ import random
 import select
 import time
 
+OUT = open(1, "w", closefd=False)  # With python -u, sys.stdout would ignore a short write.
 virtual_time = None  # in seconds, once the simulator has sent a step
 
 
@@ -43,7 +44,7 @@ class Raft:
         os.fdatasync(self.journal)
 
     def send(self, dest, **body):
-        print(json.dumps({"src": self.name, "dest": dest, "body": body}), flush=True)
+        print(json.dumps({"src": self.name, "dest": dest, "body": body}), file=OUT, flush=True)
 
     def reply(self, request, **body):
         self.send(request["src"], in_reply_to=request["msg_id"], **body)
