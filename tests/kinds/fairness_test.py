@@ -40,7 +40,8 @@ class Habits(Case):
         cluster = "nodes: 1, election_timeout: {min: 10ms, max: 20ms}, heartbeat_interval: 1ms"
         self.squall(PASS, "run", self.scenario(self.node("late"), "sleep: 3s", busy, cluster))
         self.assertIn("convergence", self.checks("pass"))
-        self.squall(PASS, "logs", says="n1 served c. after it had given up")
+        faults = (self.folder / "runs/latest/faults.jsonl").read_text()
+        self.assertIn('"event":"answered_late"', faults)
 
     def test_faults_that_meet_no_service_are_no_pass(self):
         script = """read l; echo '{"dest":"c0","body":{"type":"init_ok"}}'; cat >/dev/null"""
