@@ -64,6 +64,9 @@ def entry(test: Test, row: Row, slots_per_core: int, is_sanitized: bool) -> str:
         "TIMEOUT": 7200 if row.tier == "all" or is_sanitized else 600,
         "SKIP_RETURN_CODE": SKIPPED,
     }
+    if test.name.startswith(STARTS_FIRST):
+        # Its build yields to all other tests, so it may last as long as the whole tier.
+        properties["TIMEOUT"] = int(3 * manifest.budgets()["all"])
     if row.load == "busy":
         properties["RESOURCE_LOCK"] = "busy"
     if row.load == "waits":
