@@ -16,7 +16,7 @@ steps:
 
   - {include: parts/check_one_leader.yml, with: {as: second}}
   - {name: the next leader is isolated, disconnect: second}
-  - start: {target: second, accepted: true, as: offer}
+  - start: {target: second, as: offer}
   - start: {target: {of: all, except: second}}
   - sleep: 2s
   - {name: the command is not committed, expect: {applied: {commands: offer, exactly: 0}}}
