@@ -103,7 +103,7 @@ TEST(ShippedGrammars, draw_wrong_clocks_only_for_a_program_that_tolerates_them) 
     return false;
   };
   EXPECT_TRUE(draws_one("servers", "etcd"));
-  EXPECT_FALSE(draws_one("servers", "nats"));
+  EXPECT_FALSE(draws_one("servers", "redis-sentinel"));
   EXPECT_FALSE(draws_one("programs", "pysyncobj"));
 }
 
