@@ -172,7 +172,7 @@ class Chaos(ClockCase):
         for flaw in ("late_helper", "stall"):
             self.waiting("0", "run_program", FLAWS, flaw)
             kind = json.loads((self.folder / "kind.yaml").read_text())
-            self.kind(**{**kind, "time_scale": 10})
+            self.kind(**{**kind, "time_scale": 10, "settings": ["election_timeout"]})
             statuses = set()
             for seed in range(1, 60):
                 self.squall(PASS, "run", "--simulate", "--seed", seed, "s.yaml")
