@@ -27,7 +27,7 @@ class Pump {
 
   // Readable when forward() has something to do.
   int descriptor() const { return socket_.descriptor(); }
-  // It also has while this is true.
+  // Whether forward() has packets to pass on that the descriptor does not show.
   bool has_deferred() const { return !deferred_.empty(); }
   // Passes some waiting packets to the peers. Returns false if there were none.
   bool forward(Instant now);
