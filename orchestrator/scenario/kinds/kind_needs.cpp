@@ -251,20 +251,28 @@ std::string with_remedy(std::string_view lack, std::string_view key, const NodeK
   return fmt::format("{}; it takes {} in the kind's file", lack, key);
 }
 
+// A soak compares millions of words, so this builds no string.
+bool is_joined(std::string_view word, std::string_view left, char sign, std::string_view right) {
+  return word.size() == left.size() + 1 + right.size() && word[left.size()] == sign &&
+         word.starts_with(left) && word.ends_with(right);
+}
+
 // `above` is the key of the nearest map around the node.
-bool is_word_at(std::string_view word, const YamlNode& node, const std::string& above) {
-  if (above == "mix") return node.text != "0" && word == "mix." + node.key;
+bool is_word_at(std::string_view word, const YamlNode& node, std::string_view above) {
+  if (above == "mix") return node.text != "0" && is_joined(word, above, '.', node.key);
+  const std::string_view value = std::string_view(node.text).substr(0, node.text.find('+'));
+  const bool names_key = word == node.key || is_joined(word, above, '.', node.key);
+  if (!names_key && !is_joined(word, "", '=', value) && !is_joined(word, node.key, '=', value))
+    return false;
   if (node.key == "value_size" && node.text == "0") return false;
   // The event of a server needs no store, and its reader refuses other kinds.
   if (const YamlNode* type = node.find("type"); type && EventCondition{type->text}.is_of_server())
     return false;
-  if (word == node.key || word == above + '.' + node.key) return true;
+  if (names_key) return true;
   if (node.key == "reads_from" && node.text == "leader") return false;  // any node that answers
-  if (node.key == "name" || node.key == "key" || node.key == "value" || node.key == "file" ||
-      node.key == "text")
-    return false;  // free text
-  const std::string value = '=' + node.text.substr(0, node.text.find('+'));
-  return word == value || word == node.key + value;
+  const bool is_free_text = node.key == "name" || node.key == "key" || node.key == "value" ||
+                            node.key == "file" || node.key == "text";
+  return !is_free_text;
 }
 
 // As an error quotes them. Nothing if the node can do without.

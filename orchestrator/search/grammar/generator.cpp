@@ -438,17 +438,14 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
   // A step that --without has removed may have set an id, which a later step uses.
   const bool is_changed = !limits.nodes.empty() || !limits.kind.empty() || !limits.without.empty();
   const bool adapts = entry(root, "cluster").find("kind") || is_changed;
-  // A misspelt key must not vanish with the steps that the grammar's own kind lacks.
-  if (adapts && !is_changed) {
-    const scenario::ReadResult whole = scenario::read_scenario_tree(root, grammar.name);
-    if (const auto* errors = std::get_if<scenario::Errors>(&whole)) {
-      for (const scenario::Error& error : *errors)
-        if (!error.is_about_kind) throw GrammarError(error.at, error.message);
-    }
-  }
-  while (adapts && drop_refused(root)) {
-  }
   scenario::ReadResult read = scenario::read_scenario_tree(root, grammar.name);
+  // A misspelt key must not vanish with the steps that the grammar's own kind lacks.
+  if (const auto* errors = std::get_if<scenario::Errors>(&read); errors && adapts && !is_changed) {
+    for (const scenario::Error& error : *errors)
+      if (!error.is_about_kind) throw GrammarError(error.at, error.message);
+  }
+  while (adapts && std::holds_alternative<scenario::Errors>(read) && drop_refused(root))
+    read = scenario::read_scenario_tree(root, grammar.name);
   if (const auto* errors = std::get_if<scenario::Errors>(&read)) {
     throw GrammarError(errors->front().at, errors->front().message);
   }
