@@ -170,7 +170,10 @@ def soak_servers(options):
 
     def measure(mutant):
         programs = build.mutate(mutant, [servers.PROGRAM])
-        return mutant, {mode: soaks[mode].hunt(programs, seeds) for mode in modes}
+        # With the same seeds for all, the motifs of the first ones would get most catches.
+        shift = len(seeds) * mutants.index(mutant) if options.motifs else 0
+        own = range(seeds.start + shift, seeds.stop + shift)
+        return mutant, {mode: soaks[mode].hunt(programs, own) for mode in modes}
 
     print(servers.heading(modes), flush=True)
     results = []
