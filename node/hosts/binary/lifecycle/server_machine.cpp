@@ -7,6 +7,7 @@
 #include <fstream>
 #include <sstream>
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include "node/disk/faults.h"
@@ -118,9 +119,20 @@ void ServerFolder::empty_work() const {
   empty_work_folder(work_, private_dirs_);
 }
 
+// Each pulse asks, and a stream costs several times as much as this.
+bool FollowedFile::may_have_changed() const {
+  const int fd = ::open(path_.c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return false;
+  const proxy::Descriptor file(fd, "open");
+  const std::string known = read_ > 0 ? last_line_ + '\n' : "";
+  std::string tail(known.size() + 1, '\0');
+  const auto from = static_cast<off_t>(read_ - known.size());
+  return ::pread(fd, tail.data(), tail.size(), from) != std::ssize(known) ||
+         !tail.starts_with(known);
+}
+
 std::vector<std::string> FollowedFile::new_lines() {
-  // Most servers never create the file, and a stream costs several times as much as this.
-  if (::access(path_.c_str(), F_OK) != 0) return {};
+  if (!may_have_changed()) return {};
   std::ifstream file(path_);
   if (!file) return {};
   if (read_ > 0) {

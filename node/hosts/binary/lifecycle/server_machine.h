@@ -67,6 +67,8 @@ class FollowedFile {
   void remove();
 
  private:
+  bool may_have_changed() const;
+
   std::filesystem::path path_;
   std::uintmax_t read_ = 0;  // bytes
   std::string last_line_;    // it ends there, unless the file was truncated
