@@ -380,6 +380,15 @@ TEST(OnTheWire, a_change_waits_for_the_one_before_it) {
   });
 }
 
+TEST(OnTheWire, the_ledger_names_an_add_to_a_group_of_unknown_voters) {
+  Story story;
+  WireMessage add = append(1, 1, 1, 1, {{1, "b", WireChange::add, {{3}}}});
+  add.group = "orders";
+  story.pass(1, 2, add);
+  EXPECT_EQ(story.broken(), Ids{});
+  EXPECT_EQ(story.states.at("configuration_changes.too_early"), "suspended");
+}
+
 TEST(OnTheWire, a_read_index_needs_a_quorum) {
   breaks({"conformance.read_index"}, [](Story& s, bool is_wrong) {
     s.pass(2, 1, of_read(read_index, 0));
