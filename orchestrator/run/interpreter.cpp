@@ -207,7 +207,10 @@ void Interpreter::on_polled_status(const node::Status& polled) {
 
 void Interpreter::on_wire_message(const cluster::NodeMessage& event, const node::WireSeen& seen) {
   const NodeView& known = context_.view().at(event.node);
-  if (context_.wire() == nullptr || !known.up || known.incarnation != event.incarnation) return;
+  if (!known.up || known.incarnation != event.incarnation) return;
+  if (!seen.is_sent && static_cast<node::WireType>(seen.type) == node::WireType::install_snapshot)
+    context_.view().on_snapshot_chunk(event.node, context_.now());
+  if (context_.wire() == nullptr) return;
   context_.wire()->on_message(event.node, seen);
   node::Status status;
   status.node = event.node;

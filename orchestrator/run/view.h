@@ -32,6 +32,8 @@ struct NodeView {
   std::deque<raft::Time> acknowledgements;    // arrival times of the last `ok` replies, ascending
   std::map<raft::Term, raft::NodeId> votes;   // as reported
   std::map<std::string, std::string> values;  // by key, as last reported
+
+  std::optional<raft::Time> snapshot_chunk_at;  // when a server last reported that one arrived
 };
 
 bool contains(const std::vector<raft::NodeId>& nodes, raft::NodeId node);
@@ -55,6 +57,7 @@ class ClusterView {
   void set_stopped_by(raft::NodeId node, node::DiskExcuse why) { of(node).stopped_by = why; }
   void set_disk_halted(raft::NodeId node, bool halted) { of(node).disk_halted = halted; }
   void on_disk_error(raft::NodeId node) { of(node).met_disk_error = true; }
+  void on_snapshot_chunk(raft::NodeId node, raft::Time now) { of(node).snapshot_chunk_at = now; }
   // Returns true if the status reports the first leader of a term.
   bool on_status(const node::Status& status);
   // The part of on_status() that concerns the members.

@@ -5,7 +5,7 @@ import pathlib
 import subprocess
 import sys
 
-from kit import PASS, ROOT, SQUALL
+from kit import FAIL, PASS, ROOT, SQUALL
 from server_kit import HERE, ClockCase
 
 sys.path.insert(0, str(ROOT / "tests/mutants"))
@@ -44,6 +44,39 @@ steps:{STEPS}""")
         self.assertLessEqual(WIRE_CHECKS | {"linearizable", "state_machine_safety"},
                              self.checks("pass").keys())
         self.assertRegex(self.lines("logs", "--messages"), "sends to n3: install_snapshot")
+
+
+class SlowTransfer(ClockCase):
+    """A snapshot in tiny chunks outlasts the finish's timeout."""
+
+    def play(self, verdict, programs):
+        self.write("s.yaml", """
+version: 1
+name: s
+seed: 1
+cluster: {nodes: 3, snapshot_threshold: 5}
+steps:
+  - wait_for: {leader: one}
+  - {mark: late, nodes: follower}
+  - {fault: kill, target: late}
+  - put: {key: large, value_size: 200000, at: leader}
+  - put: {key: x, times: 20, at: leader}
+  - restart: all
+  - sleep: 1s
+  - {fault: kill, target: late}
+finish: {timeout: 1500ms}
+""")
+        self.squall(verdict, "run", "--simulate", "s.yaml", "--kind",
+                    f"{servers.KIND}:{programs}/raft_server CHUNK_BYTES=128")
+
+    def test_a_member_gets_the_time_that_it_needs(self):
+        self.play(PASS, BUILD / "bin")
+
+    def test_an_endless_one_fails(self):
+        self.play(FAIL, Build(BUILD).mutate(select("stuck_at_an_offset")[0], [servers.PROGRAM]))
+        result = json.loads((self.folder / "runs/latest/result.json").read_text())
+        self.assertEqual([one["rule"] for one in result["checks"] if one["verdict"] == "fail"],
+                         ["convergence.member_down"])
 
 
 class WrongRaft(ClockCase):

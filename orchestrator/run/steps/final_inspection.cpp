@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/run/steps/member_patience.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
@@ -56,7 +57,11 @@ class FinalInspection final : public RunningStep {
       poll_at_ = context.now() + interval_;
       if (context.sampler() != nullptr) context.sampler()->hurry(context.now());
     }
-    if (context.now() < progress_at_ + grace_) return false;
+    const raft::Duration waited = context.now() - progress_at_;
+    const auto has_time_left = [&](const auto& one) {
+      return !patience_.is_exhausted(one.first, waited, grace_, context);
+    };
+    if (std::ranges::count_if(behind_, has_time_left) > 0 || waited < grace_) return false;
     for (const auto& [node, position] : behind_) {
       context.record_overdue(
           checks::kMemberBehind, node, grace_,
@@ -111,6 +116,7 @@ class FinalInspection final : public RunningStep {
   raft::Duration grace_;
   raft::Time poll_at_;
   raft::Time progress_at_;
+  MemberPatience patience_;
   std::map<raft::NodeId, std::uint64_t> behind_;  // with their positions
   std::optional<std::uint64_t> check_;
 };

@@ -100,6 +100,9 @@ FinalReads::FinalReads(Caller& reader, RunContext& context)
 
 std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
   reader_.wake(context);
+  const bool is_overdue =
+      insists_ && patience_.is_exhausted(node_, unanswered_ + (context.now() - read_at_),
+                                         context.finish_timeout(), context);
   if (!reader_.idle()) return std::nullopt;
   if (again_at_) {
     if (context.now() < *again_at_) return std::nullopt;
@@ -115,7 +118,7 @@ std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
   const raft::Duration took = context.now() - std::exchange(read_at_, context.now());
   // A read also ends early if it is aborted, as a transaction may be.
   unanswered_ += took;
-  if (has_insisted && !is_answered && unanswered_ < context.finish_timeout()) {
+  if (has_insisted && !is_answered && !is_overdue) {
     again_at_ = context.now() + context.scaled(kBackoffAfterStaleRead);
     return took;
   }
@@ -140,12 +143,14 @@ std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
 }
 
 // The probe is the first write after the workload. A node that shows it has usually caught up.
-bool FinalReads::waits_for_the_probe(const RunContext& context) {
+bool FinalReads::waits_for_the_probe(RunContext& context) {
   if (!may_be_stale_ || key_ > 0 || repeating_since_ || !reader_.ok().value().value.empty())
     return false;
   stale_since_ = stale_since_.value_or(context.now());
-  if (context.now() - *stale_since_ >= context.finish_timeout()) {
-    behind_.insert(reader_.ok().value().node);
+  const raft::NodeId node = reader_.ok().value().node;
+  if (patience_.is_exhausted(node, context.now() - *stale_since_, context.finish_timeout(),
+                             context)) {
+    behind_.insert(node);
     return false;
   }
   again_at_ = context.now() + context.scaled(kBackoffAfterStaleRead);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "orchestrator/run/steps/caller.h"
+#include "orchestrator/run/steps/member_patience.h"
 
 namespace run {
 
@@ -31,7 +32,7 @@ class FinalReads {
   }
 
  private:
-  bool waits_for_the_probe(const RunContext& context);
+  bool waits_for_the_probe(RunContext& context);
   bool renews_the_probe(RunContext& context);
   void note_answer(const RunContext& context);
   bool begins_next_round(const RunContext& context);
@@ -42,6 +43,7 @@ class FinalReads {
   void record_gaps(RunContext& context) const;
 
   Caller& reader_;
+  MemberPatience patience_;
   bool sees_store_;
   // The first read is then of the probe, and is repeated until the node has caught up with it.
   bool may_be_stale_;
