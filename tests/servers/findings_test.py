@@ -4,6 +4,8 @@ import os
 import shutil
 import subprocess
 
+import yaml
+
 from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces
 from server_kit import HERE, SERVERS, ClockCase, needs_debians_etcd
 
@@ -21,6 +23,7 @@ SIGNS = {
     "etcd/lease_after_clock_jump.yaml": "fail locks.* Lease never ends",
     "etcd/lease_after_stalled_disk.yaml": "fail locks.* Lease ends early",
     "etcd/stale_read_after_pause.yaml": "fail no_stale_read.* Stale read",
+    "nats/compressed_tail.yaml": "fail queue.lost_message",
     "nats/diverged_replica.yaml": "fail state_machine_safety.* replica of n. has diverged",
     "nats/double_swap.yaml": "fail linearizable",
     "nats/failed_write.yaml": "fail watch.* Watchers disagree",
@@ -59,7 +62,8 @@ class Shipped(ClockCase):
         if "needs_newer_version" in path.read_text():
             if not (binary := os.environ.get("SQUALL_NEWER_NATS")):
                 self.skipTest("SQUALL_NEWER_NATS does not name a binary of NATS 2.15")
-            newer = ["--kind", f"nats:{binary}"]
+            options = yaml.safe_load(path.read_text())["cluster"]["kind"].partition(":")[2]
+            newer = ["--kind", f"nats:{binary} {options}".rstrip()]
         name = str(path.relative_to(SERVERS))
         if "known_bug" in path.read_text():
             self.squall(FAIL, "run", "--simulate", path, *newer, says=SIGNS[name])
