@@ -20,7 +20,8 @@ class Triage(HeartbeatCase):
         self.squall(USAGE, *run, "when kill no_crash.crashed", says="write it as in")
 
     def test_a_run_without_its_trigger_confirms_nothing(self):
-        self.play(FAIL, "CompactionCrashes", COMPACT)
+        actions = {name: {"request": "compact"} for name in ("compact", "unused")}
+        self.play(FAIL, "CompactionCrashes", COMPACT, actions=actions)
         confirm = ["confirm", "s.yaml", "--simulate", "--failed", "6/6", "--kind"]
         self.squall(PASS, *confirm, "kind.yaml:MODE=Correct")
         self.squall(UNKNOWN, *confirm, "kind.yaml:MODE=ActionFails", says="confirms nothing")

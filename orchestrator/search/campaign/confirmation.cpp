@@ -34,7 +34,7 @@ std::string comparison_with(const std::filesystem::path& file, const Trial& fail
 std::string why_no_evidence(const Trial& trial) {
   if (trial.verdict == TrialVerdict::unknown) return "it is unknown: " + trial.reason;
   for (const auto& [name, count] : trial.recoveries.actions)
-    if (count.worked == 0) return count.text(name);
+    if (count.tried > 0 && count.worked == 0) return count.text(name);
   return {};
 }
 
