@@ -160,6 +160,18 @@ TEST_F(FlowsAloneTest, EndsTheHandshakeOfTheKernelAndRepeatsItsAnswerForThePeer)
   EXPECT_TRUE(repeated_after(200ms).empty());
 }
 
+TEST_F(FlowsAloneTest, ResetsAConnectionThatALateCopyOfASynHasOpened) {
+  for (const std::uint32_t old_ack : {kOwn - 9000, kOwn + 9000}) {
+    flows_ = Flows({1}, KernelTimers::stopped);
+    receive(kPeer - 1, 0, kSyn);
+    send(kOwn - 1, kPeer, kSyn | kAck);
+    added_.clear();
+    EXPECT_FALSE(receive(kPeer + 200, old_ack, kAck));
+    EXPECT_EQ(resets(), (Resets{{1, kPeer}}));
+    EXPECT_TRUE(repeated_after(200ms).empty());
+  }
+}
+
 TEST_F(FlowsAloneTest, RepeatsAllThatALongOutageHasLostOnceThePeerAnswers) {
   connect();
   const std::string first = send(kOwn, kPeer, kAck, "abc");

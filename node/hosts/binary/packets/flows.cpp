@@ -141,9 +141,20 @@ bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::T
     if (!refuses_old_syn) reset_own_end(found->first, flow, now, added);
     return false;
   }
+  const bool acknowledges_more = segment.has(Segment::kAck) &&
+                                 is_after(segment.ack, flow.acknowledged) &&
+                                 !is_after(segment.ack, flow.sent);
+  // A late copy of a SYN has opened this connection, and the peer answers from the earlier one.
+  // Linux would refuse that ACK, but after handshake_ack() the two ends would argue without end.
+  const bool awaits_handshake =
+      flow.is_open && !flow.waiting.empty() && flow.waiting.front().segment.has(Segment::kSyn);
+  if (kernel_timers_disabled_ && awaits_handshake && segment.has(Segment::kAck) &&
+      !segment.has(Segment::kRst) && !acknowledges_more) {
+    reset_own_end(found->first, flow, now, added);
+    return false;
+  }
   if (kernel_timers_disabled_ && flow.is_open && is_after(flow.expected, segment.end)) return true;
-  if (segment.has(Segment::kAck) && is_after(segment.ack, flow.acknowledged) &&
-      !is_after(segment.ack, flow.sent)) {
+  if (acknowledges_more) {
     flow.acknowledged = segment.ack;
     flow.retransmit_at = now + kRetransmitInterval;
     while (!flow.waiting.empty() && !is_after(flow.waiting.front().segment.end, segment.ack))
