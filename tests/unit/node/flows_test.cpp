@@ -140,11 +140,20 @@ TEST_F(FlowsAloneTest, RepeatsASynInPlaceOfTheKernelAndThenGivesUp) {
   const std::string syn = send(kOwn - 1, 0, kSyn);
   EXPECT_EQ(send(kOwn - 1, 0, kSyn), "");
   for (int second = 1; second <= 130; ++second)
-    ASSERT_EQ(repeated_after(1s), Flows::Added{syn});
+    ASSERT_EQ(repeated_after(1s).at(0), syn);
   const Packet last = parse_packet(repeated_after(1s).back()).value();
   EXPECT_TRUE(last.tcp->has(Segment::kRst));
   EXPECT_EQ(last.dst.value, 1U);
   EXPECT_EQ(last.tcp->ack, kOwn);
+}
+
+TEST_F(FlowsAloneTest, StopsRepeatingASynWhoseSocketIsClosed) {
+  send(kOwn - 1, 0, kSyn);
+  const Packet probe = parse_packet(repeated_after(3s).at(1)).value();
+  EXPECT_EQ(probe.dst.value, 1U);
+  EXPECT_EQ(probe.tcp->flags, 0);
+  EXPECT_EQ(send(0, 0, Segment::kRst | kAck), "");
+  EXPECT_TRUE(repeated_after(1s).empty());
 }
 
 TEST_F(FlowsAloneTest, EndsTheHandshakeOfTheKernelAndRepeatsItsAnswerForThePeer) {

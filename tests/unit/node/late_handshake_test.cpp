@@ -40,6 +40,12 @@ void await_socket(int socket, short events) {
       --number;
     }
   }
+  // The probe for a closed socket must leave this one, and its flow, alone.
+  flows.retransmit(std::chrono::seconds(3), added);
+  link.send(added.at(1));
+  for (const std::string_view bytes : link.receive())
+    flows.on_sent(parse_packet(bytes).value(), bytes, {}, added);
+
   const Segment syn_ack{1, 2, syn.tcp.value().end, Segment::kSyn | Segment::kAck, UINT16_MAX};
   const Packet answer{syn.dst, syn.src, syn.dst_port, syn.src_port, syn_ack};
   link.send(flows.edited_handshake(answer, tcp_packet(answer)).value());

@@ -41,8 +41,10 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
   const Segment& segment = *packet.tcp;
   const Key key{packet.dst.value, packet.src_port, packet.dst_port};
   if (segment.has(Segment::kRst)) {
-    flows_.erase(key);
-    return true;
+    const auto ended = flows_.extract(key);
+    const bool answers_probe =
+        kernel_timers_disabled_ && ended && !ended.mapped().is_open && segment.has(Segment::kAck);
+    return !answers_probe;
   }
   if (kernel_timers_disabled_ && is_excess_duplicate_ack(key, segment)) return false;
   auto found = flows_.find(key);
@@ -216,6 +218,10 @@ void Flows::emulate_kernel_timers(const Key& key, Flow& flow, raft::Time now, Ad
     reset_own_end(key, flow, now, added);
   } else if (now - flow.begun_at > kAgeOfOldSyn) {
     flow.retransmit_at = now + kIntervalOfOldSyn;
+    // A socket that still connects drops a segment without flags. If the server has closed it, the
+    // kernel answers with a reset, which ends the flow (RFC 9293, section 3.10.7).
+    if (!flow.is_open)
+      added.push_back(tcp_packet({{key.peer}, self_, key.peer_port, key.own_port, Segment{}}));
   }
 }
 
