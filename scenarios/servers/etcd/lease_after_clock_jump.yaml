@@ -11,4 +11,4 @@ cluster: {kind: etcd, nodes: 3, election_timeout: {min: 300ms, max: 600ms}}
 time_limit: 3m
 steps:
   - {include: parts/leases_and_a_clock_jump.yml, with: {jumper: first}}
-workload: {type: locks, clients: 8, keys: 6, rate: 100, ttl: 1s, request_timeout: 1s}
+workload: {type: locks, clients: 24, keys: 20, rate: 300, ttl: 1s, request_timeout: 1s}
