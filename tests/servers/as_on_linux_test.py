@@ -155,6 +155,20 @@ class GoRuntime(ClockCase):
         self.assertIn('"sysmon_doze":false', provenance)
 
 
+class LocalConnections(Operations):
+    def test_they_carry_no_timestamps_of_the_real_clock(self):
+        """With them, the size of a large read differs between two runs of a seed."""
+        self.write("ask.py", """
+import socket, sys
+listener = socket.create_server(("", 0))
+ends = [socket.create_connection((host, listener.getsockname()[1])) for host in sys.argv[1:]]
+print("stamped", [end.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 8)[5] & 1 for end in ends])
+""")
+        asking = self.toy_with(before="/usr/bin/python3 -S {here}/ask.py 127.0.0.1 {address}")
+        self.simulate(PASS, asking, "sleep: 10ms", "", "")
+        self.assertIn("stamped [0, 0]", (self.folder / "runs/latest/nodes/n1.jsonl").read_text())
+
+
 class EndlessSpin(Operations):
     def test_virtual_time_goes_on_beside_it(self):
         spinning = self.toy_with(before="(while :; do :; done) & true")

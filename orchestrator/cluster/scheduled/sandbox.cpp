@@ -40,6 +40,7 @@ struct SandboxReport {
   const char* failed = nullptr;  // the step
   int error = 0;
   bool has_host_names = false;
+  int timestamps = -1;
 };
 
 struct SandboxPaths {
@@ -113,6 +114,7 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
   ::dup2(report_to, STDIN_FILENO);
   ::close_range(STDIN_FILENO + 1, ~0U, 0);
   SandboxReport report{setup.finish(address, node::KernelTimers::stopped)};
+  report.timestamps = ::open("/proc/sys/net/ipv4/tcp_timestamps", O_WRONLY | O_CLOEXEC);
   if (report.network.failed == node::NamespaceSetup::Result::Step::done)
     report.failed = mount_folders(paths, report);
   report.error = errno;
@@ -198,6 +200,7 @@ Sandbox::Sandbox(const Plan& plan) {
       throw evidence::HarnessError(why);
     if (report.failed != nullptr) refuse_sandbox(report.failed, report.error);
     socket_ = report.network.socket;
+    timestamps_ = report.timestamps;
     const std::string root = fmt::format("/proc/{}/root", first_);
     root_ = proxy::Descriptor(::open(root.c_str(), O_PATH | O_CLOEXEC), root);
     if (!report.has_host_names)
@@ -248,7 +251,15 @@ bool Sandbox::enter_namespaces() const noexcept {
 }
 
 proxy::Descriptor Sandbox::packet_socket() const {
-  return {static_cast<int>(::syscall(SYS_pidfd_getfd, pidfd_.get(), socket_, 0)), "packet socket"};
+  return fetch(socket_, "packet socket");
+}
+
+proxy::Descriptor Sandbox::timestamps_setting() const {
+  return timestamps_ < 0 ? proxy::Descriptor() : fetch(timestamps_, "tcp_timestamps");
+}
+
+proxy::Descriptor Sandbox::fetch(int fd, const char* name) const {
+  return {static_cast<int>(::syscall(SYS_pidfd_getfd, pidfd_.get(), fd, 0)), name};
 }
 
 }  // namespace cluster

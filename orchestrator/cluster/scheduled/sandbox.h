@@ -54,6 +54,8 @@ class Sandbox {
 
   // At the far end of the node's device.
   proxy::Descriptor packet_socket() const;
+  // Its sysctl tcp_timestamps, open for writing. None if /proc/sys is read-only.
+  proxy::Descriptor timestamps_setting() const;
   // Its folder in /proc shows the node's network.
   pid_t first_process() const { return first_; }
   // Empty if the nodes' names are in /etc/hosts.
@@ -61,12 +63,14 @@ class Sandbox {
 
  private:
   void end();
+  proxy::Descriptor fetch(int fd, const char* name) const;
 
   pid_t first_ = 0;  // init: it only adopts orphans
   proxy::Descriptor pidfd_;
   proxy::Descriptor root_;
-  int namespaces_ = 0;  // CLONE_NEW*
-  int socket_ = -1;     // in the first process
+  int namespaces_ = 0;   // CLONE_NEW*
+  int socket_ = -1;      // in the first process
+  int timestamps_ = -1;  // there too
   std::string why_no_host_names_;
 };
 

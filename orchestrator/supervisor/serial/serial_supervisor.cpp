@@ -303,6 +303,10 @@ void SerialSupervisor::boot(std::uint64_t seed, std::chrono::microseconds max_st
   supervising([&] { session_ = std::make_unique<Session>(*machine_, seed, max_starvation); });
 }
 
+void SerialSupervisor::use(LocalTimestamps timestamps) {
+  session_->sockets.use(std::move(timestamps));
+}
+
 void SerialSupervisor::halt() noexcept {
   session_.reset();
 }

@@ -18,6 +18,7 @@
 
 #include "node/disk/disk.h"
 #include "node/server/evidence.h"
+#include "orchestrator/supervisor/serial/local_timestamps.h"
 #include "orchestrator/supervisor/sync_watch.h"
 
 namespace supervisor {
@@ -58,6 +59,7 @@ class SerialSupervisor {
   // ---- One start of the node.
   // The scheduler may hold a thread that is ready for up to `max_starvation`.
   void boot(std::uint64_t seed, std::chrono::microseconds max_starvation);
+  void use(LocalTimestamps timestamps);
   // Kills all programs.
   void halt() noexcept;
   void reseed(std::uint64_t seed);

@@ -213,7 +213,7 @@ Served SocketCalls::serve_connect(Thread& thread, const TimedCall& call) {
   if (!peer) return Answer::pass();
   if (thread.progress.waits == 0) give_port(*socket);
   const NonBlocking briefly(socket);
-  const int error = ::connect(socket->get(), peer->get(), peer->size) == 0 ? 0 : errno;
+  const int error = timestamps_.connect(socket->get(), peer->bytes, peer->size);
   if (error == EINPROGRESS && has_sent_syn(socket->handle)) {
     const Address own = own_address_of(socket->handle);
     const auto* const own_ipv4 = reinterpret_cast<const sockaddr_in*>(&own.bytes);
@@ -246,7 +246,8 @@ bool SocketCalls::retransmit_syns(Nanos mono) {
     set_ttl(*socket, kDefaultTtl);
     const sockaddr nobody{AF_UNSPEC, {}};
     const bool is_reset = ::connect(socket->get(), &nobody, sizeof nobody) == 0;
-    const bool is_sent = is_reset && ::connect(socket->get(), syn.peer.get(), syn.peer.size) != 0;
+    const bool is_sent =
+        is_reset && timestamps_.connect(socket->get(), syn.peer.bytes, syn.peer.size) != 0;
     ::fcntl(socket->get(), F_SETFL, flags);
     syn.retransmit_at = mono + kSynInterval;
     if (!is_sent || !has_sent_syn(*socket)) return true;

@@ -12,6 +12,7 @@
 
 #include <netinet/in.h>
 
+#include "orchestrator/supervisor/serial/local_timestamps.h"
 #include "orchestrator/supervisor/serial/tasks.h"
 
 namespace supervisor {
@@ -21,6 +22,7 @@ class SocketCalls {
   SocketCalls(Tasks& tasks, Unmodelled& unmodelled, std::uint64_t seed)
       : tasks_(tasks), unmodelled_(unmodelled), next_port_(seed) {}
 
+  void use(LocalTimestamps timestamps) { timestamps_ = std::move(timestamps); }
   // For the calls of Handler::sockets.
   Served serve(Thread& thread, const TimedCall& call);
   // SO_LINGER is ignored. That can matter once its socket is closed, or accepts a connection, which
@@ -77,6 +79,7 @@ class SocketCalls {
 
   Tasks& tasks_;
   Unmodelled& unmodelled_;
+  LocalTimestamps timestamps_;
   std::uint64_t next_port_;
   std::uint64_t listen_calls_ = 0;
   std::vector<KnownSocket> listeners_;

@@ -67,7 +67,7 @@ constexpr std::array<std::array<const char*, 2>, 16> kSettingsOfStoppedTimers{{
     {"/proc/sys/net/ipv4/tcp_fastopen", "0"},
     {"/proc/sys/net/ipv4/icmp_ratemask", "0"},
     {"/proc/sys/net/ipv4/tcp_ecn", "0"},
-    // Between nodes, Flows limits them to the handshake.
+    // Between nodes, Flows limits them to the handshake. Within one, the supervisor omits them.
     {"/proc/sys/net/ipv4/tcp_timestamps", "1"},
     // So that Flows can read a window without knowing its scale.
     {"/proc/sys/net/ipv4/tcp_window_scaling", "0"},
