@@ -4,8 +4,6 @@ import os
 import shutil
 import subprocess
 
-import yaml
-
 from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces
 from server_kit import HERE, SERVERS, ClockCase, needs_debians_etcd
 
@@ -46,6 +44,7 @@ SIGNS = {
     "redis-sentinel/leader_in_a_minority.yaml": r" ([1-9][\d,]*) of (?!\1 )\S+ acknowledged writes",
     "zookeeper/stale_read_after_sync.yaml": "as documented: [^.]*stale",
 }
+NEWER_OPTIONS = {"compressed_tail": " SYNC=always COMPRESSION=s2"}
 
 
 class Shipped(ClockCase):
@@ -62,8 +61,7 @@ class Shipped(ClockCase):
         if "needs_newer_version" in path.read_text():
             if not (binary := os.environ.get("SQUALL_NEWER_NATS")):
                 self.skipTest("SQUALL_NEWER_NATS does not name a binary of NATS 2.15")
-            options = yaml.safe_load(path.read_text())["cluster"]["kind"].partition(":")[2]
-            newer = ["--kind", f"nats:{binary} {options}".rstrip()]
+            newer = ["--kind", f"nats:{binary}" + NEWER_OPTIONS.get(path.stem, "")]
         name = str(path.relative_to(SERVERS))
         if "known_bug" in path.read_text():
             self.squall(FAIL, "run", "--simulate", path, *newer, says=SIGNS[name])

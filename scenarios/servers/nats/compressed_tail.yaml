@@ -7,7 +7,7 @@ name: nats compressed tail
 description: After a kill, a server appends plain records to a compressed block, and can no longer read it.
 tags: [nats, known_bug, needs_newer_version, crash]
 scaled_by: 1
-cluster: {kind: "nats:SYNC=always COMPRESSION=s2", nodes: 3, election_timeout: {min: 3s, max: 6s}}
+cluster: {kind: nats, nodes: 3, election_timeout: {min: 3s, max: 6s}}
 workload: {type: queue, clients: 3, rate: 3, keys: 1, ttl: 6s, request_timeout: 3s, give_up_after: 6s}
 steps:
   - sleep: 10s
