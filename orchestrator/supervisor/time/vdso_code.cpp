@@ -174,9 +174,15 @@ squall_vdso_getcpu:
   xor %eax, %eax
   ret
 
-  # ENOSYS, after which the C library makes the system call.
+  # A runtime first queries the parameters, with a state size of -1. After ENOSYS it makes the
+  # syscall itself. A preloaded driver has queried before the patch, so it keeps calling this.
 squall_vdso_getrandom:
   mov $-38, %rax
+  cmp $-1, %r8
+  je 1f
+  mov $318, %eax
+  syscall
+1:
   ret
 
   # The end of runtime.cputicks, which returns its result on the stack.
