@@ -26,6 +26,7 @@ SIGNS = {
     "nats/double_swap.yaml": "fail linearizable",
     "nats/failed_write.yaml": "fail watch.* Watchers disagree",
     "nats/flipped_bit.yaml": r"^(?=.*fail acknowledged_writes_survive).*\.blk` has bit \d of byte",
+    "nats/overlapping_changes.yaml": "fail configuration_changes.too_early",
     "nats/power_loss.yaml": "fail acknowledged_writes_survive.lost_write.* That is documented",
     "nats/slow_rollback.yaml": "fail liveness.unavailable",
     "nats/stale_direct_read.yaml": "fail no_stale_read.* Stale read",
