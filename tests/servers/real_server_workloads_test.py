@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """The workloads and promises of the shipped kinds, against the real servers."""
+import json
+import os
 import subprocess
 
 from kit import PASS, SQUALL, Case, needs_namespaces
-from server_kit import SERVERS
+from server_kit import SERVERS, ClockCase, ToyCase
 
 SERVED = ("mark: start, repeat: {duration: 20s, required: true, steps: [{sleep: 50ms}], "
           "until: {acknowledged: {by: all, since: start, at_least: 60}}}")
@@ -23,6 +25,40 @@ class Workloads(Case):
 
     def test_ovsdb(self):
         self.serves("ovsdb", "set", "transactions")
+
+
+class Queues(ClockCase, ToyCase):
+    def confirmed_changes(self, kind, **administration):
+        load = {"type": "queue", "clients": 3, "rate": 30, "keys": 2, "ttl": "6s",
+                "request_timeout": "3s", "give_up_after": "6s", "administration": administration}
+        rest = (f"workload: {json.dumps(load)}\npromises: kind\nscaled_by: 1\nseed: 1\n"
+                "finish: {timeout: 2m}\ntime_limit: 10m")
+        self.squall(PASS, "run", "--simulate", self.scenario(
+            kind, "sleep: 30s", rest, "election_timeout: {min: 3s, max: 6s}, nodes: 3"))
+        self.assertIn("queue", self.checks("pass"))
+        pending, confirmed = {}, set()
+        for line in map(json.loads, self.text_of("history.jsonl").splitlines()):
+            if line.get("op") == "administer" and line["event"] == "invoke":
+                pending[line["client"]] = json.loads(line["value"])["change"]
+            elif line.get("op") == "administer" and line["event"] == "ok":
+                confirmed.add(pending[line["client"]])
+        return confirmed
+
+    def test_messages_are_removed(self):
+        for kind in "nats", "redis-sentinel":
+            with self.subTest(kind):
+                self.assertEqual(self.confirmed_changes(kind, trim=5, purge=3, delete=2),
+                                 {"trim", "purge", "delete"})
+
+    def test_nats_scales(self):
+        self.assertEqual(self.confirmed_changes("nats", scale=2), {"scale"})
+
+    def test_nats_removes_a_peer_and_adds_it_back(self):
+        # NATS 2.9 fails this: see nats/overlapping_changes.yaml.
+        if not (binary := os.environ.get("SQUALL_NEWER_NATS")):
+            self.skipTest("SQUALL_NEWER_NATS does not name a binary of NATS 2.15")
+        self.assertEqual(self.confirmed_changes(json.dumps(f"nats:{binary}"), remove_peer=5),
+                         {"remove_peer", "add_peer"})
 
 
 @needs_namespaces
