@@ -99,9 +99,9 @@ class MoreWire(WireCase):
 
 
 class ExternalDecoder(WireCase):
-    def decoded_by(self, code):
+    def decoded_by(self, code, **wire):
         self.write("decoder.py", code)
-        return self.rewired("ovsdb", port=6644, decoder=[*PYTHON, "{here}/decoder.py"])
+        return self.rewired("ovsdb", port=6644, decoder=[*PYTHON, "{here}/decoder.py"], **wire)
 
     def test_the_decoder_of_the_manual(self):
         code = re.search(r"(?s)```python\n(.*?)```", CHAPTER)[1]
@@ -111,6 +111,23 @@ class ExternalDecoder(WireCase):
         self.squall(PASS, *bug, self.decoded_by(code.replace('success=a["result"] == "OK",', "")))
         self.assertLessEqual({"acknowledged_when_durable", "commit_safety"},
                              self.checks("not_applicable").keys())
+
+    def test_each_group_is_judged_on_its_own(self):
+        def with_twin(group, salt):
+            """Each message is repeated in `group`, with other entries at the same indexes."""
+            code = re.search(r"(?s)```python\n(.*?)```", CHAPTER)[1]
+            return self.decoded_by(f"""def emit(message):
+    print(json.dumps(message | dict(group="main")))
+    for entry in message.get("entries", []):
+        entry["digest"] += str({salt})
+    print(json.dumps(message | dict(group="{group}")))
+""" + re.sub(r"print\(json.dumps(.*)\)", r"emit\1", code), main_group="ma*")
+
+        self.passes_all(with_twin("other", "0"), "--simulate")
+        # The entries conflict within the main group, and then only within the other one.
+        for twin in ("main", "0"), ("other", "rpc['params'][0]['to']"):
+            self.simulate(FAIL, with_twin(*twin), "sleep: 1s", LOAD)
+            self.assertIn("log_matching", self.checks("fail"))
 
     def test_a_broken_decoder_is_named(self):
         for code, says in [("input(); 1 / 0", "decoder ended with exit code 1.*ZeroDivision"),
