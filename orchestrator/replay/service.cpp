@@ -54,6 +54,10 @@ Service::Open* Service::open_of(const std::string& client) {
 void Service::on_operation(const evidence::Operation& event) {
   using Phase = evidence::Operation::Phase;
   constexpr std::chrono::milliseconds kConflictWindow{250};
+  if (event.op == node::OpKind::administer && event.phase == Phase::invoke) {
+    const auto asked = node::request_fields(event.op, event.value);
+    if (asked && node::resizes(asked->change)) resized_queues_.insert(event.key);
+  }
   if (!node::shows_service(event.op)) return;
   Open* const open = open_of(event.client);
   if (open == nullptr) return;
@@ -69,6 +73,7 @@ void Service::on_operation(const evidence::Operation& event) {
   Series& series = series_.at(open->requests);
   Request request{
       {*since, event.at}, {}, open->has_clerk ? 0 : event.attempts, event.node, event.where};
+  request.may_need_any_node = node::is_of_queue(event.op) && resized_queues_.contains(event.key);
   if (event.phase == Phase::ok) {
     request.served_until = series.served_at = event.at;
   } else if (event.error == node::ClientError::malformed) {
@@ -119,6 +124,7 @@ std::optional<Interval> Service::time_in_vain(const Request& request,
   const Interval waited{request.from, request.to};
   if (!question.blamed) return waited;
   const bool blames_all = question.blamed->size() >= nodes_;
+  if (request.may_need_any_node && !blames_all) return std::nullopt;
   const raft::Duration length = request.to - request.from;
   // A few attempts are the normal way to the leader.
   if (request.served_until && request.attempts <= 2 * nodes_ && length <= question.max_pause)

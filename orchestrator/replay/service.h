@@ -11,6 +11,7 @@
 #include <array>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -60,6 +61,7 @@ class Service {
     std::uint64_t attempts = 1;  // 0: the kind's own clerk has retried, unseen
     raft::NodeId node{};         // of the latest attempt; 0: the outcome holds for all nodes
     evidence::Where where{};
+    bool may_need_any_node = false;  // so its failure proves nothing about a majority
   };
   // The two come from different files. Each is in the order of the requests' ends.
   struct Series {
@@ -84,6 +86,8 @@ class Service {
   std::vector<Open> open_;
   std::map<std::string, std::size_t> places_;  // in `open_`, if the measure is precise
   std::array<Series, 3> series_;
+  // A majority of the nodes need not have a majority of such a queue's replicas.
+  std::set<std::string> resized_queues_;
 };
 
 }  // namespace replay

@@ -37,6 +37,7 @@ class ServiceIntervals : public testing::Test {
     event.client = "c1";
     event.op = kind;
     event.node = {1};
+    event.key = "q1";
     if (kind == OpKind::txn)
       event.value = node::text_of(kind, node::RequestFields{.txn = {{true, "k", "v"}}});
     event.at = at(from);
@@ -44,6 +45,13 @@ class ServiceIntervals : public testing::Test {
     event.at = at(to);
     event.phase = error ? Phase::fail : Phase::ok;
     event.error = error;
+    service_.on_operation(event);
+  }
+  void administer(const std::string& queue, node::QueueChange change) {
+    evidence::Operation event;
+    event.op = OpKind::administer;
+    event.key = queue;
+    event.value = node::text_of(event.op, node::RequestFields{.count = 2, .change = change});
     service_.on_operation(event);
   }
   void refuse_each_second(int from, int to, OpKind kind = OpKind::put,
@@ -84,6 +92,21 @@ TEST_F(ServiceIntervals, count_aborted_transactions_but_no_refused_cas) {
   refuse_each_second(1, 9, OpKind::cas, ClientError::mismatch);
   refuse_each_second(10, 19, OpKind::txn, ClientError::mismatch);
   EXPECT_EQ(outages(Service::kWrites), (Seconds{{10, 19}}));
+}
+
+TEST_F(ServiceIntervals, of_a_resized_queue_blame_only_the_whole_cluster) {
+  administer("q1", node::QueueChange::purge);
+  administer("q2", node::QueueChange::scale);
+  refuse_each_second(1, 5, OpKind::publish);
+  administer("q1", node::QueueChange::scale);
+  refuse_each_second(11, 15, OpKind::publish);
+  EXPECT_EQ(outages(Service::kWrites), (Seconds{{1, 5}, {11, 15}}));
+  EXPECT_EQ(outages(Service::kWrites, {{1}, {2}}), (Seconds{{1, 5}}));
+
+  // The majority still owes its answers to the probes.
+  for (int second = 31; second <= 35; ++second)
+    fault(second + 1, evidence::ServiceProbed{false, at(second), false});
+  EXPECT_EQ(outages(Service::kWrites, {{1}, {2}}), (Seconds{{1, 5}, {31, 35}}));
 }
 
 TEST_F(ServiceIntervals, blame_a_majority_only_when_it_was_asked) {
