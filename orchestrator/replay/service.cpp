@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
 #include "node/protocol/requests.h"
 
@@ -51,13 +52,35 @@ Service::Open* Service::open_of(const std::string& client) {
   return &open_[place];
 }
 
+void Service::on_administration(const evidence::Operation& event) {
+  using Phase = evidence::Operation::Phase;
+  Queue& queue = queues_[event.key];
+  if (event.phase == Phase::invoke) {
+    const auto asked = node::request_fields(event.op, event.value);
+    queue.is_being_resized = asked && node::resizes(asked->change);
+    queue.is_being_deleted = asked && asked->change == node::QueueChange::remove;
+    return;
+  }
+  const bool is_confirmed = event.phase == Phase::ok;
+  if (std::exchange(queue.is_being_deleted, false) && is_confirmed) queue.was_resized = false;
+  if (!std::exchange(queue.is_being_resized, false) || event.phase == Phase::fail) return;
+  queue.was_resized = true;
+  if (!is_confirmed) queue.may_resize_later = true;
+}
+
+// A majority of the nodes need not have a quorum of such a queue. That holds even if it has all its
+// replicas again, since a new replica may get its vote only after it has caught up.
+bool Service::may_be_resized(const std::string& queue) const {
+  const auto found = queues_.find(queue);
+  if (found == queues_.end()) return false;
+  const Queue& known = found->second;
+  return known.is_being_resized || known.was_resized || known.may_resize_later;
+}
+
 void Service::on_operation(const evidence::Operation& event) {
   using Phase = evidence::Operation::Phase;
   constexpr std::chrono::milliseconds kConflictWindow{250};
-  if (event.op == node::OpKind::administer && event.phase == Phase::invoke) {
-    const auto asked = node::request_fields(event.op, event.value);
-    if (asked && node::resizes(asked->change)) resized_queues_.insert(event.key);
-  }
+  if (event.op == node::OpKind::administer) on_administration(event);
   if (!node::shows_service(event.op)) return;
   Open* const open = open_of(event.client);
   if (open == nullptr) return;
@@ -73,7 +96,7 @@ void Service::on_operation(const evidence::Operation& event) {
   Series& series = series_.at(open->requests);
   Request request{
       {*since, event.at}, {}, open->has_clerk ? 0 : event.attempts, event.node, event.where};
-  request.may_need_any_node = node::is_of_queue(event.op) && resized_queues_.contains(event.key);
+  request.may_need_any_node = node::is_of_queue(event.op) && may_be_resized(event.key);
   if (event.phase == Phase::ok) {
     request.served_until = series.served_at = event.at;
   } else if (event.error == node::ClientError::malformed) {
@@ -180,6 +203,14 @@ std::optional<raft::Time> Service::last_success(Requests requests, raft::Time by
       if (request.to <= by) last = std::max(last, request.served_until);
   }
   return last;
+}
+
+std::size_t Service::failures_of_resized_queues(Interval within) const {
+  const std::vector<Request>& writes = series_[kWrites].of_clients;
+  return static_cast<std::size_t>(
+      std::count_if(std::ranges::lower_bound(writes, within.from, {}, &Request::to),
+                    std::ranges::upper_bound(writes, within.to, {}, &Request::to),
+                    [](const Request& one) { return one.may_need_any_node && !one.served_until; }));
 }
 
 bool Service::was_overloaded(Requests requests, Interval within) const {

@@ -11,7 +11,6 @@
 #include <array>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -52,6 +51,8 @@ class Service {
   // Whether answers kept coming later than their clients would wait: the cluster was slow, but not
   // down.
   bool was_overloaded(Requests requests, Interval within) const;
+  // The failed requests to resized queues, for which `outages` blames only the whole cluster.
+  std::size_t failures_of_resized_queues(Interval within) const;
   bool has_clients() const { return !open_.empty(); }
 
  private:
@@ -75,8 +76,17 @@ class Service {
     Requests requests = kWrites;
     bool has_clerk = false;
   };
+  // Only one client at a time administers a queue.
+  struct Queue {
+    bool is_being_resized = false;
+    bool is_being_deleted = false;
+    bool was_resized = false;       // since its creation
+    bool may_resize_later = false;  // by a request that got no answer
+  };
 
   Open* open_of(const std::string& client);
+  void on_administration(const evidence::Operation& event);
+  bool may_be_resized(const std::string& queue) const;
   void add(std::vector<Request>& all, const Request& request) const;
   std::optional<Interval> time_in_vain(const Request& request, const Question& question) const;
 
@@ -86,8 +96,7 @@ class Service {
   std::vector<Open> open_;
   std::map<std::string, std::size_t> places_;  // in `open_`, if the measure is precise
   std::array<Series, 3> series_;
-  // A majority of the nodes need not have a majority of such a queue's replicas.
-  std::set<std::string> resized_queues_;
+  std::map<std::string, Queue> queues_;
 };
 
 }  // namespace replay

@@ -57,10 +57,14 @@ class AnswersCome final : public Check {
       report(std::move(violation));
     const raft::Time until = suspend_where_unsound();
     raft::Duration degraded{};
+    std::size_t excused = 0;
     for (Obligation owed : obligations_in(run())) {
       owed.to = std::min(owed.to, until);
       if (owed.to <= owed.from) continue;
-      if (!owed.is_of_all) degraded = std::max(degraded, owed.to - owed.from);
+      if (!owed.is_of_all) {
+        degraded = std::max(degraded, owed.to - owed.from);
+        excused += run().service().failures_of_resized_queues(owed);
+      }
       judge_elections(owed);
       judge_service(owed);
     }
@@ -69,7 +73,8 @@ class AnswersCome final : public Check {
     return having_seen(
         fmt::format("while service was owed, clients waited at most {:.1f} s of the {:.1f} s "
                     "allowed; a majority owed it for up to {:.1f} s",
-                    in_seconds(longest_), in_seconds(patience()), in_seconds(degraded)));
+                    in_seconds(longest_), in_seconds(patience()), in_seconds(degraded)) +
+        (excused == 0 ? "" : ", in which failed requests to resized queues were not judged"));
   }
 
   // A server that was slow to serve after its first start may be as slow after each other one.

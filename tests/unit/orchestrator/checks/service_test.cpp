@@ -47,11 +47,16 @@ class ServiceIntervals : public testing::Test {
     event.error = error;
     service_.on_operation(event);
   }
-  void administer(const std::string& queue, node::QueueChange change) {
+  void administer(const std::string& queue, node::QueueChange change,
+                  std::optional<Phase> outcome = Phase::ok) {
     evidence::Operation event;
     event.op = OpKind::administer;
     event.key = queue;
     event.value = node::text_of(event.op, node::RequestFields{.count = 2, .change = change});
+    service_.on_operation(event);
+    if (!outcome) return;
+    event.phase = *outcome;
+    event.value.clear();
     service_.on_operation(event);
   }
   void refuse_each_second(int from, int to, OpKind kind = OpKind::put,
@@ -66,6 +71,9 @@ class ServiceIntervals : public testing::Test {
          service_.outages(requests, {{at(0), at(100)}, 2s, std::move(blamed)}))
       if (one.length() > 0s) found.emplace_back((one.from - at(0)) / 1s, (one.to - at(0)) / 1s);
     return found;
+  }
+  std::size_t excused(int from, int to) const {
+    return service_.failures_of_resized_queues({at(from), at(to)});
   }
 
  private:
@@ -107,6 +115,28 @@ TEST_F(ServiceIntervals, of_a_resized_queue_blame_only_the_whole_cluster) {
   for (int second = 31; second <= 35; ++second)
     fault(second + 1, evidence::ServiceProbed{false, at(second), false});
   EXPECT_EQ(outages(Service::kWrites, {{1}, {2}}), (Seconds{{1, 5}, {31, 35}}));
+}
+
+TEST_F(ServiceIntervals, blame_a_majority_for_a_queue_that_has_its_first_size_for_certain) {
+  int second = 0;
+  const auto is_blamed_after = [&](node::QueueChange change, std::optional<Phase> outcome) {
+    second += 10;
+    const std::size_t before = outages(Service::kWrites, {{1}, {2}}).size();
+    administer("q1", change, outcome);
+    refuse_each_second(second, second + 1, OpKind::publish);
+    const bool is_blamed = outages(Service::kWrites, {{1}, {2}}).size() > before;
+    EXPECT_EQ(excused(second, second + 5), is_blamed ? 0U : 2U);
+    return is_blamed;
+  };
+  EXPECT_TRUE(is_blamed_after(node::QueueChange::scale, Phase::fail));
+  EXPECT_FALSE(is_blamed_after(node::QueueChange::remove_peer, Phase::ok));
+  EXPECT_FALSE(is_blamed_after(node::QueueChange::scale, Phase::fail));
+  EXPECT_FALSE(is_blamed_after(node::QueueChange::remove, Phase::fail));
+  EXPECT_TRUE(is_blamed_after(node::QueueChange::remove, Phase::ok));
+  EXPECT_FALSE(is_blamed_after(node::QueueChange::scale, std::nullopt));
+  // A request without an answer may still resize the next queue of that name.
+  EXPECT_FALSE(is_blamed_after(node::QueueChange::scale, Phase::info));
+  EXPECT_FALSE(is_blamed_after(node::QueueChange::remove, Phase::ok));
 }
 
 TEST_F(ServiceIntervals, blame_a_majority_only_when_it_was_asked) {
