@@ -204,12 +204,13 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 
 # Lowers the optimization of a release build, to compile faster.
-# g++ 13 and later refuse the precompiled header of -O2 without the flags that -O2 implies on x86.
+# g++ 13 and later refuse the precompiled header of -O2 without the flag that -O2 implies on x86.
+# Only -fno-expensive-optimizations keeps -O2 from implying -mvzeroupper as well.
 include(CheckCXXCompilerFlag)
 check_cxx_compiler_flag(-munroll-only-small-loops SQUALL_HAS_SMALL_UNROLL)
 function(squall_optimize flags)
   if(SQUALL_HAS_SMALL_UNROLL)
-    list(APPEND flags -munroll-only-small-loops -mvzeroupper)
+    list(APPEND flags -munroll-only-small-loops)
   endif()
   foreach(target ${ARGN})
     target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:${flags}>"
