@@ -88,8 +88,23 @@ SIXTH_COMMANDS = FIFTH_COMMANDS + [
     *((f"{command} --json 7542ff7/runs/{name}/*", PASS)
       for command in ("logs --messages", "report") for name in SIXTH_RUNS),
 ]
+# The same for the seventh release.
+SEVENTH_RUNS = {
+    "queue_passing": ("queues/failover.yaml --kind toy/toy.yaml", PASS),
+    "queue_failing": ("queues/failover.yaml --kind toy/toy.yaml:PLANT=queue_loses", FAIL),
+    "queue_administered": ("queues/administration.yaml --kind toy/toy.yaml", PASS),
+    "groups": ("queues/groups.yaml", PASS),
+    "suspended": ("ledger/suspended.yaml", PASS),
+    "probes": ("ledger/probes.yaml --kind toy/toy.yaml", PASS),
+}
+SEVENTH_COMMANDS = SIXTH_COMMANDS + [
+    *((f"check --json d921395/runs/{name}/*", run[-1]) for name, run in SEVENTH_RUNS.items()),
+    *((f"{command} --json d921395/runs/{name}/*", PASS)
+      for command in ("logs --messages", "report") for name in SEVENTH_RUNS),
+]
 COMMANDS = {"352fe76": FIRST_COMMANDS, "158627f": SECOND_COMMANDS, "6794225": THIRD_COMMANDS,
-            "8042863": FOURTH_COMMANDS, "9c9e08b": FIFTH_COMMANDS, "7542ff7": SIXTH_COMMANDS}
+            "8042863": FOURTH_COMMANDS, "9c9e08b": FIFTH_COMMANDS, "7542ff7": SIXTH_COMMANDS,
+            "d921395": SEVENTH_COMMANDS}
 
 
 def call(squall: str, folder: pathlib.Path, words: str) -> "subprocess.CompletedProcess[str]":

@@ -9,7 +9,7 @@ import subprocess
 import interface
 from interface import FAIL, PASS
 from kit import needs_namespaces
-from stored import FIFTH, FOURTH, HERE, RELEASES, ROOT, SECOND, SIXTH, SQUALL, THIRD, Case
+from stored import FIFTH, FOURTH, HERE, RELEASES, ROOT, SECOND, SEVENTH, SIXTH, SQUALL, THIRD, Case
 
 COMPILE_C = [os.environ.get("CXX", "c++"), "-x", "c"]
 CRASH = """version: 1
@@ -118,10 +118,19 @@ class Kinds(Case):
                    ("dqlite", "etcd", "nats", "ovsdb", "redis-sentinel", "zookeeper")]
         for kind in ("toy/toy.yaml", *shipped):
             self.squall(PASS, f"validate {FOURTH}/{kind} {FIFTH}/{kind} {SIXTH}/{kind}")
+        seventh = [file for file in self.folder.glob(f"{SEVENTH}/adapters/*/*.yaml")
+                   if file.parent.name != "traces"]  # which holds no kind
+        self.assertEqual(len(seventh), 11)
+        for file in (self.folder / SEVENTH / "toy/toy.yaml", *seventh):
+            self.squall(PASS, f"validate {self.name_of(file)}")
         for kind, promise in [("toy/toy.yaml:PROMISE=snapshot_isolation", "snapshot_isolation"),
                               ("adapters/etcd/etcd.yaml:READS=serializable", "read_set"),
                               ("adapters/zookeeper/zookeeper.yaml", "at_most_once")]:
             self.assertRegex(self.squall(PASS, f"kinds {FOURTH}/{kind}"), f"promises .*{promise}")
+        for kind in ("toy/toy.yaml:BROKER=yes", "adapters/nats/nats.yaml"):
+            self.assertRegex(self.squall(PASS, f"kinds {SEVENTH}/{kind}"), "workloads .*queue")
+        self.squall(PASS, f"validate --kind {SEVENTH}/toy/toy.yaml "
+                          f"{SEVENTH}/queues/administration.yaml")
 
     def test_the_header_keeps_its_constants_and_its_layout(self):
         old = self.folder / SECOND / "kind"

@@ -144,6 +144,14 @@ def record_wire_and_tests(work: pathlib.Path, checkout: pathlib.Path, stored: pa
                                for name, (words, exit_code) in interface.SIXTH_RUNS.items()])
 
 
+def record_queues_and_ledger(work: pathlib.Path, stored: pathlib.Path) -> None:
+    for folder in ("queues", "ledger"):
+        shutil.copytree(HERE / folder, work / folder)
+        shutil.copytree(HERE / folder, stored / folder)
+    record_runs(work, stored, [(name, f"--simulate {words}", exit_code)
+                               for name, (words, exit_code) in interface.SEVENTH_RUNS.items()])
+
+
 def without_owner(member: tarfile.TarInfo) -> tarfile.TarInfo:
     member.uid = member.gid = member.mtime = 0
     member.uname = member.gname = ""
@@ -187,6 +195,8 @@ def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
         record_operations(work, checkout, stored)
     if (checkout / "docs/wire.md").is_file():
         record_wire_and_tests(work, checkout, stored)
+    if (checkout / "tests/servers/toy/queue_plants.py").is_file():
+        record_queues_and_ledger(work, stored)
     pack(stored, out / "stored.tar.xz", [checkout, HERE, pathlib.Path.home() / ".cache"])
 
     for earlier in set(interface.COMMANDS) - {release}:  # some commands read their runs

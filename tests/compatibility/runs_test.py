@@ -8,8 +8,10 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from interface import FAIL, OPERATED_RUNS, PASS, SIXTH_RUNS, UNKNOWN, USAGE, WORKLOAD_RUNS
-from stored import FIFTH, FIRST, FOURTH, HERE, RELEASES, SECOND, SIXTH, SQUALL, THIRD, Case
+from interface import (FAIL, OPERATED_RUNS, PASS, SEVENTH_RUNS, SIXTH_RUNS, UNKNOWN, USAGE,
+                       WORKLOAD_RUNS)
+from stored import (FIFTH, FIRST, FOURTH, HERE, RELEASES, SECOND, SEVENTH, SIXTH, SQUALL, THIRD,
+                    Case)
 
 EXIT_CODES = {"passing": PASS, "failing": FAIL, "on_processes": PASS, "backlog": PASS}
 SINCE_THIRD = {"server_passing": PASS, "server_failing": FAIL, "disks": PASS,
@@ -175,6 +177,8 @@ class OtherKindsAndDisks(Case):
 
 
 class Workloads(Case):
+    releases = [FOURTH, FIFTH]
+
     def test_check_gives_the_stored_verdicts_and_amounts(self):
         def summary(result):
             return {check["name"]: (check["verdict"] == "fail",
@@ -218,26 +222,51 @@ class Workloads(Case):
 
 
 class WireTestsAndResources(Case):
+    """Also the queues, groups, probes and ledgers of the seventh release."""
+
+    releases = [SIXTH, SEVENTH]
+
+    def runs_of(self, release, table):
+        return [(self.run_of(release, name), exit_code) for name, (*_, exit_code) in table.items()]
+
     def test_check_gives_the_stored_verdicts_and_rules(self):
-        for name, (*_, exit_code) in {**SIXTH_RUNS, **WORKLOAD_RUNS, **OPERATED_RUNS}.items():
-            with self.subTest(name):
-                run = self.run_of(SIXTH, name)
+        earlier = {**SIXTH_RUNS, **WORKLOAD_RUNS, **OPERATED_RUNS}
+        for run, exit_code in (self.runs_of(SIXTH, earlier) +
+                               self.runs_of(SEVENTH, {**SEVENTH_RUNS, **earlier})):
+            with self.subTest(run=self.name_of(run)):
                 stored = result_of(run)
                 now = json.loads(self.squall(exit_code, f"check --json {self.name_of(run)}"))
                 self.assertLessEqual(verdicts(stored).items(), verdicts(now).items())
                 self.assertEqual((rules(now), now["numbers"]), (rules(stored), stored["numbers"]))
 
+    def test_check_gives_the_stored_ledger(self):
+        """A later release may add rules."""
+        states = set()
+        for run, exit_code in self.runs_of(SEVENTH, SEVENTH_RUNS):
+            with self.subTest(run=self.name_of(run)):
+                now = json.loads(self.squall(exit_code, f"check --json {self.name_of(run)}"))
+                entries = {entry["rule"]: entry for entry in now["ledger"]}
+                for entry in result_of(run)["ledger"]:
+                    self.assertEqual(entries.get(entry["rule"]), entry)
+                    states.add(entry["state"])
+        self.assertEqual(states, {"judged", "not_applicable", "suspended"})
+
     def test_logs_and_report_read_every_line(self):
-        for name in SIXTH_RUNS:
-            run = self.run_of(SIXTH, name)
+        for name, file, texts in [
+                ("queue_administered", "history.jsonl", ["trim", "purge", "delete"]),
+                ("groups", "nodes/n1.jsonl", ['"group":"_meta_"', '"group":"S-', '"group":"C-']),
+                ("probes", "faults.jsonl", ['"served":true', '"served":false', "answered_late"])]:
+            for text in texts:
+                self.assertIn(text, (self.run_of(SEVENTH, name) / file).read_text())
+        for run, _ in self.runs_of(SIXTH, SIXTH_RUNS) + self.runs_of(SEVENTH, SEVENTH_RUNS):
             text = self.squall(PASS, f"logs --json --messages {self.name_of(run)}")
             printed = {(line["file"], line["line"]): line.get("evidence")
                        for line in map(json.loads, text.splitlines())}
-            for file in (run / "faults.jsonl", *run.glob("nodes/n*.jsonl")):
+            for file in (run / "faults.jsonl", run / "history.jsonl", *run.glob("nodes/n*.jsonl")):
                 for number, line in enumerate(file.read_text().splitlines(), 1):
                     place, event = (str(file.relative_to(run)), number), json.loads(line)
                     if event["event"] != "wire_totals":  # counters, which `logs` does not print
-                        self.assertEqual(printed.get(place), event, (name, place))
+                        self.assertEqual(printed.get(place), event, (self.name_of(run), place))
             data = json.loads(self.squall(PASS, f"report --json {self.name_of(run)}"))
             self.assertEqual((data["result"], data["damage"]), (result_of(run), []))
 
@@ -249,6 +278,8 @@ class WireTestsAndResources(Case):
 
 
 class Damaged(Case):
+    releases = [FIRST, SECOND]
+
     def today(self):
         shutil.copy(HERE / "scenarios/faults.yaml", self.folder)
         self.squall(PASS, "run --simulate faults.yaml")

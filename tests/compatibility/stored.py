@@ -12,17 +12,19 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 SQUALL = os.path.abspath(os.environ.get("SQUALL", ROOT / "build/bin/squall"))
 RELEASES = list(interface.COMMANDS)
-FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH = RELEASES[:6]
+FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH = RELEASES[:7]
 
 
 class Case(unittest.TestCase):
-    """The working folder has a folder for each release."""
+    """The working folder has a folder for each of `releases`."""
+
+    releases = RELEASES  # unpacking them is most of the time of a short case
 
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
-        for release in RELEASES:
+        for release in self.releases:
             with tarfile.open(HERE / release / "stored.tar.xz") as archive:
                 archive.extractall(self.folder / release)
 
