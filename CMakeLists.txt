@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 cmake_minimum_required(VERSION 3.25)
-project(squall VERSION 0.3.0 DESCRIPTION "A cluster testbed for Raft" LANGUAGES CXX)
+project(squall VERSION 0.4.0 DESCRIPTION "A cluster testbed for Raft" LANGUAGES CXX)
 
 option(SQUALL_TESTS "build the tests" ON)
 option(CMAKE_COMPILE_WARNING_AS_ERROR "warnings are errors, as in the presets dev and release" OFF)
@@ -79,6 +79,7 @@ pkg_check_modules(HTTPLIB QUIET cpp-httplib)  # Debian compiles it; Fedora has t
 pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
 pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
 pkg_check_modules(MNL REQUIRED IMPORTED_TARGET libmnl)
+pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 find_library(ZYDIS_LIBRARY Zydis REQUIRED)
 add_library(zydis INTERFACE)
 target_link_libraries(zydis INTERFACE ${ZYDIS_LIBRARY})

@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-# `cmake --install build` installs the three programs, their man page and completions, the
+# `cmake --install build` installs the four programs, their man page and completions, the
 # scenarios and the docs. `cpack --config build/CPackConfig.cmake` makes a Debian package of them.
 include(GNUInstallDirs)
 set(generated ${PROJECT_BINARY_DIR}/packaging)
 file(MAKE_DIRECTORY ${generated})
 
-# squall starts the squall-node and squall-proxy beside it.
-install(TARGETS squall squall-node squall-proxy RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
+# squall starts the other programs from its own folder.
+install(TARGETS squall squall-node squall-proxy squall-client
+  RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/squall)
 install(FILES ${PROJECT_SOURCE_DIR}/orchestrator/report/logs/lnav.json
   ${PROJECT_SOURCE_DIR}/docs/scenario.schema.json

@@ -17,8 +17,10 @@ node_part(protocol PUBLIC node_encoding node_disk
 node_part(storage PUBLIC node_encoding node_disk proxy_edge)
 node_part(server PUBLIC node_protocol node_storage PRIVATE nlohmann_json::nlohmann_json)
 node_part(decoders PUBLIC node_protocol PRIVATE wire_parsers)
+node_part(rpc PUBLIC node_decoders PRIVATE wire_parsers PkgConfig::NGHTTP2)
+node_part(client PUBLIC node_rpc node_process PRIVATE wire_parsers PkgConfig::NGHTTP2)
 node_part(hosts FOLDERS node/kind
-  PUBLIC node_server node_process node_decoders
+  PUBLIC node_server node_process node_rpc
   PRIVATE Threads::Threads nlohmann_json::nlohmann_json PkgConfig::EXPAT PkgConfig::MNL)
 target_sources(node_hosts PRIVATE adapters/squall/squall_raft.cpp)
 
@@ -28,5 +30,9 @@ squall_library(node_loop FOLDERS node SOURCES disk_thread.cpp loop.cpp
 add_executable(squall-node main.cpp)
 target_link_libraries(squall-node PRIVATE node_loop)
 squall_use_pch(standard_pch squall-node)
+
+add_executable(squall-client client_main.cpp)
+target_link_libraries(squall-client PRIVATE node_client)
+squall_use_pch(standard_pch squall-client)
 
 add_subdirectory(adapters)

@@ -58,7 +58,7 @@ set_source_files_properties(report/html/page.cpp TARGET_DIRECTORY report PROPERT
   COMPILE_DEFINITIONS SQUALL_PAGE="${page}" SKIP_UNITY_BUILD_INCLUSION ON)
 
 squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster inspect supervisor
-  Threads::Threads)
+  node_client Threads::Threads)
 squall_part(debugging PCH model_pch PUBLIC engine inspect PRIVATE cluster)
 
 squall_part(search PCH model_pch PUBLIC engine)
@@ -128,11 +128,11 @@ if(MIMALLOC_LIBRARY AND NOT SQUALL_SANITIZE)
   set_source_files_properties(throwing_new.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endif()
 target_compile_definitions(squall PRIVATE SQUALL_VERSION="${PROJECT_VERSION}")
-add_dependencies(squall ask_for_the_commit squall-node squall-proxy)
+add_dependencies(squall ask_for_the_commit squall-node squall-proxy squall-client)
 
 squall_use_pch(model_pch squall)
-squall_optimize("${SQUALL_COLD}" node_decoders node_hosts policy workloads scenario supervisor
-  inspect run traces report engine debugging search web commands squall)
+squall_optimize("${SQUALL_COLD}" node_decoders node_rpc node_client node_hosts policy workloads
+  scenario supervisor inspect run traces report engine debugging search web commands squall)
 squall_optimize(-O1 history)
 
 # squall looks for the shipped scenarios in ../share/squall, seen from its program.

@@ -39,6 +39,10 @@ class Preamble final : public Decoder {
     }
   }
 
+  void close(Side from, Decoded& out) override {
+    if (!is_other_) inner_->close(from, out);
+  }
+
  private:
   static constexpr std::size_t kHeadBytes = 3;
 
@@ -52,9 +56,11 @@ class Preamble final : public Decoder {
 
 Factory built_in(WireSpec::Protocol protocol) {
   RAFT_ASSERT(protocol != WireSpec::Protocol::none);
-  if (protocol == WireSpec::Protocol::etcd) return etcd;
   if (protocol == WireSpec::Protocol::nats) return nats();
-  return protocol == WireSpec::Protocol::hashicorp ? hashicorp : ovsdb;
+  return [protocol](Link) {
+    if (protocol == WireSpec::Protocol::etcd) return etcd();
+    return protocol == WireSpec::Protocol::hashicorp ? hashicorp() : ovsdb();
+  };
 }
 
 std::unique_ptr<Decoder> behind_preamble(int first_byte, std::unique_ptr<Decoder> inner) {

@@ -23,6 +23,12 @@ inline constexpr std::size_t kMaxNesting = 100;
 // The client is the end that has opened the connection.
 enum Side : std::uint8_t { kClient, kServer };
 
+// A connection, as one of its ends sees it.
+struct Link {
+  raft::NodeId peer{};
+  Side own_side = kClient;
+};
+
 // The rest of the connection cannot be read.
 class Undecodable : public std::runtime_error {
  public:
@@ -33,6 +39,8 @@ struct Decoded {
   std::vector<WireMessage> messages;           // that the bytes have completed
   std::optional<std::uint64_t> snapshot_term;  // if they continue the data of a snapshot
   bool is_other_protocol = false;              // the connection carries no Raft
+  std::string doubt;         // why a message may be missing. The next ones can still be read
+  RpcSpec::Mapping learned;  // for the types of calls that have come for the first time
 };
 
 class Decoder {
@@ -41,13 +49,15 @@ class Decoder {
   // The result must not depend on how the stream is cut into calls. Throws Undecodable, and must
   // not be called again after that.
   virtual void feed(Side from, std::string_view bytes, Decoded& out) = 0;
+  // The side has sent its last byte.
+  virtual void close(Side /*from*/, Decoded& /*out*/) {}
 };
 
 std::unique_ptr<Decoder> etcd();
 std::unique_ptr<Decoder> hashicorp();
 std::unique_ptr<Decoder> ovsdb();
 // Makes the decoders for the connections of one node, which may share what they learn.
-using Factory = std::function<std::unique_ptr<Decoder>()>;
+using Factory = std::function<std::unique_ptr<Decoder>(Link)>;
 Factory nats();
 Factory built_in(WireSpec::Protocol protocol);
 // Recognises TLS, and WireSpec::first_byte. `inner` gets the connections that remain.

@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include <strings.h>
+
 #include "node/decoders/decoder.h"
 
 namespace node::decoders {
@@ -35,7 +37,8 @@ http_parser_settings HttpStream::callbacks() {
   all.on_header_value = [](http_parser* parser, const char* text, std::size_t size) {
     HttpStream& self = stream_of(parser);
     self.is_in_value_ = true;
-    if (self.name_ == self.watched_header_) self.head_.header.append(text, size);
+    if (::strcasecmp(self.name_.c_str(), self.watched_header_.c_str()) == 0)
+      self.head_.header.append(text, size);
     return 0;
   };
   all.on_headers_complete = [](http_parser* parser) {
@@ -55,12 +58,22 @@ http_parser_settings HttpStream::callbacks() {
   return all;
 }
 
-std::vector<HttpStream::Event> HttpStream::feed(std::string_view bytes) {
+void HttpStream::parse(std::string_view bytes) {
   static const http_parser_settings kCallbacks = callbacks();
-  if (bytes.empty()) return {};  // the library would take that for the end of the stream
   parser_.data = this;
   http_parser_execute(&parser_, &kCallbacks, bytes.data(), bytes.size());
+}
+
+std::vector<HttpStream::Event> HttpStream::feed(std::string_view bytes) {
+  if (bytes.empty()) return {};  // the library would take that for the end of the stream
+  parse(bytes);
   if (parser_.http_errno != HPE_OK || parser_.upgrade != 0) throw Undecodable("it is not HTTP/1.1");
+  return std::exchange(events_, {});
+}
+
+// A message that is cut short is no error: its sender may have died.
+std::vector<HttpStream::Event> HttpStream::close() {
+  parse({});
   return std::exchange(events_, {});
 }
 

@@ -23,9 +23,12 @@ class HttpStream {
   HttpStream(http_parser_type type, std::string watched_header);
   // Throws Undecodable.
   std::vector<Event> feed(std::string_view bytes);
+  // The end of the stream, which ends a response that has no length.
+  std::vector<Event> close();
 
  private:
   static http_parser_settings callbacks();
+  void parse(std::string_view bytes);
 
   http_parser parser_{};
   std::string watched_header_;

@@ -115,7 +115,7 @@ class Route final : public Decoder {
 }  // namespace
 
 Factory nats() {
-  return [raft = std::make_shared<NatsRaft>()] { return std::make_unique<Route>(raft); };
+  return [raft = std::make_shared<NatsRaft>()](Link) { return std::make_unique<Route>(raft); };
 }
 
 }  // namespace node::decoders

@@ -7,43 +7,12 @@
 #include <nlohmann/json.hpp>
 
 #include "node/decoders/decoder.h"
+#include "node/decoders/json_splitter.h"
 
 namespace node::decoders {
 namespace {
 
 using Json = nlohmann::json;
-
-// Cuts a stream into its top-level objects, so that the parser reads each only once.
-class ObjectSplitter {
- public:
-  // Takes bytes up to the end of the next object, and returns that. Nothing if they do not end it.
-  std::optional<std::string> take(std::string_view& bytes) {
-    std::size_t used = 0;
-    bool is_whole = false;
-    while (used < bytes.size() && !is_whole)
-      is_whole = ends_object(bytes[used++]);
-    append_bounded(text_, bytes.substr(0, used));
-    bytes.remove_prefix(used);
-    return is_whole ? std::optional(std::exchange(text_, {})) : std::nullopt;
-  }
-
- private:
-  bool ends_object(char c) {
-    if (depth_ == 0 && c != '{' && c != ' ' && c != '\n') throw Undecodable("it is not JSON-RPC");
-    if (std::exchange(is_escaped_, false)) return false;
-    if (c == '"') is_in_string_ = !is_in_string_;
-    is_escaped_ = c == '\\';
-    if (is_in_string_) return false;
-    if ((c == '{' || c == '[') && ++depth_ > kMaxNesting)
-      throw Undecodable("JSON is nested too deeply");
-    return (c == '}' || c == ']') && --depth_ == 0;
-  }
-
-  std::string text_;
-  std::size_t depth_ = 0;
-  bool is_in_string_ = false;
-  bool is_escaped_ = false;
-};
 
 std::uint64_t unsigned_at(const Json& object, const char* key) {
   return object.at(key).get_ref<const Json::number_unsigned_t&>();
@@ -121,7 +90,7 @@ class RaftRpc final : public Decoder {
   }
 
  private:
-  std::array<ObjectSplitter, 2> splitters_;
+  std::array<JsonSplitter, 2> splitters_;
 };
 
 }  // namespace

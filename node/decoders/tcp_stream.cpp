@@ -9,8 +9,7 @@ std::string TcpStream::add(std::uint32_t seq, std::string_view data) {
   // Beyond any window, a segment belongs to an earlier connection between the same ports.
   constexpr std::int32_t kMaxWindow = 32 << 20;
   // Sequence numbers wrap around.
-  const auto ahead =
-      static_cast<std::int32_t>(seq - first_seq_ - static_cast<std::uint32_t>(readable_));
+  const auto ahead = static_cast<std::int32_t>(seq - next_seq());
   if (ahead > kMaxWindow || data.empty()) return {};
   if (std::string& kept = early_[readable_ + ahead]; data.size() > kept.size()) {
     early_bytes_ += data.size() - kept.size();

@@ -14,6 +14,8 @@ class TcpStream {
   explicit TcpStream(std::uint32_t first_seq) : first_seq_(first_seq) {}
 
   std::uint32_t first_seq() const { return first_seq_; }
+  // That of the first byte that is not readable yet.
+  std::uint32_t next_seq() const { return first_seq_ + static_cast<std::uint32_t>(readable_); }
   // Returns the bytes that have become readable. Throws Undecodable if too many wait behind a gap.
   std::string add(std::uint32_t seq, std::string_view data);
 

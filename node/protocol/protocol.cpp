@@ -124,7 +124,10 @@ std::string encode_one(const ResetConnections& reset) {
 }
 
 std::string encode_one(const Join& join) {
-  return Writer("join").field("members", join.members).finish();
+  return Writer("join")
+      .field("members", join.members)
+      .field("if_called_by", join.if_called_by)
+      .finish();
 }
 
 std::string encode_one(const SetProcess& set) {
@@ -368,7 +371,7 @@ ToNode read_to_node(Reader& in) {
   if (type == "reset_connections") {
     return ResetConnections{static_cast<std::uint16_t>(in.number("port", UINT16_MAX))};
   }
-  if (type == "join") return Join{in.nodes("members")};
+  if (type == "join") return Join{in.nodes("members"), in.node_or_none("if_called_by")};
   if (type == "set_process")
     return SetProcess{in.number("id"), in.text("process"),
                       in.one_of("state", ProcessState::killed)};

@@ -3,6 +3,7 @@
 // `speaks: ip`. docs/reference/kinds.md explains them. The texts still have their placeholders.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -67,6 +68,27 @@ struct PlannedExit {
   friend bool operator==(const PlannedExit&, const PlannedExit&) = default;
 };
 
+// A Raft on a common RPC layer (node/rpc/). A survey fills in what the kind file leaves empty.
+struct RpcSpec {
+  // By the type of a message, and then by one of kRoles: where a call has that.
+  using Mapping = std::map<std::string, std::map<std::string, std::string>>;
+  static constexpr std::array<std::string_view, 12> kRoles{
+      "call",       "term",          "log_index", "log_term", "commit_index", "entries",
+      "entry_term", "entry_content", "success",   "pre_vote", "done",         "group"};
+
+  std::string framing{};
+  std::vector<std::string> prefix{};
+  std::string length_counts{};
+  std::string encoding{};
+  std::vector<std::string> proto{};
+  std::map<std::string, std::string> messages{};  // the types of protobuf, by call
+  std::vector<std::string> ignore{};
+  Mapping mapping{};
+  std::string schema{};  // not in the file: what protoc makes of `proto`, in base64
+
+  friend bool operator==(const RpcSpec&, const RpcSpec&) = default;
+};
+
 // How to read the Raft messages in a server's traffic.
 struct WireSpec {
   enum class Protocol : std::uint8_t { none, etcd, hashicorp, ovsdb, nats };
@@ -77,7 +99,9 @@ struct WireSpec {
   int first_byte = -1;  // by which a client chooses Raft, on a port with several protocols
   std::vector<std::string> log_files{};  // patterns
   std::string main_group = "*";          // a pattern for the groups of which scenarios speak
+  RpcSpec rpc{};
 
+  bool uses_rpc() const { return port != 0 && protocol == Protocol::none && decoder.empty(); }
   friend bool operator==(const WireSpec&, const WireSpec&) = default;
 };
 

@@ -55,8 +55,15 @@ LogSynced log_synced(Fields& f) {
 }
 
 WireTotals wire_totals(Fields& f) {
-  return {f.number("decoded"), f.number("undecoded"), f.flag("sees_syncs"), f.flag("built_in"),
-          text_if_any(f, "problem")};
+  WireTotals totals{f.number("decoded"), f.number("undecoded"),     f.flag("sees_syncs"),
+                    f.flag("built_in"),  text_if_any(f, "problem"), text_if_any(f, "why_no_syncs")};
+  if (!f.has("mapping")) return totals;
+  for (json::JsonValue type = f.object("mapping").first(); type; type = type.next()) {
+    for (json::JsonValue role = type.first(); role; role = role.next())
+      totals.mapping[std::string(type.name())][std::string(role.name())] =
+          f.text_of(role, "mapping");
+  }
+  return totals;
 }
 
 }  // namespace evidence

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -201,6 +202,9 @@ struct WireTotals {
   bool sees_syncs = false;
   bool is_built_in = false;  // the decoder
   std::string problem;       // why some bytes of this incarnation were not decoded
+  std::string why_no_syncs{};
+  // As in node::RpcSpec. Each incarnation logs it once, and later what it adds.
+  std::map<std::string, std::map<std::string, std::string>> mapping{};
 };
 struct Stopped {
   Index log_index;

@@ -60,7 +60,7 @@ std::optional<FailedWait> failed_wait_in(const std::filesystem::path& folder) {
         if (finish) {
           wait = {*finish, event.at, "the finish"};
         } else if (is_unmet && steps.contains(expected->number)) {
-          wait = {steps.at(expected->number), event.at, fmt::format("step {}", expected->number),
+          wait = {steps.at(expected->number), event.at, "the failed step",
                   expected->about == About::time};
         } else {
           wait = {raft::Time::min(), event.at, {}};

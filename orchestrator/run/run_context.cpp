@@ -35,7 +35,7 @@ RunContext::RunContext(const scenario::Scenario& scenario)
                       scenario::has_clerks(scenario));
   }
   if (!scenario::offers(scenario, "causes")) probe_.emplace(*this);
-  if (scenario::is_steered_by_wire(scenario)) wire_.emplace(scenario::offers(scenario, "terms"));
+  if (watch_ && watch_->wire) wire_.emplace(scenario::offers(scenario, "terms"));
   if (scenario.tests) tests_.emplace(*this, *scenario.tests, scenario.seed);
   if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
   const bool checks_agreement =

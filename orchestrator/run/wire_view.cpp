@@ -12,7 +12,7 @@ void WireView::Server::enter(raft::Term newer) {
   term = newer;
   role = raft::Role::follower;
   leader = voted_for = {};
-  matched = promised_index = {};
+  matched = promised_index = offered_index = {};
 }
 
 void WireView::Server::on_sent(raft::NodeId self, const node::WireMessage& type,
@@ -36,8 +36,13 @@ void WireView::Server::on_sent(raft::NodeId self, const node::WireMessage& type,
     last_index = std::max(last_index, seen.last_index);
     last_term = std::max(last_term, seen.last_term);
     commit_index = std::max(commit_index, seen.commit_index);
-  } else if (type.answers_leader() && seen.success && seen.last_index > matched) {
-    last_index = matched = seen.last_index;
+  } else if (type.answers_leader() && seen.success) {
+    // A reply without an index most likely answers the latest append.
+    const bool lacks_index =
+        type.type != WireType::heartbeat_reply && seen.last_index == raft::Index{};
+    const raft::Index acknowledged = lacks_index ? offered_index : seen.last_index;
+    if (acknowledged <= matched) return;
+    last_index = matched = acknowledged;
     last_term = offered_term;
   } else if (type.type == WireType::request_vote_reply && seen.success) {
     voted_for = seen.peer;
@@ -52,6 +57,7 @@ void WireView::Server::on_received(const node::WireMessage& type, const node::Wi
   role = raft::Role::follower;
   leader = seen.peer;
   offered_term = std::max(offered_term, seen.last_term);
+  if (seen.last_index != raft::Index{}) offered_index = seen.last_index;
   offered_commit = std::max(offered_commit, type.is_append() ? seen.commit_index : seen.last_index);
 }
 

@@ -45,6 +45,7 @@ class WireView {
     raft::Index matched;         // with the log of this term's leader
     raft::Index promised_index;  // of the last write that it has got in this term
     raft::Term offered_term;     // of the last entry that has reached it
+    raft::Index offered_index;   // of that entry
     raft::Index offered_commit;
     raft::Index commit_index;
     bool driver_says_it_leads = false;

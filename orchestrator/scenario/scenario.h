@@ -384,6 +384,7 @@ struct Scenario {
   enum class HeldTo : std::uint8_t { kind, all };
   std::optional<HeldTo> promises{};
   bool fails_over = false;  // squall has measured a failover of its kinds
+  bool needs_wire = false;  // its kind reports no leader, and its steps need Raft's messages
   Duration time_limit{120'000'000};
   bool deliver_stale = false;  // deliver messages from and to incarnations that have ended
   // Whether network.jsonl has a line for each message, or omits untouched ones after

@@ -11,7 +11,7 @@ using namespace node::decoders;
 // Nothing if the connection is undecodable.
 std::optional<std::vector<node::WireMessage>> decode(fuzz::Input input, std::size_t step) try {
   const auto decoder =
-      behind_preamble(-1, built_in(static_cast<node::WireSpec::Protocol>(1 + input.below(4)))());
+      behind_preamble(-1, built_in(static_cast<node::WireSpec::Protocol>(1 + input.below(4)))({}));
   Decoded out;
   while (!input.empty()) {
     const Side from = input.flag() ? kServer : kClient;

@@ -172,6 +172,10 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   void on_message(const squall_message& message) override {
     pump_.deliver({message.bytes.data, message.bytes.size}, incarnation_of_sender(message), now_);
+    if (!join_if_called_) return;
+    const auto packet = parse_packet({message.bytes.data, message.bytes.size});
+    if (packet && packet->src == join_if_called_->if_called_by && packet->is_from_a_program())
+      on_join({join_if_called_->members});
   }
 
   void on_peer_reset(raft::NodeId peer, proxy::Ports ports) override {
@@ -184,7 +188,12 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   }
 
   void on_join(const Join& join) override {
-    guarded([&] { lifecycle_.join(join.members); });
+    join_if_called_.reset();
+    if (join.if_called_by != raft::NodeId{}) {
+      join_if_called_ = join;
+    } else {
+      guarded([&] { lifecycle_.join(join.members); });
+    }
   }
 
   void on_requests(std::vector<ClientRequest>& requests) override {
@@ -353,6 +362,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   OperatorCommands operator_;
   ClientDriver driver_;
   std::optional<WireLog> wire_;
+  std::optional<Join> join_if_called_;
   std::pair<raft::NodeId, raft::Term> named_leader_;  // the last one in the log
   raft::Configuration named_members_;
   bool has_fresh_members_ = false;  // the driver has named them since the last sample

@@ -8,6 +8,7 @@
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/report/failing_rpcs.h"
 #include "orchestrator/report/server_errors.h"
+#include "orchestrator/report/tracebacks.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
@@ -79,8 +80,9 @@ void explain_verdict(const scenario::Scenario& scenario, bool simulate, Finished
   }
   if ((run.exit_code == kFail || run.exit_code == kUnknown) && !run.folder.empty()) {
     run.stuck += saved_stacks_text({run.folder});
-    for (const std::string& quote : report::server_errors(run.folder))
-      run.stuck += report::indented(quote, 2);
+    for (const auto quotes_of : {report::tracebacks, report::server_errors})
+      for (const std::string& quote : quotes_of(run.folder))
+        run.stuck += report::indented(quote, 2);
     if (const std::string hint = simulate ? certificate_hint(scenario, run.folder) : "";
         !hint.empty())
       run.stuck += report::indented(hint, 2);

@@ -13,6 +13,7 @@
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/server_errors.h"
+#include "orchestrator/report/tracebacks.h"
 
 namespace engine {
 namespace {
@@ -77,7 +78,9 @@ std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
     report::Merge merge(folder, choose_span(run, options, data));
     while (const auto event = merge.next())
       data.add(*event);
-    data.quote(report::server_errors(folder));
+    std::vector<std::string> quotes = report::tracebacks(folder);
+    std::ranges::copy(report::server_errors(folder), std::back_inserter(quotes));
+    data.quote(quotes);
     data.plot(evidence::read_resources(folder));
     all.push_back(data.json(merge.damage()));
   }

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "node/hosts/binary/packets/network_namespace.h"
+#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/supervisor/supervisor.h"
@@ -72,6 +73,10 @@ ResolvedScenario resolve_kinds(scenario::Scenario scenario, bool simulate) {
   resolved.why_not_here = why_not_here(written, simulate);
   if (!resolved.why_not_here.empty()) return resolved;
   prepare_kinds(written);
+  squall::Result<scenario::Scenario> surveyed =
+      with_surveyed_kinds(std::move(resolved.scaled), simulate);
+  resolved.scaled = surveyed ? *std::move(surveyed) : written;
+  if (!surveyed) resolved.why_not_here = surveyed.error();
   resolved.system = system_of(written);
   resolved.provenance = provenance_of(written, simulate);
   resolved.is_reproducible = reproduces(written, simulate);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/topics.h"
 #include "orchestrator/report/terminal.h"
@@ -131,6 +132,8 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
     prepare_kinds(file.scenario);
     compare_with_kept_run(file.path, file.scenario, options.simulate, options.commit,
                           files.size() == 1 ? Replayed::alone : Replayed::among_others);
+    if (const auto surveyed = with_surveyed_kinds(file.scenario, options.simulate); !surveyed)
+      return squall::Error{report::indented(surveyed.error(), 0)};
   }
   return files;
 }

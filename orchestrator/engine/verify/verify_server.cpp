@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "node/rpc/survey.h"
+#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/verify/verify.h"
@@ -41,6 +43,9 @@ struct VerifyStep {
   bool runs_action = false;
 };
 
+// Witness looks for a busy thread between these two.
+constexpr const char* kIdleSteps = "- sleep: 600ms\n- sleep: 200ms";
+
 // A protocol of words or lines may drop a space, or cut a value.
 std::string steps_with_values_of_soak() {
   constexpr std::size_t kMaxValueSize = 16'000;  // in scenarios/soak/servers.yaml
@@ -56,8 +61,8 @@ std::string steps_with_values_of_soak() {
 // The times suit any time scale.
 std::vector<VerifyStep> steps_with_driver() {
   return {
-      {"the nodes get ready, their drivers answer init, and they form a cluster", "",
-       "- sleep: 1ms", "", 0, kForms},
+      {"the nodes get ready, their drivers answer init, and they form a cluster", "", kIdleSteps,
+       "", 0, kForms},
       {"a write is acknowledged, and a read returns it", "read", R"(
 - get: {key: absent, value: "", timeout: 1m}
 - put: {key: k1, value: one, timeout: 1m}
@@ -121,7 +126,8 @@ std::vector<VerifyStep> steps_of_optional_keys() {
 - put: {key: k1, value: one, timeout: 1m}
 - sleep: 2s
 - add: {nodes: leaving, timeout: 1m}
-- get: {key: k1, value: one, at: leaving, timeout: 1m})",
+- wait_for: {leader: stable, timeout: 1m}
+- get: {key: k1, value: one, at: leaving, timeout: 2s, may_fail: true})",
        "Check `left`, `join`, and the driver's answers to `change_members` and `status`. With "
        "`setup_to_join`, the node starts only after `change_members` is answered, so the driver "
        "must answer before the node has joined.",
@@ -134,15 +140,15 @@ std::vector<VerifyStep> steps_of_optional_keys() {
 - {fault: kill, target: all}
 - restart: all
 - sleep: 2s)",
-       "Check `wire`: its `port`, its `log_files`, and the fields that a `decoder` reports. `logs "
-       "--messages` shows them.",
-       kForms | kServes | kRestarts},
+       "Check `wire`: its `port`, and the fields that a `decoder` reports. `logs --messages` shows "
+       "them.",
+       kForms},
   };
 }
 
 // These need no request.
 std::vector<VerifyStep> steps_without_driver() {
-  return {{"the nodes get ready", "", "- sleep: 1ms", "", 0, kForms | kServes},
+  return {{"the nodes get ready", "", kIdleSteps, "", 0, kForms | kServes},
           {"all nodes get ready again after a crash", "",
            "- {fault: kill, target: all}\n- restart: n1\n- restart: all\n- sleep: 3s",
            "If a node does not get ready, `ready` may depend on the others.", kForms, kRestarts}};
@@ -150,6 +156,23 @@ std::vector<VerifyStep> steps_without_driver() {
 
 bool can_read(const scenario::NodeKind& kind) {
   return std::ranges::count(kind.operations, "read") > 0;
+}
+
+std::string_view client_advice_for(const VerifyStep& step) {
+  if (step.shows == kServes) return "Check `value` and `missing` under `read`.";
+  if (step.word == "cas")
+    return "Check `mismatch` under `cas`. If the server has another request for a key that must be "
+           "absent, describe it as `create`. If it has none, leave `cas` out.";
+  if (step.word == "leader") return "Check `leader` under `status`.";
+  if (step.word == "members") return "Check `join`, `add_member`, `remove_member` and `voters`.";
+  if (step.word == "read")
+    return "If the server cannot store spaces or long values as they are, add `value_encoding: "
+           "hex`.";
+  if (step.needs == (kForms | kServes) && step.shows == 0 && step.word.empty() &&
+      !step.needs_supervisor)
+    return "The server is at fault, unless it has a fixed primary: the same requests succeeded "
+           "before the cut. Do the logs show a new leader?";
+  return {};
 }
 
 std::vector<VerifyStep> verify_steps(const scenario::NodeKind& kind) {
@@ -241,25 +264,42 @@ scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::N
   return scenario;
 }
 
-// Each step first starts a cluster, and may fail there. The kind file and the driver do not explain
-// a crash.
-std::string_view advice_for(const VerifyStep& verify_step, const scenario::Scenario& scenario,
-                            const FinishedRun& run, const Witness& witness) {
-  if (run.reason.check == "no_crash") return {};
+// The kind file and the driver explain neither a crash nor a broken rule of Raft. Only its own
+// decoder, or a wrong pattern for its log, can make a correct server seem to break one.
+std::string fault_of_server(const scenario::NodeKind& kind, const FinishedRun& run) {
+  if (run.exit_code != kFail) return {};
+  if (run.reason.check == "no_crash") return "The server is at fault: it has crashed.";
+  if (std::ranges::count(kChecksOfWire, run.reason.check) == 0) return {};
+  const node::WireSpec& wire = kind.server().spec.wire;
+  return fmt::format(
+      "The server is at fault: its messages were decoded, and they break a rule of Raft.{}{}",
+      wire.decoder.empty() ? "" : " That is, if the `decoder` reports them as they are.",
+      wire.log_files.empty() ? "" : " Only the fsyncs of `log_files` count.");
+}
+
+// Each step first starts a cluster, and may fail there.
+std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& scenario,
+                       const FinishedRun& run, const Witness& witness) {
+  const scenario::NodeKind& kind = *scenario.cluster.settings.kind;
+  if (std::string fault = fault_of_server(kind, run); !fault.empty()) return fault;
   if (!witness.were_all_ready(scenario.cluster.nodes))
     return "Check `command`, `setup` and `ready`, and that a `driver` answers `init`.";
   if (!witness.has_begun_steps()) {
     return "Do the nodes find each other at their addresses? Do `initiate`, `after_start` and "
-           "`formed` succeed? Does a `driver` answer write and read? --nodes starts more nodes.";
+           "`formed` succeed? Does the `client` or `driver` get a write and a read through? "
+           "--nodes starts more nodes.";
   }
-  return run.exit_code == kHarnessError ? "" : verify_step.advice;
+  if (run.exit_code == kHarnessError) return {};
+  const std::string_view on_client = kind.server().has_client ? client_advice_for(verify_step) : "";
+  return std::string(on_client.empty() ? verify_step.advice : on_client);
 }
 
 void explain_failure(std::string_view advice, const FinishedRun& run, const Witness& witness,
                      Page& page) {
   page.print(report::indented(full_cause(run), kIndent));
   if (run.folder.empty()) return;
-  page.print(witness.quotes(kIndent) + run.stuck);
+  const bool is_on_wire = std::ranges::count(kChecksOfWire, run.reason.check) > 0;
+  page.print((is_on_wire ? "" : witness.quotes(kIndent)) + run.stuck);
   if (!advice.empty()) page.print(report::indented(std::string(advice), kIndent));
   page.print(fmt::format("the logs of servers and drivers: {} logs {}\n", program(),
                          shell_quoted_path(run.folder)));
@@ -295,6 +335,132 @@ std::string why_step_skipped(const VerifyStep& verify_step, const scenario::Node
   return verify_step.needs_supervisor ? why_no_disk_faults(kind, false) : "";
 }
 
+void print_survey(const WireSurvey& survey, std::string_view heading, Page& page) {
+  for (const auto* texts : {&survey.questions, &survey.notes})
+    for (const std::string& text : *texts)
+      page.print(report::indented(text, kIndent));
+  const bool is_read =
+      survey.wire.protocol != node::WireSpec::Protocol::none || !survey.wire.rpc.mapping.empty();
+  if (!is_read) return;
+  page.print(report::indented(std::string(heading), kIndent));
+  page.print('\n' + report::printable_lines(node::rpc::yaml_of(survey.wire)) + '\n');
+}
+
+// Runs the steps of one kind, and prints each.
+class Verification {
+ public:
+  Verification(scenario::NodeKind kind, unsigned nodes, std::string out, Page& page)
+      : kind_(std::move(kind)), nodes_(nodes), out_(std::move(out)), page_(page) {}
+
+  VerifiedServer run() {
+    if (kind_.server().spec.wire.uses_rpc() || kind_.server().has_client) survey();
+    for (const VerifyStep& verify_step : verify_steps(kind_)) {
+      if (verified_.exit_code > kSignalled || verified_.exit_code == kUsage) break;
+      if (applies(verify_step, kind_)) try_step(verify_step);
+    }
+    if (verified_.exit_code > kSignalled) return {verified_.exit_code};
+    if (verified_.serves && !kind_.has_wire() && nodes_ > 1) propose();
+    if (failed_.empty() && !kind_.takes_requests()) {
+      page_.print(report::indented(
+          "Without a client or a driver, this does not show that the nodes form a cluster or keep "
+          "their data. A soak with --test does.",
+          2));
+    }
+    page_.flush();
+    if (failed_.empty() || std::filesystem::is_empty(out_)) std::filesystem::remove_all(out_);
+    return verified_;
+  }
+
+ private:
+  void announce(std::string_view outcome, std::string_view title) {
+    page_.print(fmt::format("  {:6} step {}: {}\n", outcome, ++number_, title));
+  }
+
+  void fail(int exit_code, unsigned ability) {
+    if (failed_.empty()) verified_.exit_code = exit_code;
+    failed_[number_] = ability;
+  }
+
+  // The other steps would stop at the same question.
+  void survey() {
+    page_.flush();
+    scenario::Scenario plain = scenario_for(steps_without_driver().front(), kind_);
+    plain.cluster.nodes = nodes_;
+    const auto surveyed = with_surveyed_kinds(plain, false);
+    const WireSurvey* found = known_survey_of(kind_);
+    const bool is_mapped = found != nullptr && !found->wire.rpc.mapping.empty();
+    if (surveyed && !is_mapped) return;  // the next step says why the nodes did not talk
+    announce(surveyed ? "ok" : "FAILED", found != nullptr
+                                             ? "the peers' calls are mapped to Raft's messages"
+                                             : "the client's requests can be made");
+    if (found == nullptr) page_.print(report::indented(surveyed.error(), kIndent));
+    if (found != nullptr)
+      print_survey(*found,
+                   surveyed ? "A quiet run agrees with this mapping. To pin or change it, paste it "
+                              "into the kind file:"
+                            : "The guess so far:",
+                   page_);
+    if (!surveyed) fail(kUsage, 0);
+  }
+
+  void propose() {
+    page_.flush();
+    const WireSurvey proposal = propose_wire(kind_, nodes_, false);
+    if (proposal.wire.port == 0 && proposal.questions.empty()) return;
+    page_.print(report::indented(
+        fmt::format("The kind has no `wire`, so no rule of Raft is checked on its messages.{}",
+                    proposal.wire.port != 0
+                        ? fmt::format(" The nodes talk on port {}.", proposal.wire.port)
+                        : ""),
+        2));
+    print_survey(proposal, "Paste this into the kind file:", page_);
+  }
+
+  void try_step(const VerifyStep& verify_step) {
+    page_.flush();
+    if (const std::string why = why_step_skipped(verify_step, kind_, failed_); !why.empty()) {
+      announce("skip", verify_step.title);
+      page_.print(report::indented(why, kIndent));
+      return;
+    }
+    Witness witness(out_);
+    scenario::Scenario scenario = scenario_for(verify_step, kind_);
+    scenario.cluster.nodes = nodes_;
+    report::ConsoleLog silent({.prose = false});
+    FinishedRun run = run_scenario(
+        scenario, {.out = out_, .keep = Keep::failed, .run_again = "", .observer = &witness},
+        silent);
+    if (run.exit_code > kSignalled) {
+      verified_.exit_code = run.exit_code;
+      return;
+    }
+    if (verify_step.word == "wire") demand_decoding(run);
+    const bool is_ok =
+        run.exit_code == kPass || (run.exit_code == kUnknown && witness.hides_writes());
+    announce(is_ok ? "ok" : "FAILED", verify_step.title);
+    if (const std::string advice = witness.advice_on_shared_files();
+        !advice.empty() && !std::exchange(has_named_shared_files_, true))
+      page_.print(report::indented(advice, kIndent));
+    if (verify_step.steps == kIdleSteps && !witness.busy_thread().empty())
+      page_.print(report::indented(witness.busy_thread(), kIndent));
+    if (is_ok && (verify_step.shows & (can_read(kind_) ? kServes : kForms)) != 0)
+      verified_.serves = true;
+    if (is_ok && verify_step.word == "wire") list_unjudged(run, page_);
+    if (is_ok) return;
+    explain_failure(advice_for(verify_step, scenario, run, witness), run, witness, page_);
+    fail(run.exit_code, verify_step.shows);
+  }
+
+  const scenario::NodeKind kind_;
+  const unsigned nodes_;
+  const std::string out_;
+  Page& page_;
+  VerifiedServer verified_;
+  std::map<unsigned, unsigned> failed_;
+  unsigned number_ = 0;
+  bool has_named_shared_files_ = false;
+};
+
 }  // namespace
 
 std::string full_cause(const FinishedRun& run) {
@@ -307,56 +473,8 @@ VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, Pag
   std::string out = std::filesystem::temp_directory_path() / "squall-verify-XXXXXX";
   if (::mkdtemp(out.data()) == nullptr)
     throw std::system_error(errno, std::generic_category(), out);
-  ScenarioRunOptions options;
-  options.out = out;
-  options.keep = Keep::failed;
-  report::ConsoleLog silent({.prose = false});
   page.print(report::indented(kind.name + ':', 0));
-  VerifiedServer verified;
-  std::map<unsigned, unsigned> failed;
-  unsigned number = 0;
-  bool has_named_shared_files = false;
-  for (const VerifyStep& verify_step : verify_steps(kind)) {
-    if (!applies(verify_step, kind)) continue;
-    const auto announce = [&](std::string_view outcome) {
-      page.print(fmt::format("  {:6} step {}: {}\n", outcome, ++number, verify_step.title));
-    };
-    page.flush();
-    if (const std::string why = why_step_skipped(verify_step, kind, failed); !why.empty()) {
-      announce("skip");
-      page.print(report::indented(why, kIndent));
-      continue;
-    }
-    Witness witness(out);
-    options.observer = &witness;
-    scenario::Scenario scenario = scenario_for(verify_step, kind);
-    scenario.cluster.nodes = nodes;
-    FinishedRun run = run_scenario(scenario, options, silent);
-    if (run.exit_code > kSignalled) return {run.exit_code};
-    if (verify_step.word == "wire") demand_decoding(run);
-    const bool is_ok =
-        run.exit_code == kPass || (run.exit_code == kUnknown && witness.hides_writes());
-    announce(is_ok ? "ok" : "FAILED");
-    if (const std::string advice = witness.advice_on_shared_files();
-        !advice.empty() && !std::exchange(has_named_shared_files, true))
-      page.print(report::indented(advice, kIndent));
-    if (is_ok && (verify_step.shows & (can_read(kind) ? kServes : kForms)) != 0)
-      verified.serves = true;
-    if (is_ok && verify_step.word == "wire") list_unjudged(run, page);
-    if (is_ok) continue;
-    explain_failure(advice_for(verify_step, scenario, run, witness), run, witness, page);
-    if (failed.empty()) verified.exit_code = run.exit_code;
-    failed[number] = verify_step.shows;
-  }
-  if (failed.empty() && !kind.takes_requests()) {
-    page.print(report::indented(
-        "Without a driver, this does not show that the nodes form a cluster or keep their data. "
-        "A soak with --test does.",
-        2));
-  }
-  page.flush();
-  if (failed.empty() || std::filesystem::is_empty(out)) std::filesystem::remove_all(out);
-  return verified;
+  return Verification(kind, nodes, out, page).run();
 }
 
 }  // namespace engine

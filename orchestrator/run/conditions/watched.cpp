@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
 
 namespace run {
@@ -33,7 +34,7 @@ std::optional<node::Watch> watched_by(const scenario::Scenario& scenario) {
     for (const scenario::Condition* condition : scenario::conditions_of(*step))
       add(*condition, step->when && condition == &step->when->condition, watch);
   }
-  watch.wire = scenario::is_steered_by_wire(scenario);
+  watch.wire = scenario::is_steered_by_wire(scenario) || scenario::finds_leader_on_wire(scenario);
   if (!watch.wire && !watch.progress && watch.events.empty()) return std::nullopt;
   return watch;
 }

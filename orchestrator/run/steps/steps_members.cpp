@@ -95,6 +95,7 @@ class LeaderRequest : public RunningStep {
  private:
   virtual void resolve(RunContext& context) = 0;
   virtual void on_accepted(RunContext& /*context*/) {}
+  virtual void on_asked_again(raft::NodeId /*leader*/, RunContext& /*context*/) {}
   virtual void on_done(RunContext& /*context*/) {}
   virtual node::ToNode request(std::uint64_t id) const = 0;
   virtual bool is_done(const ClusterView& view) const = 0;
@@ -115,6 +116,7 @@ class LeaderRequest : public RunningStep {
     const std::optional<raft::NodeId> leader = context.view().leader();
     if (!leader) return;
     next_ask_ = context.now() + answer_timeout_;
+    if (request_ != 0 && !accepted_) on_asked_again(*leader, context);
     request_ = context.new_id();
     configuration_when_asked_ = context.view().configuration_index();
     context.send(*leader, request(request_));
@@ -183,6 +185,13 @@ class RunningMembers final : public LeaderRequest {
       start_added(context);
   }
 
+  // A leader may answer only when the new server has caught up (dissertation, 4.2.1).
+  void on_asked_again(raft::NodeId leader, RunContext& context) override {
+    if (scenario::kind_of(context.scenario().cluster.settings).speaks.starts_once_added &&
+        std::exchange(asked_again_, leader) != leader)
+      start_added(context, leader);
+  }
+
   void on_done(RunContext& context) override {
     const scenario::NodeKind& kind = scenario::kind_of(context.scenario().cluster.settings);
     if (kind.speaks.starts_once_added) start_added(context);
@@ -195,8 +204,9 @@ class RunningMembers final : public LeaderRequest {
     }
   }
 
-  void start_added(RunContext& context) {
-    if (std::exchange(has_started_added_, true)) return;
+  void start_added(RunContext& context, raft::NodeId if_called_by = {}) {
+    if (has_started_added_) return;
+    has_started_added_ = if_called_by == raft::NodeId{};
     Nodes added = voters_;
     added.insert(added.end(), learners_.begin(), learners_.end());
     std::set<raft::NodeId> members(added.begin(), added.end());
@@ -204,7 +214,7 @@ class RunningMembers final : public LeaderRequest {
       if (!contains(removed_, member)) members.insert(member);
     }
     for (const raft::NodeId node : added)
-      context.joins().ask(node, node::Join{{members.begin(), members.end()}});
+      context.joins().ask(node, node::Join{{members.begin(), members.end()}, if_called_by});
   }
 
   bool is_observable(const ClusterView& view) const override { return view.sees_members(); }
@@ -259,6 +269,7 @@ class RunningMembers final : public LeaderRequest {
   Nodes learners_;
   Nodes removed_;
   bool has_started_added_ = false;
+  raft::NodeId asked_again_;
 };
 
 class RunningTransfer final : public LeaderRequest {

@@ -32,6 +32,10 @@ void environment_fields(Form& f, ProcessTraits& process);
 void operator_fields(Form& f, ServerKind& kind);
 
 Value wire_value(ServerKind& kind);
+// Makes squall's own client the kind's driver.
+Value client_value(ServerKind& kind);
+// One name, or a list of them.
+Value one_or_more_texts(NodeKind::Words& field);
 Value data_file_pattern(std::string& field);
 
 // All but the `command` at the top of the file, which every program has.

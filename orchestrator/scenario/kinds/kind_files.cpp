@@ -39,18 +39,6 @@ Value some_of(NodeKind::Words& field, const std::vector<std::string_view>& words
   return list<std::string>(field, "words", [words](std::string& one) { return word(one, words); });
 }
 
-// One name, or a list of them.
-Value packages_value(NodeKind::Words& field) {
-  Value value = command_value(field);
-  value.expected = "a text, or a list of texts";
-  value.read = [&field, read_list = value.read](const YamlNode& node, Reading& reading) {
-    if (node.kind == YamlNode::Kind::sequence) return read_list(node, reading);
-    text(field.emplace_back(), kLongestKindText).read(node, reading);
-    std::erase(field, "");
-  };
-  return value;
-}
-
 std::string advice_to_install(const NodeKind& kind) {
   return kind.packages.empty() ? "" : fmt::format(": install {}", fmt::join(kind.packages, " "));
 }
@@ -80,7 +68,7 @@ void start_fields(Form& f, NodeKind& k) {
           {"speaks", "library", "command", "processes"},
           fmt::format("speaks: {} needs {}", speaks,
                       is_library ? "'library' and no 'command'" : "'command' and no 'library'"));
-  f.optional("package", packages_value(k.packages));
+  f.optional("package", one_or_more_texts(k.packages));
   if (auto* loaded = std::get_if<LibraryKind>(&k.type)) {
     loaded->path = library;
   } else if (auto* program = std::get_if<ProgramKind>(&k.type)) {
@@ -104,8 +92,13 @@ void names_field(Form& f, NodeKind& k) {
           "only the nodes of a program can have other names");
 }
 
+bool describes(const NodeKind& kind, std::string_view request) {
+  return std::ranges::count(kind.server().client_requests, request) > 0;
+}
+
 void evidence_fields(Form& f, NodeKind& k) {
   if (k.speaks.is_polled) {
+    if (describes(k, "status")) k.evidence = {"leader"};
     f.optional("evidence", some_of(k.evidence, {"leader", "terms", "replicas"}));
     node::ServerSpec& server = k.as_server().spec;
     server.tells_leader = std::ranges::count(k.evidence, "leader") > 0;
@@ -344,6 +337,17 @@ std::string missing_program(const NodeKind& kind) {
 
 }  // namespace
 
+Value one_or_more_texts(NodeKind::Words& field) {
+  Value value = command_value(field);
+  value.expected = "a text, or a list of texts";
+  value.read = [&field, read_list = value.read](const YamlNode& node, Reading& reading) {
+    if (node.kind == YamlNode::Kind::sequence) return read_list(node, reading);
+    text(field.emplace_back(), kLongestKindText).read(node, reading);
+    std::erase(field, "");
+  };
+  return value;
+}
+
 void kind_fields(Form& f, NodeKind& k) {
   f.required("name", text(k.name, 100));
   f.optional("description", text(k.description, kLongestKindText));
@@ -355,12 +359,14 @@ void kind_fields(Form& f, NodeKind& k) {
   settings.emplace_back("all");
   f.optional("settings", some_of(k.settings, settings));
   // Nobody who writes a first, minimal kind has squall's own Raft settings in mind.
-  if (!k.takes_requests()) k.ignores = {"all"};
+  if (!k.takes_requests() || k.server().has_client) k.ignores = {"all"};
   f.optional("ignores", some_of(k.ignores, settings));
   k.operations = {"read", "put", "cas"};
   if (k.speaks.has_texts) k.operations.emplace_back("append");
   NodeKind::Words possible = k.operations;
   if (k.speaks.has_driver) possible.insert(possible.end(), {"append", "delete"});
+  if (k.server().has_client && !describes(k, "cas")) k.operations = {"read", "put"};
+  if (k.server().has_client) possible = k.operations;
   f.optional("operations", some_of(k.operations, {possible.begin(), possible.end()}));
   const bool is_broker = k.server().workloads == NodeKind::Words{"queue"};
   for (const std::string_view needed : {"read", "put"}) {
@@ -382,6 +388,7 @@ void kind_fields(Form& f, NodeKind& k) {
   if (k.speaks.sends_packets) servable.clear();
   if (k.speaks.takes_controls) servable.insert(servable.end(), {"members", "transfer"});
   if (k.speaks.sends_packets) servable.insert(servable.end(), {"learners", "few_voters"});
+  if (describes(k, "add_member")) k.serves = {"members"};
   f.optional("serves", some_of(k.serves, servable));
   evidence_fields(f, k);
 }

@@ -32,8 +32,7 @@ struct KindNeed {
 };
 
 constexpr std::string_view kWireKey = "`wire`";
-constexpr std::string_view kClockKeys =
-    "`wire`, `evidence: [leader]` and `promises: {clocks: [rate]}`";
+constexpr std::string_view kClockKeys = "`wire` and `promises: {clocks: [rate]}`";
 
 // From 2025 on the lab's service has a conditional put in place of the append, and so have its
 // tests.
@@ -50,6 +49,10 @@ void replace_appends_by_swaps(WorkloadSpec& workload) {
   if (std::exchange(workload.private_keys, false)) workload.keys = 1;
 }
 
+bool can_show_roles(const NodeKind& kind) {
+  return reports_roles(kind) || kind.has_wire();
+}
+
 bool can_repeat_first_start(const NodeKind& kind) {
   const auto bootstraps = [](const node::ServerProcess& one) { return !one.bootstrap.empty(); };
   return kind.server().spec.initiate.empty() && kind.server().spec.formed.empty() &&
@@ -62,14 +65,14 @@ const std::vector<KindNeed>& kind_needs() {
        "has no driver",
        {"get", "put", "cas", "append", "acknowledged", "operation", "availability_gap",
         "throughput", "thresholds.latency"}},
-      {reports_roles, "reports no roles", {"=leader", "=follower", "=followers"}, true},
-      {reports_roles,
+      {can_show_roles, "reports no roles", {"=leader", "=follower", "=followers"}, true},
+      {can_show_roles,
        "reports no roles",
        {"=old_leader", "shape=primaries", "leader", "terms", "role", "term_changed",
         "term_unchanged", "election_duration", "transfer"},
        false,
        {},
-       "`evidence: [leader]`"},
+       "`wire`, or `evidence: [leader]`"},
       {can_repeat_first_start,
        "forms its cluster by commands that run only once",
        {"while_starting"}},
@@ -86,7 +89,7 @@ const std::vector<KindNeed>& kind_needs() {
         "unless.accepted"},
        false,
        {},
-       "`wire` and `driver`"},
+       "`wire`, and `client` or `driver`"},
       {[](const NodeKind& k) { return lists(k.evidence, "applied"); },
        "reports no applied entries",
        {"converged", "is=accepted", "expect.accepted", "wait_for.accepted", "when.accepted",
@@ -387,6 +390,8 @@ std::string_view lack_for(std::string_view need, const NodeKind& kind) {
   if (need == "squall_files")
     return is_server ? "has its own files and its own way to recover them" : "";
   if (need == "noop_on_election" && kind.has_wire()) return "";
+  if (need == "check_quorum" && is_server && !lists(kind.evidence, "leader"))
+    return "does not report its leader, and a leader resigns without a message";
   if (need == "check_quorum" && is_server && !understands(kind, need))
     return kind.server().promises.leader_resigns ? "" : "lacks `promises: {leader_resigns: true}`";
   if (need == "many_voters")
@@ -419,6 +424,19 @@ void refuse_workload(const YamlNode& file, const Scenario& scenario, const NodeK
   reading.fail_for_kind(
       given != nullptr ? given->key_at : workload->key_at, fmt::format("'type: {}'", type), kind,
       kind.speaks.has_driver ? "does not list it in its workloads" : "is no server with a driver");
+}
+
+// A scenario that can do without the wire still runs if that cannot be decoded.
+void note_need_of_wire(const YamlNode& file, Guess guess, NodeKind kind, Scenario& scenario,
+                       Reading& reading) {
+  kind.as_server().spec.wire = {};
+  Reading without_wire;
+  for (const char* key : {"steps", "thresholds"})
+    if (const YamlNode* part = file.find(key)) refuse_needs(*part, "", guess, kind, without_wire);
+  scenario.needs_wire = !without_wire.errors.empty();
+  if (scenario.needs_wire && first_configuration(scenario.cluster).voters.size() == 1)
+    reading.fail_for_kind(file.at, "a single voter", kind,
+                          "does not report its leader, and a single voter sends no message");
 }
 
 bool has_placeholder(std::string_view setting) {
@@ -524,11 +542,19 @@ bool has_scheduled_kind(const Scenario& scenario) {
 }
 
 bool reports_roles(const NodeKind& kind) {
-  return lists(kind.evidence, "roles") || lists(kind.evidence, "leader");
+  return lists(kind.evidence, "roles") || lists(kind.evidence, "leader") ||
+         kind.server().spec.wire.uses_rpc();
+}
+
+bool finds_leader_on_wire(const Scenario& scenario) {
+  const NodeKind& kind = kind_of(scenario.cluster.settings);
+  return kind.has_wire() && offers(scenario, "wire") && !offers(scenario, "leader") &&
+         (scenario.needs_wire || reports_roles(kind)) &&
+         first_configuration(scenario.cluster).voters.size() > 1;
 }
 
 bool knows_leader(const Scenario& scenario) {
-  return offers(scenario, "roles") || offers(scenario, "leader");
+  return offers(scenario, "roles") || offers(scenario, "leader") || finds_leader_on_wire(scenario);
 }
 
 bool understands(const NodeKind& kind, std::string_view setting) {
@@ -606,6 +632,8 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
     for (const char* key : {"steps", "thresholds"}) {
       if (const YamlNode* part = file.find(key)) refuse_needs(*part, "", guess, *kind, reading);
     }
+    if (kind->has_wire() && !lists(kind->evidence, "leader"))
+      note_need_of_wire(file, guess, *kind, scenario, reading);
     if (const YamlNode* needs = file.find("needs")) refuse_stated_needs(*needs, *kind, reading);
     if (!scenario.workload) continue;
     if (scenario.workload->through_proxy && !kind->sessions)

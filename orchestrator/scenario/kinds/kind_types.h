@@ -108,6 +108,11 @@ struct ServerKind {
   Words departs_from{};         // as in node::Promises
   bool reads_by_lease = false;
 
+  // With the key `client`, the driver is squall's own, and these follow from its requests.
+  bool has_client = false;
+  Words client_requests{};
+  Words client_proto{};
+
   friend bool operator==(const ServerKind&, const ServerKind&) = default;
 };
 

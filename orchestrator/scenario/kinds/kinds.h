@@ -45,15 +45,18 @@ std::vector<std::string> kind_settings();
 // The evidence that all kinds of the scenario offer, with "store" and "sessions" if all have them.
 std::vector<std::string> offered_by(const Scenario& scenario);
 bool offers(const Scenario& scenario, std::string_view word);
-// Whether its nodes log their roles, or its driver names the leader.
+// Whether its nodes log their roles, its driver names the leader, or it has passed a survey of its
+// wire.
 bool reports_roles(const NodeKind& kind);
+// Whether the Raft messages alone tell the run who leads.
+bool finds_leader_on_wire(const Scenario& scenario);
 
 // The promises by which a run of the scenario is judged.
 node::Promises promises_of(const Scenario& scenario);
 bool has_scheduled_kind(const Scenario& scenario);
 // Whether a clock fault names the node, or has a target that only the run decides.
 bool may_get_wrong_clock(const Scenario& scenario, raft::NodeId node);
-// Whether squall learns who leads: by the kinds' reports, or by asking their drivers.
+// Whether squall learns who leads: by the kinds' reports, from their drivers, or on the wire.
 bool knows_leader(const Scenario& scenario);
 // Whether this key of `cluster` has an effect on the kind.
 bool understands(const NodeKind& kind, std::string_view setting);

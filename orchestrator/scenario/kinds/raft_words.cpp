@@ -32,8 +32,7 @@ bool speaks_of_raft(const Step* step) {
 }  // namespace
 
 bool has_timers_in_clock(const NodeKind& kind) {
-  return kind.has_wire() && std::ranges::count(kind.evidence, "leader") > 0 &&
-         std::ranges::count(kind.server().tolerated_clocks, "rate") > 0;
+  return kind.has_wire() && std::ranges::count(kind.server().tolerated_clocks, "rate") > 0;
 }
 
 bool controls_timers(const Step& step) {

@@ -150,6 +150,9 @@ void server_fields(Form& f, NodeKind& kind) {
   f.optional("formed", command_value(server.formed));
   f.optional("user", text(server.user, kMaxKindNameLength));
   f.optional("driver", command_value(server.driver));
+  f.optional("client", client_value(own));
+  f.check(!f.has("driver") || !f.has("client"), {"client", "driver"},
+          "'client' takes the place of 'driver': keep one of them");
   f.optional("join", command_value(server.join));
   f.optional("setup_to_join", list<ServerCommand>(server.setup_to_join, "commands", command_value));
   f.optional("left", text(server.left_text, kMaxServerWordLength));
@@ -157,6 +160,7 @@ void server_fields(Form& f, NodeKind& kind) {
   operator_fields(f, own);
   f.optional("data_files", list<std::string>(own.data_files, "patterns", data_file_pattern));
   f.optional("wire", wire_value(own));
+  if (own.has_client && own.client_proto.empty()) own.client_proto = server.wire.rpc.proto;
   threshold_field(f, own);
   promise_fields(f, own);
   f.optional("options", options_value(own.options));
@@ -250,7 +254,8 @@ std::vector<std::string> caveats_for(const Scenario& scenario,
 std::string unchecked_without_driver(const Scenario& scenario) {
   if (offers(scenario, "requests")) return {};
   return fmt::format(
-      "Without a driver, squall {}does not check for lost writes, stale reads, outages or "
+      "Without a `client` or a `driver`, squall {}does not check for lost writes, stale reads, "
+      "outages or "
       "diverging replicas{}.",
       scenario.tests ? "itself " : "",
       offers(scenario, "wire") ? "" : "; without `wire`, not the Raft messages either");

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The key `wire` of a server's kind. docs/reference/wire.md explains it.
+#include <fmt/format.h>
+
+#include "node/protocol/wire_message.h"
 #include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/suggest.h"
+#include "orchestrator/scenario/text_check.h"
 #include "orchestrator/scenario/values.h"
 
 namespace scenario {
@@ -29,6 +33,82 @@ Value without_default(Value value) {
   return value;
 }
 
+constexpr std::size_t kMaxRpcText = 300;
+
+// Reads a map whose keys the user chooses, or must choose among `keys`.
+void read_entries(const YamlNode& node, Reading& reading, std::string_view expected,
+                  const std::vector<std::string_view>& keys,
+                  const std::function<void(const YamlNode&)>& read) {
+  if (node.kind != YamlNode::Kind::map) return reading.refuse(node, expected);
+  for (const YamlNode& entry : node.children) {
+    if (keys.empty() || std::ranges::count(keys, entry.key) > 0) {
+      read(entry);
+      continue;
+    }
+    const std::string hint = did_you_mean(entry.key, keys);
+    reading.fail(entry.key_at,
+                 fmt::format("unknown key '{}'{}", shown(entry.key),
+                             hint.empty() ? fmt::format("; use {}", fmt::join(keys, ", ")) : hint));
+  }
+}
+
+Value texts_by_key(std::map<std::string, std::string>& field, const std::string& expected,
+                   const std::vector<std::string_view>& keys = {}) {
+  return {expected, [&field, expected, keys](const YamlNode& node, Reading& reading) {
+            read_entries(node, reading, expected, keys, [&](const YamlNode& entry) {
+              if (entry.kind != YamlNode::Kind::scalar || entry.text.size() > kMaxRpcText)
+                reading.refuse(entry, "a name, in quotes if it has a comma or a brace");
+              field[entry.key] = entry.text;
+            });
+          }};
+}
+
+Value mapping_value(node::RpcSpec::Mapping& mapping) {
+  constexpr std::string_view kExpected = "a map from types of messages to their fields";
+  return {std::string(kExpected), [&mapping, kExpected](const YamlNode& node, Reading& reading) {
+            constexpr auto kTypes = words_of(node::WireType{});
+            const auto& roles = node::RpcSpec::kRoles;
+            // The last two are those of etcd's read index, which no mapping can express.
+            read_entries(node, reading, kExpected, {kTypes.begin(), kTypes.end() - 2},
+                         [&](const YamlNode& type) {
+                           texts_by_key(mapping[type.key],
+                                        "a map from fields to the server's names",
+                                        {roles.begin(), roles.end()})
+                               .read(type, reading);
+                         });
+          }};
+}
+
+void rpc_fields(Form& f, node::RpcSpec& rpc) {
+  const auto is_length = [](const std::string& one) { return one[0] == 'l' || one == "varint"; };
+  f.optional("framing", without_default(word(rpc.framing, {"grpc", "http", "lines", "length_prefix",
+                                                           "net_rpc", "stream"})));
+  f.optional("prefix", list<std::string>(rpc.prefix, "words", [](std::string& one) {
+               return word(one, {"length16", "length16le", "length32", "length32le", "length64",
+                                 "length64le", "varint", "type8", "type16", "type16le", "type32",
+                                 "type32le", "skip8", "skip16", "skip32", "skip64"});
+             }));
+  f.optional("length_counts", without_default(word(rpc.length_counts, {"body", "rest", "all"})));
+  f.optional("encoding",
+             without_default(word(rpc.encoding, {"protobuf", "json", "gob", "msgpack"})));
+  f.optional("proto", one_or_more_texts(rpc.proto));
+  f.optional("messages", texts_by_key(rpc.messages, "a map from calls to messages of protobuf"));
+  f.optional("mapping", mapping_value(rpc.mapping));
+  f.optional("ignore", list<std::string>(rpc.ignore, "patterns",
+                                         [](std::string& one) { return text(one, kMaxRpcText); }));
+  f.check(rpc.prefix.empty() || std::ranges::count_if(rpc.prefix, is_length) == 1, {"prefix"},
+          "'prefix' needs exactly one length");
+  f.check(rpc.framing.empty() || rpc.framing == "length_prefix" ||
+              (rpc.prefix.empty() && rpc.length_counts.empty()),
+          {"prefix", "length_counts"}, "this key needs 'framing: length_prefix'");
+  f.check(rpc.encoding != "protobuf" || f.has("proto"), {"encoding"},
+          "protobuf needs 'proto': the .proto files of the messages");
+  f.check(rpc.encoding != "protobuf" || (rpc.framing != "stream" && rpc.framing != "net_rpc"),
+          {"framing", "encoding"}, "protobuf needs a framing that says where a message ends");
+  f.check(rpc.framing != "lines" || rpc.encoding.empty() || rpc.encoding == "json",
+          {"framing", "encoding"}, "only JSON fits into lines");
+}
+
 }  // namespace
 
 Value wire_value(ServerKind& kind) {
@@ -36,6 +116,7 @@ Value wire_value(ServerKind& kind) {
     using Protocol = node::WireSpec::Protocol;
     node::WireSpec& wire = kind.spec.wire;
     f.required("port", number(wire.port, 1, UINT16_MAX));
+    rpc_fields(f, wire.rpc);
     f.optional("protocol",
                without_default(word<Protocol>(wire.protocol, {{"etcd", Protocol::etcd},
                                                               {"hashicorp", Protocol::hashicorp},
@@ -47,8 +128,10 @@ Value wire_value(ServerKind& kind) {
     f.optional("main_group", text(wire.main_group, 200));
     f.optional("leases", flag(kind.reads_by_lease));
     f.optional("departs_from", list<std::string>(kind.departs_from, "rule ids", departure_value));
-    f.check(f.has("protocol") != f.has("decoder"), {"protocol", "decoder"},
-            "'wire' needs either 'protocol' or 'decoder'");
+    const int decoders =
+        int{f.has("protocol")} + int{f.has("decoder")} + int{wire.rpc != node::RpcSpec{}};
+    f.check(decoders <= 1, {"protocol", "decoder"},
+            "'wire' takes one of 'protocol', 'decoder', and the keys of a framing and an encoding");
   });
 }
 

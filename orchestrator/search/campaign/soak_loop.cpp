@@ -10,6 +10,7 @@
 
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/describe.h"
@@ -246,6 +247,10 @@ class Soak {
   // exit code if the measurement fails, or 0.
   int fit_to_time_scale() {
     const scenario::Scenario sample = scenario_of({options_.seed});
+    if (const auto surveyed = engine::with_surveyed_kinds(sample, options_.simulate); !surveyed) {
+      console_.warn(surveyed.error());
+      return engine::kUsage;
+    }
     if (const auto kinds = scenario::kinds_of_unknown_time_scale(sample); !kinds.empty()) {
       const std::vector<unsigned>& sizes = options_.limits.nodes;
       const unsigned nodes = sizes.empty() ? sample.cluster.nodes : std::ranges::max(sizes);

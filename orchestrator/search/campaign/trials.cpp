@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/suite/workers.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/load_meter.h"
@@ -176,6 +177,7 @@ class SeriesRun {
     has_more_ = request.has_value();
     if (!request) return std::nullopt;
     engine::prepare_kinds(request->scenario);
+    std::ignore = engine::with_surveyed_kinds(request->scenario, request->options.simulate);
     if (series_.jobs == kJobsByLoad && !pace_) {
       pace_.emplace(jobs_for({}, true), warm_up_of(request->scenario));
       meter_.emplace();

@@ -18,7 +18,7 @@ using Texts = std::vector<std::string>;
 Texts texts_of(WireSpec::Protocol protocol, const Traffic& traffic, int first_byte = -1) {
   std::array<Texts, 2> texts;
   for (const bool by_byte : {false, true}) {
-    const auto decoder = behind_preamble(first_byte, built_in(protocol)());
+    const auto decoder = behind_preamble(first_byte, built_in(protocol)({}));
     Decoded out;
     for (const auto& [from, bytes] : traffic) {
       const std::size_t step = by_byte ? 1 : bytes.size();
@@ -176,7 +176,7 @@ TEST(TcpStream, reassembles_overlapping_segments_in_any_order_across_the_wrap) {
 }
 
 TEST(WireTap, forgets_closed_connections_and_keeps_idle_ones) {
-  WireTap tap({1}, 80, ovsdb);
+  WireTap tap({1}, 80, built_in(WireSpec::Protocol::ovsdb));
   const auto accept = [&tap](std::uint16_t port, std::uint8_t flags) {
     tap.on_packet({{1}, {2}, 80, port, Segment{.ack = 5, .flags = flags}}, "",
                   std::chrono::seconds(port));

@@ -3,6 +3,7 @@
 
 #include <fnmatch.h>
 
+#include "node/rpc/rpc_decoder.h"
 #include "proxy/wire/parameters.h"
 
 namespace node {
@@ -32,13 +33,16 @@ WireLog::WireLog(raft::NodeId self, const ServerSpec& spec, const ServerFolder& 
       commands_(commands),
       begin_line_(std::move(begin_line)),
       syncs_(SyncCounter::open(spec.sync_counter)),
-      tap_(self, spec_.port, [this] { return make_decoder(); }) {}
+      tap_(self, spec_.port, [this](decoders::Link link) { return make_decoder(link); }),
+      unlogged_mapping_(spec_.rpc.mapping) {}
 
-std::unique_ptr<decoders::Decoder> WireLog::make_decoder() {
+std::unique_ptr<decoders::Decoder> WireLog::make_decoder(decoders::Link link) {
   if (!spec_.decoder.empty() && !external_) external_.emplace(commands_.decoder());
-  if (!external_ && !built_in_) built_in_ = decoders::built_in(spec_.protocol);
+  if (!external_ && !built_in_)
+    built_in_ =
+        spec_.uses_rpc() ? rpc::rpc_decoders(spec_.rpc) : decoders::built_in(spec_.protocol);
   return decoders::behind_preamble(spec_.first_byte,
-                                   external_ ? external_->open_connection() : built_in_());
+                                   external_ ? external_->open_connection() : built_in_(link));
 }
 
 proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, raft::Time now) {
@@ -52,6 +56,10 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
   if (news.snapshot_term) carried.add(label_of({WireType::install_snapshot, *news.snapshot_term}));
   const bool is_sent = packet.src == self_;
   const raft::NodeId peer = is_sent ? packet.dst : packet.src;
+  if (!news.learned.empty()) {
+    unlogged_mapping_ = news.learned;
+    log_totals();
+  }
   std::uint64_t number = news.earlier_messages;
   for (const WireMessage& message : news.messages) {
     if (is_sent && (message.acknowledges() || message.grants_vote())) look_for_log();
@@ -87,6 +95,7 @@ void WireLog::look_for_log() {
   if (std::exchange(has_looked_for_log_, true) || logged_syncs_ > 0 ||
       folder_.has_file(spec_.log_files))
     return;
+  lacks_log_ = syncs_ != nullptr;
   syncs_.reset();
   log_totals();
 }
@@ -106,7 +115,24 @@ void WireLog::log_totals() {
   proxy::JsonLine line = begin_line_("wire_totals", "has its traffic decoded");
   line.field("decoded", std::exchange(decoded_, 0))
       .field("undecoded", std::exchange(undecoded_, 0));
-  line.field("sees_syncs", syncs_ != nullptr).field("built_in", spec_.decoder.empty());
+  line.field("sees_syncs", syncs_ != nullptr);
+  line.field("built_in", spec_.protocol != WireSpec::Protocol::none);
+  if (!unlogged_mapping_.empty()) {
+    line.field("framing", spec_.rpc.framing).field("encoding", spec_.rpc.encoding);
+    line.begin_object("mapping");
+    for (const auto& [type, roles] : std::exchange(unlogged_mapping_, {})) {
+      line.begin_object(type);
+      for (const auto& [role, selector] : roles)
+        line.field(role, selector);
+      line.end_object();
+    }
+    line.end_object();
+  }
+  if (syncs_ == nullptr)
+    line.field("why_no_syncs", !lacks_log_ ? "this machine allows no supervisor"
+                               : spec_.log_files.empty()
+                                   ? "the server has written no file in {state}"
+                                   : "no file in {state} matches `log_files`");
   if (!problem_.empty()) line.field("problem", problem_);
   line.end_line();
 }

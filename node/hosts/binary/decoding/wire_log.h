@@ -31,7 +31,7 @@ class WireLog {
   void flush();
 
  private:
-  std::unique_ptr<decoders::Decoder> make_decoder();
+  std::unique_ptr<decoders::Decoder> make_decoder(decoders::Link link);
   void look_for_log();
   void log_syncs();
   void log_totals();
@@ -47,7 +47,9 @@ class WireLog {
   WireTap tap_;
   std::deque<WireSeen> seen_;
   SteadyRole role_{self_};
+  RpcSpec::Mapping unlogged_mapping_;
   bool has_looked_for_log_ = false;
+  bool lacks_log_ = false;
   std::uint64_t logged_syncs_ = 0;
   std::uint64_t decoded_ = 0;  // bytes since the last totals
   std::uint64_t undecoded_ = 0;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/decoding/wire_tap.h"
 
+#include <utility>
+
 #include "raft/assert.h"
 
 namespace node {
@@ -27,7 +29,6 @@ WireTap::News WireTap::on_packet(const Packet& packet, std::string_view data, ra
   RAFT_ASSERT(concerns(packet));
   const Segment& segment = *packet.tcp;
   const bool is_sent = packet.src == self_;
-  const decoders::Side from = packet.dst_port == port_ ? decoders::kClient : decoders::kServer;
   const Key key = is_sent ? Key(packet.dst, packet.dst_port, packet.src_port)
                           : Key(packet.src, packet.src_port, packet.dst_port);
   if (is_sent && segment.has(Segment::kSyn)) on_own_syn(key, segment, now);
@@ -46,26 +47,39 @@ WireTap::News WireTap::on_packet(const Packet& packet, std::string_view data, ra
   if (!way.stream && segment.has(Segment::kSyn) &&
       segment.ack == connection.out.stream->first_seq())
     way.stream.emplace(segment.seq + 1);
-  if (!way.stream || data.empty()) return news;
+  if (segment.has(Segment::kFin)) way.fin = segment.end - 1;
+  if (!way.stream || (data.empty() && !segment.has(Segment::kFin))) return news;
 
-  news.connection = from == decoders::kClient ? packet.src_port : packet.dst_port;
+  news.connection = packet.dst_port == port_ ? packet.src_port : packet.dst_port;
   news.earlier_messages = way.messages;
   news.bytes = data.size();
-  if (connection.problem.empty()) {
-    try {
-      const std::string fresh =
-          way.stream->add(segment.seq + (segment.has(Segment::kSyn) ? 1 : 0), data);
-      news.bytes = fresh.size();
-      if (!connection.decoder) connection.decoder = make_();
-      if (!fresh.empty()) connection.decoder->feed(from, fresh, news);
-    } catch (const decoders::Undecodable& error) {
-      connection.problem = error.what();
-      connection.decoder.reset();
-    }
+  try {
+    if (connection.problem.empty()) decode(connection, packet, data, news);
+  } catch (const decoders::Undecodable& error) {
+    connection.problem = error.what();
+    connection.decoder.reset();
   }
   way.messages += news.messages.size();
-  news.problem = connection.problem;
+  news.problem = connection.problem.empty() ? news.doubt : connection.problem;
   return news;
+}
+
+void WireTap::decode(Connection& connection, const Packet& packet, std::string_view data,
+                     News& news) {
+  using decoders::kClient, decoders::kServer;
+  const Segment& segment = packet.tcp.value();
+  const bool is_sent = packet.src == self_;
+  const decoders::Side from = packet.dst_port == port_ ? kClient : kServer;
+  Direction& way = is_sent ? connection.out : connection.in;
+  decoders::TcpStream& stream = way.stream.value();
+  const std::string fresh = stream.add(segment.seq + (segment.has(Segment::kSyn) ? 1 : 0), data);
+  news.bytes = fresh.size();
+  if (!connection.decoder && !fresh.empty())
+    connection.decoder = make_(
+        {is_sent ? packet.dst : packet.src, is_sent == (from == kClient) ? kClient : kServer});
+  if (!fresh.empty()) connection.decoder->feed(from, fresh, news);
+  if (connection.decoder && way.fin == stream.next_seq() && !std::exchange(way.is_closed, true))
+    connection.decoder->close(from, news);
 }
 
 }  // namespace node

@@ -3,7 +3,6 @@
 // packet when it leaves the node's kernel, or just before that gets it. It changes none.
 #pragma once
 
-#include <functional>
 #include <map>
 
 #include "node/decoders/decoder.h"
@@ -14,8 +13,6 @@ namespace node {
 
 class WireTap {
  public:
-  using MakeDecoder = std::function<std::unique_ptr<decoders::Decoder>()>;
-
   // What one packet has added.
   struct News : decoders::Decoded {
     std::uint16_t connection = 0;        // the port of its client
@@ -24,7 +21,7 @@ class WireTap {
     std::string problem;  // why they were not decoded; empty if they were
   };
 
-  WireTap(raft::NodeId self, std::uint16_t port, MakeDecoder make)
+  WireTap(raft::NodeId self, std::uint16_t port, decoders::Factory make)
       : self_(self), port_(port), make_(std::move(make)) {}
 
   bool concerns(const Packet& packet) const {
@@ -39,6 +36,8 @@ class WireTap {
   struct Direction {
     std::optional<decoders::TcpStream> stream;
     std::uint64_t messages = 0;
+    std::optional<std::uint32_t> fin{};  // its sequence number
+    bool is_closed = false;
   };
   struct Connection {
     Direction out;
@@ -50,10 +49,11 @@ class WireTap {
   };
 
   void on_own_syn(const Key& key, const Segment& syn, raft::Time now);
+  void decode(Connection& connection, const Packet& packet, std::string_view data, News& news);
 
   const raft::NodeId self_;
   const std::uint16_t port_;
-  const MakeDecoder make_;
+  const decoders::Factory make_;
   std::map<Key, Connection> connections_;
   raft::Time sweep_at_{};
 };

@@ -63,4 +63,18 @@ void Capture::flush() {
   unwritten_.clear();
 }
 
+std::vector<std::string> read_capture(const std::string& path, std::size_t max_bytes) {
+  std::vector<std::string> packets;
+  std::ifstream file(path, std::ios::binary);
+  file.ignore(sizeof(PcapHeader));
+  for (PcapRecord record; file.read(reinterpret_cast<char*>(&record), sizeof record) &&
+                          record.kept_bytes <= max_bytes;) {
+    std::string packet(record.kept_bytes, '\0');
+    if (!file.read(packet.data(), record.kept_bytes)) break;
+    max_bytes -= packet.size();
+    packets.push_back(std::move(packet));
+  }
+  return packets;
+}
+
 }  // namespace node

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "proxy/edge/descriptor.h"
 
@@ -23,5 +24,8 @@ class Capture {
   proxy::AppendFile file_;
   std::string unwritten_;
 };
+
+// The packets of such a file, up to so many bytes of them. None if it cannot be read.
+std::vector<std::string> read_capture(const std::string& path, std::size_t max_bytes);
 
 }  // namespace node

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// One request on its way to the server: on a socket, or as a command. It is never sent twice, and
+// the destructor cancels it.
+#pragma once
+
+#include <vector>
+
+#include <poll.h>
+
+#include "node/client/exchange.h"
+
+namespace node::client {
+
+class Attempt {
+ public:
+  // Nothing has reached the server.
+  struct Unsent : std::runtime_error {
+    using std::runtime_error::runtime_error;
+  };
+
+  virtual ~Attempt() = default;
+
+  // Its descriptors; -1 where it has none.
+  virtual std::array<pollfd, 2> waits() const = 0;
+  // Does what it can without blocking. Returns the reply once it is whole. Throws Unsent, or
+  // another std::runtime_error if the request may have taken effect.
+  virtual std::optional<Reply> advance() = 0;
+  // After a reply: whether it can make this request too. If so, it has begun that.
+  virtual bool reuse_for(const Request& /*request*/) { return false; }
+};
+
+// These throw as advance() does. With `reply_port`, the server answers by connecting to that.
+std::unique_ptr<Attempt> begin_on_socket(const Description& client, const Request& request,
+                                         std::optional<std::uint16_t> reply_port);
+std::unique_ptr<Attempt> begin_command(const Request& request);
+
+}  // namespace node::client

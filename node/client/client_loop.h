@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+// The loop of squall-client: the driver of a kind with the key `client`.
+#pragma once
+
+#include "node/client/description.h"
+
+namespace node::client {
+
+// Serves the driver protocol on stdin and stdout, until stdin ends.
+void serve(const Description& client);
+
+}  // namespace node::client

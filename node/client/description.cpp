@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/client/description.h"
+
+#include <cctype>
+#include <charconv>
+
+#include <fmt/format.h>
+
+#include "node/rpc/framings/grpc.h"
+
+namespace node::client {
+namespace {
+
+using Escape = std::string (*)(const std::string&);
+
+std::string as_it_is(const std::string& text) {
+  return text;
+}
+
+std::string percent_encoded(const std::string& text) {
+  std::string encoded;
+  for (const char byte : text) {
+    const auto c = static_cast<unsigned char>(byte);
+    const bool is_unreserved = std::isalnum(c) != 0 || c == '-' || c == '_' || c == '~' ||
+                               (c == '.' && text != "." && text != "..");
+    encoded += is_unreserved ? std::string(1, byte) : fmt::format("%{:02X}", c);
+  }
+  return encoded;
+}
+
+std::string within_line(const std::string& text) {
+  if (text.find_first_of("\r\n") == std::string::npos) return text;
+  throw rpc::Undecodable("a line break cannot be sent; set `value_encoding` or `key_encoding`");
+}
+
+std::string filled(std::string_view text, const Values& values, Escape escape = as_it_is) {
+  std::string result;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const std::size_t end = text[at] == '{' ? text.find('}', at) : std::string_view::npos;
+    const auto value = end == std::string_view::npos
+                           ? values.end()
+                           : values.find(text.substr(at + 1, end - at - 1));
+    if (value == values.end()) {
+      result += text[at];
+    } else {
+      result += escape(value->second.shown());
+      at = end;
+    }
+  }
+  return result;
+}
+
+// A text that is only the placeholder of a number becomes that number.
+Tree filled_tree(Tree tree, const Values& values) {
+  for (const auto& [name, value] : values) {
+    if (tree.text != '{' + name + '}') continue;
+    return {value.kind, value.number, value.text, tree.key};
+  }
+  tree.text = filled(tree.text, values);
+  for (Tree& child : tree.children) {
+    child = filled_tree(std::move(child), values);
+    child.key = filled(child.key, values);
+  }
+  return tree;
+}
+
+// JSON that is written as a text is still JSON, so that a quote in a value stays data.
+Tree structured(const Tree& body) {
+  if (!body.text.starts_with('{') && !body.text.starts_with('[')) return body;
+  try {
+    return rpc::parse_json(body.text);
+  } catch (const rpc::Undecodable&) {
+    return body;  // such as {value}
+  }
+}
+
+std::string text_of_body(const Tree& body, const Values& values, Escape escape) {
+  const Tree tree = structured(body);
+  return tree.is_scalar() ? filled(tree.shown(), values, escape)
+                          : json_of(filled_tree(tree, values));
+}
+
+std::vector<std::string> filled_words(const Tree& list, const Values& values) {
+  std::vector<std::string> words;
+  for (const Tree& word : list.children)
+    words.push_back(filled(word.shown(), values));
+  return words;
+}
+
+}  // namespace
+
+Description::Description(std::string_view json, std::string_view schema)
+    : keys_(rpc::parse_json(json)), schema_(rpc::from_base64(schema).value_or("")) {}
+
+const Tree* Description::setting(const Tree& request, std::string_view key) const {
+  const Tree* own = request.find(key);
+  return own != nullptr ? own : keys_.find(key);
+}
+
+std::chrono::microseconds Description::timeout() const {
+  const Tree* stated = keys_.find("timeout_us");
+  return std::chrono::microseconds(stated != nullptr ? stated->number : 0);
+}
+
+std::string Description::http_request(const Tree& described, const Values& values,
+                                      std::uint16_t port) const {
+  std::string head = filled(described.text_at("http"), values, percent_encoded) + " HTTP/1.1\r\n";
+  // A server with one thread would serve nobody else while a connection stays open.
+  std::map<std::string, std::string> headers{{"Host", fmt::format("{}:{}", host(), port)},
+                                             {"Connection", "close"}};
+  std::string content;
+  if (const Tree* body = described.find("body")) {
+    const bool is_json = !structured(*body).is_scalar();
+    const bool is_form = !is_json && body->text.find('=') < body->text.find_first_of(" {");
+    content = text_of_body(*body, values, is_form ? percent_encoded : as_it_is);
+    headers["Content-Type"] = is_json   ? "application/json"
+                              : is_form ? "application/x-www-form-urlencoded"
+                                        : "text/plain";
+  }
+  if (!head.starts_with("GET ") || !content.empty())
+    headers["Content-Length"] = std::to_string(content.size());
+  const Tree* stated = setting(described, "headers");
+  for (const Tree& header : stated != nullptr ? stated->children : std::vector<Tree>()) {
+    std::erase_if(headers, [&header](const auto& usual) {
+      return std::ranges::equal(usual.first, header.key, {}, ::tolower, ::tolower);
+    });
+    headers[header.key] = filled(header.shown(), values, within_line);
+  }
+  for (const auto& [name, value] : headers)
+    head += fmt::format("{}: {}\r\n", name, value);
+  return head + "\r\n" + content;
+}
+
+Request Description::request(const Tree& described, const Values& values) const {
+  using enum Request::Protocol;
+  const Tree* stated_port = setting(described, "port");
+  const auto port = static_cast<std::uint16_t>(stated_port != nullptr ? stated_port->number : 0);
+  if (described.find("http") != nullptr) return {http, port, http_request(described, values, port)};
+  if (const Tree* text = described.find("line"))
+    return {line, port, text_of_body(*text, values, within_line) + '\n'};
+  if (const Tree* text = described.find("frame"))
+    return {frame, port, rpc::with_length32(text_of_body(*text, values, as_it_is))};
+  if (const Tree* words = described.find("command"))
+    return {.protocol = command, .command = filled_words(*words, values)};
+  if (const Tree* words = described.find("redis")) {
+    std::string bytes = fmt::format("*{}\r\n", words->children.size());
+    for (const std::string& word : filled_words(*words, values))
+      bytes += fmt::format("${}\r\n{}\r\n", word.size(), word);
+    return {redis, port, bytes};
+  }
+  const rpc::Schema::Method& method = schema_.method(described.text_at("grpc"));
+  const Tree* body = described.find("body");
+  const Tree message = body != nullptr ? filled_tree(structured(*body), values) : Tree{};
+  return {grpc, port, schema_.encode(method.input, message), &method};
+}
+
+void Description::try_all() const {
+  Values values;
+  for (const char* name : {"key", "value", "from", "to", "id", "member", "member_address"})
+    values[name] = Tree::of_text("x");
+  // The host fills in a node's own placeholders before the client sees them.
+  for (const char* name : {"seq", "reply_port", "member_number", "number", "nodes"})
+    values[name] = Tree::of_number(1);
+  for (const Tree& described : keys_.children) {
+    if (described.find("grpc") == nullptr) continue;
+    const Tree reply = schema_.decode(request(described, values).method->output, "");
+    std::vector<std::string> paths{described.text_at("value")};
+    for (const char* key : {"ok", "refused", "missing", "mismatch", "unchanged"}) {
+      const Tree* condition = described.find(key);
+      for (const Tree& part : condition != nullptr ? condition->children : std::vector<Tree>())
+        paths.push_back(part.key);
+    }
+    for (const std::string& path : paths) {
+      const std::string field = path.substr(0, path.find('.'));
+      if (field.empty() || !std::isalpha(field.front()) || reply.find(field) != nullptr) continue;
+      throw rpc::Undecodable(fmt::format("the reply to `{}` has no field '{}'. It is {}",
+                                         described.key, field, json_of(reply)));
+    }
+  }
+}
+
+std::string Description::encoded(std::string_view key, const std::string& text) const {
+  const std::string encoding = keys_.text_at(key);
+  if (encoding == "base64") return rpc::base64_of(text);
+  if (encoding != "hex") return text;
+  std::string digits;
+  for (const char byte : text)
+    digits += fmt::format("{:02x}", static_cast<unsigned char>(byte));
+  return digits;
+}
+
+// What cannot be decoded is a value that nobody wrote, and the checks must see it.
+std::string Description::decoded_value(const std::string& text) const {
+  const std::string encoding = keys_.text_at("value_encoding");
+  if (encoding == "base64") return rpc::from_base64(text).value_or(text);
+  if (encoding != "hex" || text.size() % 2 != 0) return text;
+  std::string bytes;
+  for (std::size_t at = 0; at < text.size(); at += 2) {
+    unsigned char byte = 0;
+    const char* end = text.data() + at + 2;
+    if (std::from_chars(end - 2, end, byte, 16).ptr != end) return text;
+    bytes += static_cast<char>(byte);
+  }
+  return bytes;
+}
+
+bool is_answered_by_call(const Tree& described) {
+  return json_of(described).find("{reply_port}") != std::string::npos;
+}
+
+}  // namespace node::client

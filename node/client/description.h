@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// The key `client` of a kind file, and the requests that it makes of squall's operations.
+// docs/reference/client.md explains the keys. The scenario reader has checked their form.
+#pragma once
+
+#include <chrono>
+#include <map>
+
+#include "node/rpc/encodings/protobuf.h"
+
+namespace node::client {
+
+using rpc::Tree;
+// By the name of their placeholder. They are inserted as data, and are not searched for others.
+using Values = std::map<std::string, Tree, std::less<>>;
+
+struct Request {
+  enum class Protocol : std::uint8_t { http, grpc, redis, line, frame, command };
+
+  Protocol protocol{};
+  std::uint16_t port = 0;
+  std::string bytes{};                          // for gRPC, those of the message alone
+  const rpc::Schema::Method* method = nullptr;  // of gRPC
+  std::vector<std::string> command{};
+};
+
+// The functions throw rpc::Undecodable.
+class Description {
+ public:
+  // `schema` is what protoc makes of the key `proto`, in base64.
+  Description(std::string_view json, std::string_view schema);
+
+  // The map of a request, such as "read". Null if the kind lacks it.
+  const Tree* find(std::string_view name) const { return keys_.find(name); }
+  // A key of the request, or else of the whole client.
+  const Tree* setting(const Tree& request, std::string_view key) const;
+  const rpc::Schema& schema() const { return schema_; }
+  std::string host() const { return keys_.text_at("host"); }
+  std::chrono::microseconds timeout() const;
+
+  Request request(const Tree& described, const Values& values) const;
+  // Makes each request once, so that a wrong method or field shows before any run.
+  void try_all() const;
+
+  // By `key_encoding` or `value_encoding`.
+  std::string encoded(std::string_view key, const std::string& text) const;
+  std::string decoded_value(const std::string& text) const;
+
+ private:
+  std::string http_request(const Tree& described, const Values& values, std::uint16_t port) const;
+
+  Tree keys_;
+  rpc::Schema schema_;
+};
+
+// Whether the server answers on a connection of its own, to the port in {reply_port}.
+bool is_answered_by_call(const Tree& described);
+
+}  // namespace node::client

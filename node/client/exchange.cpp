@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/client/exchange.h"
+
+#include "node/decoders/http_stream.h"
+#include "raft/assert.h"
+
+namespace node::client {
+namespace {
+
+using decoders::append_bounded, decoders::HttpStream;
+
+class HttpExchange final : public Exchange {
+ public:
+  std::optional<Reply> on_bytes(std::string_view bytes) override { return read(http_.feed(bytes)); }
+  std::optional<Reply> on_close() override { return read(http_.close()); }
+
+ private:
+  std::optional<Reply> read(const std::vector<HttpStream::Event>& events) {
+    for (const HttpStream::Event& event : events) {
+      if (event.kind == HttpStream::Event::kHead) status_ = event.status;
+      append_bounded(body_, event.body);
+      if (event.kind != HttpStream::Event::kEnd || status_ < HTTP_STATUS_OK) continue;
+      if (body_.ends_with('\n')) body_.pop_back();
+      return Reply(status_ < HTTP_STATUS_MULTIPLE_CHOICES, Tree::of_number(status_), body_);
+    }
+    return std::nullopt;
+  }
+
+  HttpStream http_{HTTP_RESPONSE, ""};
+  unsigned status_ = 0;
+  std::string body_;
+};
+
+// RESP2. No command for one key answers with an array.
+class RedisExchange final : public Exchange {
+ public:
+  std::optional<Reply> on_bytes(std::string_view bytes) override {
+    append_bounded(read_, bytes);
+    const std::size_t end = read_.find("\r\n");
+    if (end == std::string::npos) return std::nullopt;
+    const std::string line = read_.substr(1, end - 1);
+    if (read_[0] == '+' || read_[0] == ':') return Reply(true, Tree::of_text("ok"), line);
+    if (read_[0] == '-') return Reply(false, Tree::of_text("error"), line);
+    const std::optional<std::int64_t> size = Tree::of_text(line).integer();
+    if (size == -1) return Reply(true, Tree::of_text("nil"), "");
+    if (read_[0] != '$' || !size || size < 0)
+      throw rpc::Undecodable("the reply is no string, number or error of Redis");
+    if (std::cmp_less(read_.size() - end - 2, *size)) return std::nullopt;
+    return Reply(true, Tree::of_text("ok"), read_.substr(end + 2, static_cast<std::size_t>(*size)));
+  }
+
+ private:
+  std::string read_;
+};
+
+// A line that a close cuts short could pass for a shorter value, so only JSON may end without a
+// line break.
+class LineExchange final : public Exchange {
+ public:
+  std::optional<Reply> on_bytes(std::string_view bytes) override {
+    append_bounded(read_, bytes);
+    std::size_t end = read_.find('\n');
+    if (end == std::string::npos) return std::nullopt;
+    if (end > 0 && read_[end - 1] == '\r') --end;
+    return Reply(true, {}, read_.substr(0, end));
+  }
+  std::optional<Reply> on_close() override {
+    Reply reply(true, {}, read_);
+    return reply.fields.children.size() > 2 ? std::optional(std::move(reply)) : std::nullopt;
+  }
+
+ private:
+  std::string read_;
+};
+
+class FrameExchange final : public Exchange {
+ public:
+  std::optional<Reply> on_bytes(std::string_view bytes) override {
+    constexpr std::size_t kPrefixBytes = 4;
+    append_bounded(read_, bytes);
+    std::size_t size = 0;
+    for (const char byte : read_.substr(0, kPrefixBytes))
+      size = size << 8U | static_cast<unsigned char>(byte);
+    if (read_.size() < kPrefixBytes + size) return std::nullopt;
+    return Reply(true, {}, read_.substr(kPrefixBytes, size));
+  }
+
+ private:
+  std::string read_;
+};
+
+}  // namespace
+
+std::unique_ptr<Exchange> exchange_for(Request::Protocol protocol, const Description& client) {
+  using enum Request::Protocol;
+  RAFT_ASSERT(protocol != command);
+  if (protocol == grpc) return grpc_exchange(client);
+  if (protocol == http) return std::make_unique<HttpExchange>();
+  if (protocol == redis) return std::make_unique<RedisExchange>();
+  if (protocol == line) return std::make_unique<LineExchange>();
+  return std::make_unique<FrameExchange>();
+}
+
+}  // namespace node::client

@@ -1,0 +1,294 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/rpc/calls.h"
+
+#include <algorithm>
+
+#include "raft/assert.h"
+
+namespace node::rpc {
+namespace {
+
+constexpr std::size_t kMaxCallName = 100;
+using Pairing = Call::Pairing;
+
+// A path may hold the name or the number of a node.
+std::string without_node_names(std::string_view name) {
+  if (!name.starts_with('/')) return std::string(name);
+  std::string path;
+  while (!name.empty()) {
+    const std::string_view part = name.substr(0, name.find('/', 1));
+    name.remove_prefix(part.size());
+    const bool is_number = part.size() > 1 && part.find_first_not_of("/0123456789") == part.npos;
+    path += is_number || decoders::node_at(part) ? "/*" : part;
+  }
+  return path;
+}
+
+void append_word(std::string& name, std::string_view word) {
+  if (word.empty() || word.size() > kMaxCallName || name.size() > kMaxCallName) return;
+  name.append(name.empty() ? "" : " ").append(word);
+}
+
+// [0, id, method, arguments] or [1, id, error, result]
+bool is_msgpack_rpc(const Tree& body) {
+  return body.kind == Tree::Kind::list && body.children.size() == 4 &&
+         (body.text_at("0") == "0" || body.text_at("0") == "1");
+}
+
+// The value of a field such as `type`, in the body or in its header.
+std::string stated_type(const Tree& body) {
+  if (is_msgpack_rpc(body)) return body.text_at("0") == "0" ? body.text_at("2") : "";
+  if (const Tree* first = body.find("0"); first != nullptr && first->is_scalar())
+    return body.children.size() == 2 || first->kind == Tree::Kind::text ? first->shown() : "";
+  for (const auto& [path, value] : fields_of(body)) {
+    const bool is_set = value->is_scalar() && value->kind != Tree::Kind::null;
+    if (is_set && names_a_type(path) && std::ranges::count(path, '.') <= 1) return value->shown();
+  }
+  return {};
+}
+
+// The member of a union that is set, or else the type that the encoding names.
+std::string named_part(const Tree& body) {
+  for (const Tree& part : body.children) {
+    if (part.kind != Tree::Kind::map || part.is_zero() || names_entries(part.key)) continue;
+    for (const std::string& name : {part.key, part.text_at(kTypeKey)})
+      if (family_of(name) != Family::none) return name;
+  }
+  const std::string type = body.text_at(kTypeKey);
+  return family_of(type) != Family::none ? type : "";
+}
+
+// What a reply repeats of its request. A plain `id` is that only in JSON-RPC.
+std::string exchange_id(const Tree& body) {
+  if (is_msgpack_rpc(body)) return body.text_at("1");
+  if (body.find("method") != nullptr || body.find("result") != nullptr)
+    if (const Tree* id = body.find("id"); id != nullptr && !id->is_zero()) return id->shown();
+  for (const char* key : {"in_reply_to", "request_id", "requestId", "RequestID", "req_id", "rpc_id",
+                          "correlation_id", "correlationId", "message_id", "messageId"}) {
+    const Tree* id = body.find(key);
+    // A message's own number may equal that of a request by chance.
+    const bool may_be_counter = key[0] == 'm' && id != nullptr && id->integer();
+    if (id != nullptr && !id->is_zero() && !may_be_counter) return id->shown();
+  }
+  return {};
+}
+
+std::optional<std::int64_t> stated_term(const Tree& body) {
+  for (const auto& [path, value] : fields_of(body))
+    if (notions_of(path) == "T") return value->integer();
+  return std::nullopt;
+}
+
+Tree outline_of(const Tree& tree, std::size_t& room) {
+  Tree outline{tree.kind, tree.number, tree.text.substr(0, kMaxCallName),
+               tree.key.substr(0, kMaxCallName)};
+  const bool may_hold_arguments = tree.key.empty() || names_a_payload(tree.key);
+  if (tree.kind == Tree::Kind::list) outline.number = std::ssize(tree.children);
+  if (tree.kind == Tree::Kind::list && !may_hold_arguments) return outline;
+  for (auto child = tree.children.begin(); child != tree.children.end() && room > 0; ++child) {
+    --room;
+    outline.children.push_back(outline_of(*child, room));
+  }
+  return outline;
+}
+
+bool is_vote(Family family) {
+  return family == Family::vote || family == Family::pre_vote;
+}
+
+// A heartbeat may get the reply of an append, and a pre-vote that of a vote.
+bool may_answer(Family reply, Family request) {
+  return reply == Family::none || reply == request || (is_vote(reply) && is_vote(request)) ||
+         (reply == Family::append && request == Family::heartbeat);
+}
+
+}  // namespace
+
+bool is_ignored(const RpcSpec& spec, const Call& call) {
+  return std::ranges::any_of(spec.ignore, [&call](const std::string& pattern) {
+    return matches(pattern, call.name) || matches(pattern + " reply", call.name);
+  });
+}
+
+bool hides_a_message(const Call& call) {
+  const bool is_nameless = call.name.find_first_not_of("0123456789") == std::string::npos;
+  return !call.problem.empty() && (is_nameless || family_of(call.name) != Family::none);
+}
+
+CallReader::CallReader(const RpcSpec& spec) : spec_(spec) {
+  if (spec.encoding == "protobuf")
+    schema_ = std::make_shared<Schema>(from_base64(spec.schema).value_or(""));
+}
+
+std::unique_ptr<Encoding> CallReader::make_encoding() const {
+  if (spec_.encoding == "json") return json_encoding();
+  if (spec_.encoding == "msgpack") return msgpack_encoding();
+  if (spec_.encoding == "gob") return gob_encoding();
+  RAFT_ASSERT(schema_ != nullptr);
+  return protobuf_encoding(schema_, spec_.messages);
+}
+
+std::unique_ptr<Framing> CallReader::make_framing() const {
+  Encodings both{make_encoding(), make_encoding()};
+  if (spec_.framing == "grpc") return grpc_framing(std::move(both));
+  if (spec_.framing == "http") return http_framing(std::move(both));
+  if (spec_.framing == "lines") return lines_framing(std::move(both));
+  if (spec_.framing == "net_rpc") return net_rpc_framing(std::move(both));
+  if (spec_.framing == "stream") return stream_framing(std::move(both));
+  RAFT_ASSERT(spec_.framing == "length_prefix");
+  return length_prefix_framing(std::move(both), spec_.prefix, spec_.length_counts);
+}
+
+std::unique_ptr<CallReader::Connection> CallReader::open(decoders::Link link) {
+  return std::make_unique<Connection>(*this, link);
+}
+
+std::vector<Call> CallReader::Connection::feed(Side from, std::string_view bytes) {
+  Frames frames;
+  framing_->feed(from, bytes, frames);
+  return calls_of(from, std::move(frames));
+}
+
+std::vector<Call> CallReader::Connection::close(Side from) {
+  Frames frames;
+  framing_->close(from, frames);
+  return calls_of(from, std::move(frames));
+}
+
+std::vector<Call> CallReader::Connection::calls_of(Side from, Frames frames) {
+  std::vector<Call> calls;
+  for (Frame& frame : frames) {
+    if (!frame.ends_channel) calls.push_back(call_of(from, std::move(frame)));
+    for (const Side side : {kClient, kServer}) {
+      const auto open = open_.find({frame.channel, side});
+      if (open == open_.end() || !(frame.ends_channel || open->second.empty())) continue;
+      open_count_ -= open->second.size();
+      open_.erase(open);
+    }
+  }
+  return calls;
+}
+
+// An envelope may carry its message as bytes, in its own encoding or in JSON.
+void CallReader::Connection::open_payload(Tree& body, const std::string& name) const {
+  const auto is_of_message = [](const Tree& field) { return notions_of(field.key).size() > 1; };
+  for (Tree& field : body.children) {
+    if (field.text.empty() || !names_a_payload(field.key)) continue;
+    if (std::ranges::any_of(body.children, is_of_message)) return;
+    const std::string bytes = from_base64(field.text).value_or(field.text);
+    try {
+      Tree inner =
+          bytes.starts_with('{') ? parse_json(bytes) : reader_.make_encoding()->read(bytes, {name});
+      if (inner.is_scalar()) continue;
+      inner.key = field.key;
+      field = std::move(inner);
+      return;
+    } catch (const Undecodable&) {
+      continue;  // it is a client's data
+    }
+  }
+}
+
+Call CallReader::Connection::call_of(Side from, Frame frame) {
+  Call call{without_node_names(frame.name.substr(0, kMaxCallName)), std::move(frame.body),
+            std::move(frame.problem)};
+  const bool framing_names_it = family_of(call.name) != Family::none;
+  std::string own_name = framing_names_it ? "" : stated_type(call.body);
+  open_payload(call.body, own_name.empty() ? frame.name : own_name);
+  if (!framing_names_it && family_of(own_name) == Family::none)
+    append_word(own_name, named_part(call.body));
+  append_word(call.name, own_name);
+
+  // On a stream of gRPC, the server may send messages of any kind.
+  const bool is_back_on_stream = frame.channel != 0 && from == kServer;
+  const bool is_bare_back = from == kServer && call.name.empty() && frame.channel == 0;
+  Family family = family_of(call.name);
+  call.is_named_by_request = frame.role == Frame::Role::reply ||
+                             (is_back_on_stream && (framing_names_it || own_name.empty()));
+  call.is_reply = call.is_named_by_request || names_a_reply(call.name);
+  if (!call.is_named_by_request && family == Family::none) {
+    const std::vector<NamedValue> fields = fields_of(call.body);
+    if (!call.is_reply) family = family_of_request(fields);
+    if (family == Family::none) {
+      family = family_of_reply(fields);
+      call.is_reply = call.is_reply || family != Family::none || from == kServer;
+    }
+    constexpr std::array kNames{"", "vote", "pre_vote", "append", "heartbeat", "snapshot", ""};
+    if (call.name.empty()) call.name = kNames.at(static_cast<std::size_t>(family));
+    if (call.is_reply && own_name.empty() && frame.name.empty() && !call.name.empty())
+      call.name += " reply";
+  }
+  if (!call.is_reply) {
+    remember(from, frame.channel, call);
+    return call;
+  }
+  const bool takes_name = call.is_named_by_request || is_bare_back;
+  pair(from, frame.channel, takes_name ? Family::none : family, call);
+  if (takes_name && call.request) {
+    call.name = call.request->name + " reply";
+    call.is_named_by_request = true;
+  } else if (call.is_named_by_request) {
+    call.name += " reply";
+  }
+  return call;
+}
+
+void CallReader::Connection::remember(Side from, std::uint64_t channel, const Call& call) {
+  constexpr std::size_t kMaxOpen = 10'000;
+  constexpr std::size_t kMaxRecent = 256;
+  std::size_t room = 64;
+  Request request{std::make_shared<Call>(Call{call.name, outline_of(call.body, room)}),
+                  family_of(call.name), exchange_id(call.body).substr(0, kMaxCallName)};
+  if (request.family == Family::none) request.family = family_of_request(fields_of(call.body));
+  if (is_vote(request.family) || !request.id.empty()) {
+    Requests& recent = recent_from(from);
+    if (recent.size() == kMaxRecent) recent.pop_front();
+    recent.push_back(request);
+  }
+  // The replies may go elsewhere. If one does come here, nobody knows which request is its own.
+  if (open_count_ == kMaxOpen) {
+    open_.clear();
+    open_count_ = 0;
+    has_lost_order_ = true;
+  }
+  open_[{channel, from}].push_back(std::move(request));
+  ++open_count_;
+}
+
+void CallReader::Connection::pair(Side from, std::uint64_t channel, Family family, Call& reply) {
+  const Side asker = from == kClient ? kServer : kClient;
+  const std::string id = exchange_id(reply.body).substr(0, kMaxCallName);
+  const auto fits = [&](const Request& one) {
+    return may_answer(family, one.family) && (id.empty() || one.id.empty() || one.id == id);
+  };
+  const auto choose = [&reply](Request& request, Pairing how) {
+    reply.request = request.call;
+    reply.pairing = how;
+    request.is_answered = true;
+  };
+  Requests& open = open_[{channel, asker}];
+  if (const auto oldest = std::ranges::find_if(open, fits);
+      oldest != open.end() && !has_lost_order_) {
+    const bool is_alone = std::find_if(oldest + 1, open.end(), fits) == open.end();
+    choose(*oldest, is_alone ? Pairing::certain : Pairing::by_order);
+    open.erase(oldest);
+    --open_count_;
+    return;
+  }
+  if (reply.is_named_by_request) return;
+
+  const std::optional<std::int64_t> term = stated_term(reply.body);
+  Requests& recent = recent_from(asker);
+  std::vector<Request*> unanswered;
+  for (auto request = recent.rbegin(); request != recent.rend(); ++request) {
+    if (!id.empty() && request->id == id && fits(*request))
+      return choose(*request, Pairing::certain);
+    if (!is_vote(family) || request->family != family) continue;
+    if (term && stated_term(request->call->body) == term) return choose(*request, Pairing::by_term);
+    if (!request->is_answered) unanswered.push_back(&*request);
+  }
+  if (!unanswered.empty())
+    choose(*unanswered.front(), unanswered.size() == 1 ? Pairing::by_term : Pairing::doubtful);
+}
+
+}  // namespace node::rpc

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <nlohmann/json.hpp>
+
+#include "node/decoders/json_splitter.h"
+#include "node/rpc/encodings/encoding.h"
+
+namespace node::rpc {
+namespace {
+
+// The library's interface for events. Its own tree would have no limits.
+struct JsonEvents {
+  bool null() { return add({}); }
+  bool boolean(bool value) { return add(Tree::of_flag(value)); }
+  bool number_integer(std::int64_t value) { return add(Tree::of_number(value)); }
+  bool number_unsigned(std::uint64_t value) {
+    return add(Tree::of_number(static_cast<std::int64_t>(value)));
+  }
+  bool number_float(double value, const std::string&) { return add(Tree::of_real(value)); }
+  bool string(const std::string& value) { return add(Tree::of_text(value)); }
+  static bool binary(const nlohmann::json::binary_t&) { return false; }
+  bool start_object(std::size_t) { return open(Tree::Kind::map); }
+  bool start_array(std::size_t) { return open(Tree::Kind::list); }
+  bool end_object() { return close(); }
+  bool end_array() { return close(); }
+  bool key(const std::string& name) {
+    builder.key(name);
+    return true;
+  }
+  static bool parse_error(std::size_t, const std::string&, const std::exception&) { return false; }
+
+  bool add(Tree value) {
+    builder.value(std::move(value));
+    return true;
+  }
+  bool open(Tree::Kind kind) {
+    builder.open(kind);
+    return true;
+  }
+  bool close() {
+    builder.close();
+    return true;
+  }
+
+  TreeBuilder builder;
+};
+
+std::string json_string(const std::string& text) {
+  return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+class JsonEncoding final : public Encoding {
+ public:
+  std::optional<Tree> take(std::string_view& bytes) override {
+    const std::optional<std::string> text = splitter_.take(bytes);
+    return text ? std::optional(parse_json(*text)) : std::nullopt;
+  }
+  bool drop_unfinished() override { return std::exchange(splitter_, {}).is_within_value(); }
+
+ private:
+  decoders::JsonSplitter splitter_;
+};
+
+}  // namespace
+
+Tree parse_json(std::string_view text) {
+  JsonEvents events;
+  if (!nlohmann::json::sax_parse(text, &events)) throw Undecodable("a message is not JSON");
+  return events.builder.take();
+}
+
+std::string json_of(const Tree& tree) {
+  if (tree.kind == Tree::Kind::null) return "null";
+  if (tree.kind == Tree::Kind::flag) return tree.number != 0 ? "true" : "false";
+  if (tree.kind == Tree::Kind::number) return std::to_string(tree.number);
+  if (tree.kind == Tree::Kind::text) return json_string(tree.text);
+  const bool is_map = tree.kind == Tree::Kind::map;
+  std::string text(1, is_map ? '{' : '[');
+  for (const Tree& child : tree.children) {
+    if (text.size() > 1) text += ',';
+    if (is_map) text += json_string(child.key) + ':';
+    text += json_of(child);
+  }
+  return text + (is_map ? '}' : ']');
+}
+
+std::unique_ptr<Encoding> json_encoding() {
+  return std::make_unique<JsonEncoding>();
+}
+
+}  // namespace node::rpc

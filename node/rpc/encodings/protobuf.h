@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// protobuf by the user's .proto files, which protoc has compiled to a FileDescriptorSet. The
+// functions throw Undecodable.
+#pragma once
+
+#include <map>
+
+#include "node/rpc/encodings/encoding.h"
+
+namespace node::rpc {
+
+class Schema {
+ public:
+  struct Field {
+    std::string name;
+    std::uint32_t number = 0;
+    std::uint64_t type = 0;  // as in descriptor.proto
+    std::string type_name;   // of a message or an enum
+    bool is_repeated = false;
+    bool is_in_oneof = false;
+  };
+  using Message = std::vector<Field>;
+  struct Method {
+    std::string path;  // "/package.Service/Method"
+    std::string input;
+    std::string output;
+  };
+
+  explicit Schema(std::string_view descriptor_set);
+
+  // By their full names, such as ".raft.VoteRequest".
+  const std::map<std::string, Message>& messages() const { return messages_; }
+  // Both take a name with or without its qualifiers, and throw if it fits none or several.
+  const Method& method(std::string_view name) const;
+  const std::string& message_name(std::string_view name) const;
+  const Method* method_at(std::string_view path) const;
+
+  // The tree has the zeros that the encoding omits, except for messages and members of a oneof.
+  Tree decode(const std::string& type, std::string_view bytes) const;
+  std::string encode(const std::string& type, const Tree& value) const;
+
+ private:
+  void add_file(std::string_view bytes);
+  void add_message(const std::string& scope, std::string_view bytes, std::size_t depth);
+  void add_enum(const std::string& scope, std::string_view bytes);
+  const Message& message(const std::string& type) const;
+  Tree decode(const std::string& type, std::string_view bytes, std::size_t depth,
+              Budget& budget) const;
+  Tree scalar(const Field& field, std::uint64_t bits) const;
+  std::uint64_t bits_of(const Field& field, const Tree& value) const;
+
+  std::map<std::string, Message> messages_;
+  std::map<std::string, std::map<std::int32_t, std::string>> enums_;
+  std::vector<Method> methods_;
+};
+
+// `types` is the kind's `messages`. Where neither that nor gRPC names a body's type, it is guessed.
+std::unique_ptr<Encoding> protobuf_encoding(std::shared_ptr<const Schema> schema,
+                                            const std::map<std::string, std::string>& types);
+
+}  // namespace node::rpc

@@ -1,0 +1,317 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/rpc/mapping/guess.h"
+
+#include <algorithm>
+#include <functional>
+
+#include <fmt/format.h>
+
+namespace node::rpc {
+namespace {
+
+using ShapeField = Shape::Field;
+using Notions = std::initializer_list<std::string_view>;
+
+bool is_ever_set(const ShapeField& field) {
+  return !field.values.front().is_zero();
+}
+
+std::string_view last_key(std::string_view path) {
+  return path.substr(path.rfind('.') + 1);
+}
+
+// Enough of a list to show the fields of its entries.
+Tree sample_of(const Tree& value) {
+  constexpr std::size_t kMaxText = 100;
+  if (value.kind != Tree::Kind::list)
+    return {value.kind, value.number, value.text.substr(0, kMaxText), {}, value.children};
+  Tree list{Tree::Kind::list};
+  if (!value.children.empty()) list.children.push_back(value.children.back());
+  return list;
+}
+
+// How this field says yes; empty if it is no outcome.
+std::string outcome_in(const ShapeField& field) {
+  const Tree& sample = field.values.front();
+  const std::string_view key = last_key(field.path);
+  const auto is_bit = [](const Tree& value) { return value.number == 0 || value.number == 1; };
+  const bool is_flag = sample.kind == Tree::Kind::flag;
+  if (names_a_pre_vote(field.path) || names_a_type(field.path)) return {};
+  if (is_flag || (sample.kind == Tree::Kind::number && notions_of(field.path).empty() &&
+                  std::ranges::all_of(field.values, is_bit))) {
+    const bool is_plain = family_of(key) == Family::vote || names_a_reply(key);
+    if (polarity_of(key) == Polarity::no) return is_flag ? field.path + " == false" : "";
+    return polarity_of(key) == Polarity::yes || (is_flag && is_plain) ? field.path : "";
+  }
+  for (const Tree& value : field.values) {
+    const bool is_enumerator = !value.text.empty() && value.text.find(' ') == std::string::npos;
+    if (is_enumerator && polarity_of(value.text) == Polarity::yes)
+      return fmt::format("{} == {}", field.path, value.text);
+  }
+  return {};
+}
+
+class Guesser {
+ public:
+  Guesser(WireType type, const Shape& shape, const Rule::Roles& given)
+      : guess_{Rule(type, given)}, shape_(shape), given_(given) {}
+
+  Guess run() {
+    using enum WireType;
+    const WireType type = guess_.rule.type;
+    if (guess_.rule.call.empty()) guess_.rule.call = shape_.name;
+    check_given_paths();
+    pick_number("term", {"T"});
+    if (!is_reply(type)) {
+      if (type != timeout_now) demand("term", "Which field is the sender's term?");
+      pick("group", [](const auto& one) { return names_a_group(one.path) && varies(one); });
+    }
+    if (type == request_vote || type == request_vote_reply)
+      pick("pre_vote", [](const ShapeField& one) { return names_a_pre_vote(one.path); });
+    if (type == request_vote || type == pre_vote) {
+      pick_number("log_index", {"IL", "GI", "I", "IP"});
+      pick_number("log_term", {"LT", "GT", "PT"});
+    }
+    if (type == append_entries) guess_entries();
+    if (type == heartbeat) guess_heartbeat();
+    if (type == install_snapshot) {
+      pick_number("log_index", {"ILS", "IS", "IL", "I"});
+      pick_number("log_term", {"LST", "ST", "LT", "GT"});
+      pick("done", [](const ShapeField& one) { return names_last_chunk(one.path); });
+      // Without a mark on the last chunk, no reply shows that the snapshot is installed.
+      if (is_open("done") &&
+          !select([](const auto& one) { return names_a_chunk(one.path); }).empty())
+        guess_.rule.done = Selector("false");
+    }
+    if (is_reply(type)) guess_reply();
+    return std::move(guess_);
+  }
+
+ private:
+  using Found = std::vector<const ShapeField*>;
+  using Test = std::function<bool(const ShapeField&)>;
+
+  static bool varies(const ShapeField& field) { return field.values.size() > 1; }
+
+  bool is_open(const std::string& role) {
+    return !given_.contains(role) && !guess_.rule[role].is_mapped();
+  }
+
+  Found select(const Test& test) const {
+    Found found;
+    for (const ShapeField& field : shape_.fields)
+      if (test(field)) found.push_back(&field);
+    return found;
+  }
+
+  void ask(std::string_view role, const std::string& doubt, std::string_view example) {
+    guess_.questions.push_back(question_on(guess_.rule.type, role, doubt, example));
+  }
+
+  void demand(const std::string& role, std::string_view question) {
+    if (is_open(role))
+      ask(role, fmt::format("{} The call is {}.", question, shape_.text()), "FIELD");
+  }
+
+  // A flag that was never set may have been omitted from every message.
+  void check_given_paths() {
+    for (const std::string role : {"term", "log_index", "log_term", "commit_index", "success"}) {
+      const Selector& selector = guess_.rule[role];
+      const bool is_constant = selector.path == "true" || selector.path == "false";
+      if (!selector.is_mapped() || is_constant || selector.compared_with ||
+          shape_.find(selector.path) != nullptr)
+        continue;
+      ask(role, fmt::format("{} has no field `{}`.", shape_.text(), selector.path), "FIELD");
+    }
+  }
+
+  // Of several, one that is never set is unused, and an inner one is part of something else.
+  const ShapeField* pick(const std::string& role, const Test& test) {
+    if (!is_open(role)) return nullptr;
+    Found found = select(test);
+    if (std::ranges::any_of(found, [](const ShapeField* one) { return is_ever_set(*one); }))
+      std::erase_if(found, [](const ShapeField* one) { return !is_ever_set(*one); });
+    if (found.empty()) return nullptr;
+    const auto depth = [](const ShapeField* one) { return std::ranges::count(one->path, '.'); };
+    const auto outermost = depth(std::ranges::min(found, {}, depth));
+    std::erase_if(found, [&](const ShapeField* one) { return depth(one) > outermost; });
+    if (found.size() > 1 && is_ever_set(*found.front())) {
+      ask(role,
+          fmt::format("Is the {} of {} in `{}` or in `{}`?", role, shape_.name, found[0]->path,
+                      found[1]->path),
+          found[0]->path);
+    }
+    guess_.rule[role] = Selector(found.front()->path);
+    return found.front();
+  }
+
+  // The names are in the order of preference. One struct for all messages has the fields of the
+  // others too, and leaves them zero.
+  void pick_number(const std::string& role, Notions names) {
+    for (const bool must_be_set : {true, false}) {
+      for (const std::string_view notions : names) {
+        pick(role, [&](const ShapeField& one) {
+          return one.values.front().integer() && notions_of(one.path) == notions &&
+                 (is_ever_set(one) || !must_be_set);
+        });
+      }
+    }
+  }
+
+  void guess_heartbeat() {
+    pick_number("log_index", {"IP"});
+    pick_number("log_term", {"PT"});
+    pick_number("commit_index", {"C", "CI", "CIL"});
+  }
+
+  void guess_entries() {
+    pick_number("log_index", {"IP", "IN", "IL", "GI", "I"});
+    pick_number("log_term", {"PT", "LT", "GT"});
+    pick_number("commit_index", {"C", "CI", "CIL"});
+    const auto is_list = [](const ShapeField& one) {
+      return is_ever_set(one) && !one.values.front().is_scalar();
+    };
+    pick("entries", [&](const ShapeField& one) { return is_list(one) && names_entries(one.path); });
+    pick("entries", [&](const ShapeField& one) {
+      return is_list(one) && !one.values.front().children.front().is_scalar();
+    });
+    const ShapeField* entries = shape_.find(guess_.rule.entries.path);
+    if (entries == nullptr || !is_list(*entries)) return;
+    std::vector<std::string> content;
+    std::vector<std::string> paths;
+    for (const Tree& value : entries->values) {
+      if (value.is_zero() || value.is_scalar()) continue;
+      const Tree& entry = value.kind == Tree::Kind::list ? value.children.front() : value;
+      for (std::size_t i = 0; i < entry.children.size(); ++i) {
+        const Tree& part = entry.children[i];
+        const std::string path = entry.kind == Tree::Kind::list ? std::to_string(i) : part.key;
+        if (std::ranges::count(paths, path) > 0) continue;
+        paths.push_back(path);
+        const bool is_term = notions_of(path) == "T" || notions_of(path) == "GT" || path == "0";
+        if (is_term && part.integer() && is_open("entry_term"))
+          guess_.rule.entry_term = Selector(path);
+        if (names_content(path) || (part.key.empty() && !part.integer())) content.push_back(path);
+      }
+    }
+    if (is_open("entry_content"))
+      guess_.rule.entry_content = Selector(fmt::format("{}", fmt::join(content, ", ")));
+    if (is_open("entry_term")) {
+      ask("entry_term",
+          fmt::format("Which field of an entry in `{}` is its term? It has: {}.", entries->path,
+                      fmt::join(paths, ", ")),
+          "FIELD");
+    }
+  }
+
+  void guess_reply() {
+    using enum WireType;
+    const WireType type = guess_.rule.type;
+    const bool is_vote = type == request_vote_reply || type == pre_vote_reply;
+    const auto is_outcome = [](const ShapeField& one) { return !outcome_in(one).empty(); };
+    const auto is_its_own = [&](const ShapeField& one) {
+      const bool is_of_vote = family_of_reply({{one.path, &one.values.front()}}) == Family::vote;
+      return is_outcome(one) && one.values.front().kind == Tree::Kind::flag &&
+             is_of_vote == is_vote;
+    };
+    const ShapeField* outcome =
+        pick("success", [&](const ShapeField& one) { return is_its_own(one) && is_ever_set(one); });
+    if (outcome == nullptr) outcome = pick("success", is_outcome);
+    if (outcome != nullptr) guess_.rule.success = Selector(outcome_in(*outcome));
+    const Polarity by_name = shape_.is_named_by_request ? Polarity::none : polarity_of(shape_.name);
+    if (is_open("success") && by_name != Polarity::none)
+      guess_.rule.success = Selector(by_name == Polarity::yes ? "true" : "false");
+    if (is_vote) demand("success", "Which field says that the vote is granted?");
+    if (type != append_entries_reply) return;
+    demand("success", "Which field says that the entries were accepted?");
+    // A follower's last index may lie beyond what it acknowledges. Without the request it is all
+    // that the leader has.
+    pick_number("log_index", {"IM", "M", "ILM", "IN"});
+    if (shape_.request_name.empty()) pick_number("log_index", {"IL", "GI", "I"});
+  }
+
+  Guess guess_;
+  const Shape& shape_;
+  const Rule::Roles& given_;
+};
+
+}  // namespace
+
+Shape::Shape(const Call& first)
+    : name(first.name), is_reply(first.is_reply), is_named_by_request(first.is_named_by_request) {
+  add(first);
+}
+
+void Shape::add(const Call& call) {
+  constexpr std::size_t kMaxValues = 6;
+  constexpr std::size_t kMaxFields = 200;
+  if (call.request && call.pairing >= Call::Pairing::by_term) request_name = call.request->name;
+  for (const auto& [path, value] : fields_of(call.body)) {
+    auto field = std::ranges::find(fields, path, &Field::path);
+    if (field == fields.end() && fields.size() == kMaxFields) continue;
+    if (field == fields.end()) field = fields.insert(field, {path, {}});
+    std::vector<Tree>& values = field->values;
+    if (values.size() >= kMaxValues && !values.front().is_zero()) continue;
+    Tree sample = sample_of(*value);
+    const auto is_same = [&sample](const Tree& one) { return json_of(one) == json_of(sample); };
+    if (std::ranges::any_of(values, is_same)) continue;
+    const bool goes_first = !values.empty() && values.front().is_zero() &&
+                            (!sample.is_zero() || values.front().kind == Tree::Kind::null);
+    values.insert(goes_first ? values.begin() : values.end(), std::move(sample));
+  }
+}
+
+const Shape::Field* Shape::find(std::string_view path) const {
+  const auto found = std::ranges::find(fields, path, &Field::path);
+  return found == fields.end() ? nullptr : &*found;
+}
+
+bool Shape::has_term() const {
+  return std::ranges::any_of(fields, [](const Field& one) {
+    return notions_of(one.path) == "T" && one.values.front().integer() > 0;
+  });
+}
+
+std::optional<WireType> Shape::type(std::optional<WireType> request) const {
+  std::vector<NamedValue> named;
+  for (const Field& field : fields)
+    named.push_back({field.path, &field.values.front()});
+  Family family = family_of(name);
+  if (is_reply) {
+    // A receipt of the transport is empty, and so is the reply to a failed call.
+    const auto is_outcome = [](const Field& one) { return !outcome_in(one).empty(); };
+    if (!has_term() && std::ranges::none_of(fields, is_outcome)) return std::nullopt;
+    if (request == WireType::timeout_now) return std::nullopt;
+    if (is_named_by_request || (request && family == Family::none))
+      return request ? std::optional(reply_to(*request)) : std::nullopt;
+    return type_of(family != Family::none ? family : family_of_reply(named), true);
+  }
+  const Family by_fields = family_of_request(named);
+  if (family == Family::none) return has_term() ? type_of(by_fields, false) : std::nullopt;
+  const bool has_entries = std::ranges::any_of(
+      fields, [](const Field& one) { return names_entries(one.path) && is_ever_set(one); });
+  if (family == Family::heartbeat && has_entries) family = Family::append;
+  // A client may append to a key, too.
+  if (family == Family::append && by_fields == Family::none && !has_term() && !names_a_log(name))
+    return std::nullopt;
+  return type_of(family, false);
+}
+
+std::string Shape::text() const {
+  constexpr std::size_t kMaxShown = 16;
+  std::vector<std::string_view> paths;
+  for (std::size_t i = 0; i < std::min(fields.size(), kMaxShown); ++i)
+    paths.push_back(fields[i].path);
+  return fmt::format("{} ({})", name.empty() ? "a message" : name, fmt::join(paths, ", "));
+}
+
+Guess guess_rule(WireType type, const Shape& shape, const Rule::Roles& given) {
+  return Guesser(type, shape, given).run();
+}
+
+std::string question_on(WireType type, std::string_view role, std::string_view doubt,
+                        std::string_view example) {
+  return fmt::format("{} Answer under `wire`, as in `mapping: {{{}: {{{}: {}}}}}`.", doubt,
+                     name_of(type), role, example);
+}
+
+}  // namespace node::rpc

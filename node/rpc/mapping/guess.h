@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Guesses a rule from the names in a call. This is only a hypothesis: trial.h tests it.
+#pragma once
+
+#include "node/rpc/calls.h"
+#include "node/rpc/mapping/rule.h"
+
+namespace node::rpc {
+
+// All that the calls of one name have shown.
+class Shape {
+ public:
+  struct Field {
+    std::string path;
+    std::vector<Tree> values;  // the first few that differ. One that is not zero comes first
+  };
+
+  explicit Shape(const Call& first);
+  void add(const Call& call);
+
+  const Field* find(std::string_view path) const;
+  // `request` is the type of the request that it answers, if that is known.
+  std::optional<WireType> type(std::optional<WireType> request) const;
+  // Whether it states a term. Every message of Raft does, and a client's request does not.
+  bool has_term() const;
+  std::string text() const;  // "RequestVote (term, candidate_id)"
+
+  std::string name;
+  bool is_reply = false;
+  bool is_named_by_request = false;
+  std::string request_name;  // empty: none of them was paired
+  std::vector<Field> fields;
+};
+
+struct Guess {
+  Rule rule;
+  std::vector<std::string> questions{};
+};
+
+// Fills the roles that `given` leaves open. Indexes get no offset yet.
+Guess guess_rule(WireType type, const Shape& shape, const Rule::Roles& given);
+
+// "Which field ...? Say it under `wire`, as in `mapping: {TYPE: {ROLE: EXAMPLE}}`."
+std::string question_on(WireType type, std::string_view role, std::string_view doubt,
+                        std::string_view example);
+
+}  // namespace node::rpc

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/rpc/mapping/mapper.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "node/rpc/mapping/guess.h"
+
+namespace node::rpc {
+namespace {
+
+std::uint64_t at_least_zero(std::int64_t number) {
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(number, 0));
+}
+
+// An empty log ends at index 0 of term 0, whatever a server sends for it.
+void read_position(const Rule& rule, const Tree& body, WireMessage& message) {
+  if (!rule.log_index.is_mapped()) return;
+  const bool is_start = rule.log_index.number(body) <= 0;
+  const bool has_no_term = rule.log_term.is_mapped() && rule.log_term.number(body) <= 0;
+  // Many heartbeats leave both fields at zero instead of naming the entry before them.
+  const bool is_unset =
+      has_no_term || (!rule.log_term.is_mapped() && rule.log_index.raw(body) <= 0);
+  if (message.type == WireType::heartbeat && is_unset) return;
+  const bool is_empty_log = is_start || (has_no_term && !message.is_append());
+  message.log_index = is_empty_log ? 0 : at_least_zero(rule.log_index.number(body));
+  if (rule.log_term.is_mapped())
+    message.log_term = is_empty_log ? 0 : at_least_zero(rule.log_term.number(body));
+}
+
+// Without the entries. Nothing for the later chunks of a snapshot, which may leave the term out.
+std::optional<WireMessage> read_request(const Rule& rule, const Tree& body) {
+  WireMessage message{rule.type, at_least_zero(rule.term.number(body))};
+  if (message.term == 0 && rule.type != WireType::timeout_now) return std::nullopt;
+  if (rule.type == WireType::request_vote && rule.pre_vote.holds(body))
+    message.type = WireType::pre_vote;
+  if (rule.type == WireType::append_entries && rule.count_entries(body) == 0)
+    message.type = WireType::heartbeat;
+  read_position(rule, body, message);
+  // If the log starts at 0, a commit index of 0 may still mean "none".
+  if (rule.commit_index.is_mapped())
+    message.commit_index =
+        rule.commit_index.raw(body) > 0 ? at_least_zero(rule.commit_index.number(body)) : 0;
+  if (rule.group.is_mapped()) message.group = std::to_string(rule.group.raw(body));
+  if (const Tree* group = body.find(rule.group.path); group != nullptr && !group->text.empty())
+    message.group = group->text.substr(0, 100);
+  return message;
+}
+
+}  // namespace
+
+Mapper::Mapper(const RpcSpec& spec) : spec_(spec) {
+  constexpr auto kTypes = words_of(WireType{});
+  for (const auto& [type, roles] : spec.mapping) {
+    if (roles.contains("call"))
+      rules_.emplace_back(static_cast<WireType>(std::ranges::find(kTypes, type) - kTypes.begin()),
+                          roles);
+  }
+}
+
+const Rule* Mapper::rule_for(const Call& call) const {
+  const auto found = std::ranges::find_if(rules_, [&call](const Rule& one) {
+    const bool is_echo = call.is_named_by_request && !is_reply(one.type);
+    return !is_echo && matches(one.call, call.name);
+  });
+  return found == rules_.end() ? nullptr : &*found;
+}
+
+const Rule* Mapper::rule_of(WireType type) const {
+  const auto found = std::ranges::find(rules_, type, &Rule::type);
+  return found == rules_.end() ? nullptr : &*found;
+}
+
+// A run without faults shows no snapshot, and no reply that only rejects. Such a call has had no
+// trial, so it counts only if its name and its fields both say what it is.
+const Rule* Mapper::learn(const Call& call, decoders::Decoded& out) {
+  using enum WireType;
+  constexpr std::size_t kMaxRules = 64;
+  const Shape shape(call);
+  const Rule* asked = call.request ? rule_for(*call.request) : nullptr;
+  const bool is_receipt = call.is_named_by_request && asked == nullptr;
+  const std::optional<WireType> type =
+      shape.type(asked ? std::optional(asked->type) : std::nullopt);
+  if (is_receipt || (!shape.has_term() && !(type && is_reply(*type)))) return nullptr;
+  if (call.is_reply && family_of(call.name) == Family::timeout_now) return nullptr;
+
+  const auto given = type ? spec_.mapping.find(std::string(name_of(*type))) : spec_.mapping.end();
+  const bool has_overrides = given != spec_.mapping.end() && !given->second.contains("call");
+  Guess guess =
+      guess_rule(type.value_or(heartbeat), shape, has_overrides ? given->second : Rule::Roles{});
+  Rule& rule = guess.rule;
+  const bool is_snapshot =
+      type == install_snapshot && rule.log_index.is_mapped() && rule.log_term.is_mapped();
+  const bool binds_nobody = type == timeout_now || type == pre_vote || type == pre_vote_reply ||
+                            (type && is_reply(*type) && rule.success.path == "false");
+  const bool is_plain = is_snapshot || type == install_snapshot_reply || binds_nobody;
+  if (!is_plain || !guess.questions.empty() || rules_.size() == kMaxRules) {
+    out.doubt = fmt::format(
+        "the call {} has a term, and the mapping lacks it. Add it to `mapping` or `ignore`",
+        shape.text());
+    return nullptr;
+  }
+  // Any index is counted as the two that were tested are, if those agree.
+  const Rule* vote = rule_of(request_vote);
+  const Rule* append = rule_of(append_entries);
+  if (!rule.log_index.has_offset) {
+    const bool is_known = vote != nullptr && append != nullptr && vote->log_index.is_mapped() &&
+                          vote->log_index.offset == append->log_index.offset &&
+                          !is_reply(rule.type);
+    rule.log_index.offset = is_known ? vote->log_index.offset : 0;
+    if (!is_known) rule.log_index = {};
+  }
+  out.learned.emplace(name_of(rule.type), rule.roles());
+  return &rules_.emplace_back(std::move(rule));
+}
+
+void Mapper::read(const Call& call, decoders::Decoded& out) {
+  if (is_ignored(spec_, call)) return;
+  const Rule* rule = rule_for(call);
+  if (hides_a_message(call) || (rule != nullptr && !call.problem.empty())) out.doubt = call.problem;
+  if (call.body.kind == Tree::Kind::null) return;
+  if (rule == nullptr) rule = learn(call, out);
+  if (rule == nullptr) return;
+  std::optional<WireMessage> message =
+      is_reply(rule->type) ? read_reply(*rule, call) : read_request(*rule, call.body);
+  if (!message) return;
+  if (message->type == WireType::append_entries) message->entries = rule->entries_in(call.body);
+  out.messages.push_back(*std::move(message));
+}
+
+std::optional<WireMessage> Mapper::read_reply(const Rule& rule, const Call& call) const {
+  using enum WireType;
+  WireMessage reply{rule.type, at_least_zero(rule.term.number(call.body))};
+  if (rule.success.is_mapped()) reply.success = rule.success.holds(call.body);
+  if (rule.log_index.is_mapped() && reply.success == true)
+    reply.log_index = at_least_zero(rule.log_index.number(call.body));
+  if (rule.pre_vote.holds(call.body)) reply.type = pre_vote_reply;
+
+  const Rule* asked = call.request ? rule_for(*call.request) : nullptr;
+  const bool is_request = asked != nullptr && !is_reply(asked->type) && asked->type != timeout_now;
+  const auto request = is_request ? read_request(*asked, call.request->body) : std::nullopt;
+  // It says more than the order of the requests does, if a request may go unanswered.
+  const bool speaks_for_itself =
+      call.pairing == Call::Pairing::by_order && reply.log_index && reply.term != 0;
+  if (!request || speaks_for_itself) return reply.term != 0 ? std::optional(reply) : std::nullopt;
+
+  reply.group = request->group;
+  if (!rule.pre_vote.is_mapped()) reply.type = reply_to(request->type);
+  if (reply.type == install_snapshot_reply && !reply.success)
+    reply.success = reply.term <= request->term;
+  if (reply.success != false || reply.term == 0) reply.term = request->term;
+  if (reply.success != true) return reply;
+
+  const bool may_answer_pre_vote = call.pairing == Call::Pairing::by_term &&
+                                   asked->pre_vote.is_mapped() && !rule.pre_vote.is_mapped();
+  if (call.pairing == Call::Pairing::doubtful || may_answer_pre_vote) reply.success.reset();
+  if (!request->replicates()) return reply;
+  const std::size_t entries = asked->count_entries(call.request->body);
+  const bool is_whole = !asked->done.is_mapped() || asked->done.holds(call.request->body);
+  // A follower may store only some of the entries, and say how many.
+  const std::uint64_t stored = entries > 0 ? reply.log_index.value_or(UINT64_MAX) : UINT64_MAX;
+  if (request->log_index && is_whole) {
+    reply.log_index = std::min(*request->log_index + entries, stored);
+  } else if (entries == 0) {
+    reply.log_index.reset();
+  }
+  return reply;
+}
+
+}  // namespace node::rpc

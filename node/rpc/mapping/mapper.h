@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns a server's calls into Raft's messages by the rules of a mapping. Where a call leaves room
+// for doubt, the message lacks that field, so that the checks' bounds get wider instead of wrong.
+//
+// With `append_entries: {log_index: prev + 1, ...}`, for a log that starts at 0:
+//   Append        {term: 3, prev: 4, entries: [a, b]}   append_entries, 2 entries after index 5
+//   Append reply  {ok: true}                            append_entries_reply, term 3, up to index 7
+#pragma once
+
+#include "node/rpc/calls.h"
+#include "node/rpc/mapping/rule.h"
+
+namespace node::rpc {
+
+class Mapper {
+ public:
+  // `spec.mapping` has passed its trial.
+  explicit Mapper(const RpcSpec& spec);
+
+  // Adds the call's message, if it is one of Raft's, or a doubt if it may be one.
+  void read(const Call& call, decoders::Decoded& out);
+
+ private:
+  const Rule* rule_for(const Call& call) const;
+  const Rule* rule_of(WireType type) const;
+  const Rule* learn(const Call& call, decoders::Decoded& out);
+  std::optional<WireMessage> read_reply(const Rule& rule, const Call& call) const;
+
+  const RpcSpec& spec_;
+  std::deque<Rule> rules_;
+};
+
+}  // namespace node::rpc

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/rpc/mapping/rule.h"
+
+#include <algorithm>
+#include <span>
+
+#include <fmt/format.h>
+
+#include "raft/assert.h"
+
+namespace node::rpc {
+namespace {
+
+constexpr std::array<std::pair<std::string_view, Selector Rule::*>, 11> kRoles{
+    {{"term", &Rule::term},
+     {"log_index", &Rule::log_index},
+     {"log_term", &Rule::log_term},
+     {"commit_index", &Rule::commit_index},
+     {"success", &Rule::success},
+     {"pre_vote", &Rule::pre_vote},
+     {"done", &Rule::done},
+     {"group", &Rule::group},
+     {"entries", &Rule::entries},
+     {"entry_term", &Rule::entry_term},
+     {"entry_content", &Rule::entry_content}}};
+
+// Equal for equal content, whatever the order of the keys and whichever zeros were omitted.
+std::string canonical_digest(const Tree& tree) {
+  if (tree.is_zero()) return {};
+  if (tree.is_scalar()) return decoders::content_digest(tree.shown());
+  std::vector<std::string> parts;
+  for (const Tree& child : tree.children)
+    if (tree.kind == Tree::Kind::list || !child.is_zero())
+      parts.push_back(child.key + canonical_digest(child));
+  if (tree.kind == Tree::Kind::map) std::ranges::sort(parts);
+  return decoders::content_digest(fmt::format("{}", fmt::join(parts, ",")));
+}
+
+}  // namespace
+
+Selector::Selector(std::string_view text) : path(text == "none" ? "" : text) {
+  constexpr std::int64_t kMaxOffset = 1000;
+  for (const std::string_view sign : {" == ", " != ", " + ", " - "}) {
+    const std::size_t at = text.find(sign);
+    if (at == std::string_view::npos) continue;
+    const std::string_view operand = text.substr(at + sign.size());
+    const std::int64_t amount = Tree::of_text(operand).integer().value_or(-1);
+    if (sign[2] == '=') {
+      compared_with = operand;
+      is_negated = sign[1] == '!';
+    } else if (amount >= 0 && amount <= kMaxOffset) {
+      offset = sign[1] == '+' ? amount : -amount;
+      has_offset = true;
+    } else {
+      return;  // the whole text is a path that no message has
+    }
+    path = text.substr(0, at);
+    return;
+  }
+}
+
+std::string Selector::text() const {
+  if (compared_with) return fmt::format("{} {} {}", path, is_negated ? "!=" : "==", *compared_with);
+  if (offset == 0 && !has_offset) return path;
+  return fmt::format("{} {} {}", path, offset < 0 ? '-' : '+', std::abs(offset));
+}
+
+std::int64_t Selector::raw(const Tree& body) const {
+  constexpr std::int64_t kLimit = INT64_MAX / 4;  // so that no sum overflows
+  const Tree* field = is_mapped() ? body.find(path) : nullptr;
+  return std::clamp(field != nullptr ? field->integer().value_or(0) : 0, -kLimit, kLimit);
+}
+
+bool Selector::holds(const Tree& body) const {
+  if (path == "true" || path == "false") return path == "true";
+  const Tree* field = is_mapped() ? body.find(path) : nullptr;
+  const bool is_zero = field == nullptr || field->is_zero();
+  if (!compared_with) return !is_zero;
+  const bool wants_zero = *compared_with == "0" || *compared_with == "false";
+  return (is_zero ? wants_zero : field->shown() == *compared_with) != is_negated;
+}
+
+Rule::Rule(WireType its_type, const Roles& roles) : type(its_type) {
+  for (const auto& [role, text] : roles) {
+    if (role == "call") {
+      call = text;
+    } else {
+      (*this)[role] = Selector(text);
+    }
+  }
+}
+
+Selector& Rule::operator[](std::string_view role) {
+  const auto* found = std::ranges::find(kRoles, role, [](const auto& one) { return one.first; });
+  RAFT_ASSERT(found != kRoles.end());
+  return this->*found->second;
+}
+
+Rule::Roles Rule::roles() const {
+  Roles all{{"call", call}};
+  for (const auto& [role, selector] : kRoles)
+    if ((this->*selector).is_mapped()) all.emplace(role, (this->*selector).text());
+  return all;
+}
+
+std::size_t Rule::count_entries(const Tree& body) const {
+  const Tree* all = entries.is_mapped() ? body.find(entries.path) : nullptr;
+  if (all == nullptr) return 0;
+  if (all->kind != Tree::Kind::list) return all->is_zero() ? 0 : 1;
+  return std::max(all->children.size(), static_cast<std::size_t>(all->number));
+}
+
+std::vector<WireEntry> Rule::entries_in(const Tree& body) const {
+  if (count_entries(body) == 0) return {};
+  const Tree* all = body.find(entries.path);
+  std::vector<WireEntry> found;
+  for (const Tree& one : all->kind == Tree::Kind::list ? all->children : std::span(all, 1)) {
+    std::string content;
+    for (std::string_view paths = entry_content.path; !paths.empty();) {
+      const std::string_view path = paths.substr(0, paths.find(','));
+      paths.remove_prefix(std::min(paths.find_first_not_of(", ", path.size()), paths.size()));
+      const Tree* part = one.find(path);
+      content += (part != nullptr ? canonical_digest(*part) : "") + ',';
+    }
+    found.push_back({static_cast<std::uint64_t>(std::max<std::int64_t>(entry_term.number(one), 0)),
+                     content.empty() ? "" : decoders::content_digest(content)});
+  }
+  return found;
+}
+
+std::string_view name_of(WireType type) {
+  return words_of(type).at(static_cast<std::size_t>(type));
+}
+
+bool is_reply(WireType type) {
+  return name_of(type).ends_with("_reply");
+}
+
+WireType reply_to(WireType request) {
+  RAFT_ASSERT(!is_reply(request) && request != WireType::timeout_now);
+  return static_cast<WireType>(static_cast<int>(request) + 1);
+}
+
+std::optional<WireType> type_of(Family family, bool is_reply) {
+  using enum WireType;
+  if (family == Family::none) return std::nullopt;
+  if (family == Family::timeout_now) return is_reply ? std::nullopt : std::optional(timeout_now);
+  constexpr std::array kRequests{request_vote, pre_vote, append_entries, heartbeat,
+                                 install_snapshot};
+  const WireType request = kRequests.at(static_cast<std::size_t>(family) - 1);
+  return is_reply ? reply_to(request) : request;
+}
+
+}  // namespace node::rpc

@@ -1,0 +1,327 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/rpc/mapping/trial.h"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "node/rpc/mapping/call_types.h"
+#include "node/rpc/mapping/guess.h"
+
+namespace node::rpc {
+namespace {
+
+using enum WireType;
+
+class Examiner {
+ public:
+  Examiner(RpcSpec given, const std::vector<Sighting>& sightings)
+      : trial_{std::move(given)}, given_(trial_.spec.mapping), sightings_(sightings) {}
+
+  Trial run() {
+    const CallTypes types = assign_types(trial_.spec, sightings_);
+    trial_.questions = types.questions;
+    trial_.spec.ignore.insert(trial_.spec.ignore.end(), types.receipts.begin(),
+                              types.receipts.end());
+    for (const auto& [type, shape] : types.shapes) {
+      Guess guess = guess_rule(type, shape, given_[std::string(name_of(type))]);
+      rules_.emplace(type, std::move(guess.rule));
+      trial_.questions.insert(trial_.questions.end(), guess.questions.begin(),
+                              guess.questions.end());
+    }
+    trial_.has_seen_leader = rules_.contains(append_entries) || rules_.contains(heartbeat);
+    if (trial_.questions.empty()) test_rules();
+    for (const auto& [type, rule] : rules_) {
+      Rule::Roles& roles = trial_.spec.mapping[std::string(name_of(type))];
+      for (const auto& [role, text] : rule.roles())
+        roles[role] = text;
+    }
+    return std::move(trial_);
+  }
+
+ private:
+  struct Seen {
+    const Sighting& sighting;
+    const Rule& rule;
+    const Tree& body;
+    std::int64_t term;
+  };
+
+  // Of one group, since each has a log of its own.
+  std::vector<Seen> seen(std::initializer_list<WireType> types) {
+    std::vector<Seen> found;
+    for (const Sighting& one : sightings_) {
+      for (const WireType type : types) {
+        const auto rule = rules_.find(type);
+        if (rule == rules_.end() || !matches(rule->second.call, one.call.name) ||
+            one.call.body.kind == Tree::Kind::null)
+          continue;
+        if (const Selector& group = rule->second.group; group.is_mapped()) {
+          if (!group_) group_ = one.call.body.text_at(group.path);
+          if (group_ != one.call.body.text_at(group.path)) continue;
+        }
+        found.push_back(
+            {one, rule->second, one.call.body, rule->second.term.number(one.call.body)});
+      }
+    }
+    return found;
+  }
+
+  bool is_given(WireType type, const std::string& role) {
+    return given_[std::string(name_of(type))].contains(role);
+  }
+
+  // What the user has mapped is their decision.
+  void doubt(WireType type, const std::string& role, const std::string& contradiction) {
+    const std::string field = rules_.at(type)[role].text();
+    const std::string text =
+        fmt::format("Is `{}` the {} of {}? {}", field, role, rules_.at(type).call, contradiction);
+    if (is_given(type, role)) return trial_.notes.push_back(text);
+    trial_.questions.push_back(
+        question_on(type, role, text + " If it is, the server has a bug, which the runs will show.",
+                    field.empty() ? "FIELD" : field));
+  }
+
+  void leave_out(WireType type, std::initializer_list<const char*> roles) {
+    for (const char* role : roles)
+      if (rules_.contains(type) && !is_given(type, role)) rules_.at(type)[role] = {};
+  }
+
+  static void fit(Selector& selector, std::int64_t offset) {
+    if (!selector.has_offset) selector.offset = offset;
+  }
+
+  void test_rules() {
+    test_terms();
+    test_kinds_of_votes();
+    test_outcomes(request_vote_reply, "No vote was granted, and yet a leader was elected.");
+    test_outcomes(append_entries_reply, "Most appends were rejected in a run without faults.");
+    if (fit_previous_index()) {
+      test_entries();
+      fit_commit_index(append_entries);
+      fit_commit_index(heartbeat);
+      fit_last_index();
+      fit_match_index();
+      return;
+    }
+    for (const WireType type : {request_vote, pre_vote, append_entries, heartbeat})
+      leave_out(type, {"log_index", "log_term", "commit_index"});
+    leave_out(append_entries_reply, {"log_index"});
+  }
+
+  // Only a node that has campaigned in a term leads it.
+  void test_terms() {
+    std::set<std::pair<std::int64_t, raft::NodeId>> campaigns;
+    for (const Seen& vote : seen({request_vote}))
+      if (vote.sighting.is_sent) campaigns.emplace(vote.term, vote.sighting.node);
+    for (const WireType type : {append_entries, heartbeat}) {
+      std::map<std::int64_t, std::set<raft::NodeId>> senders;
+      for (const Seen& one : seen({type}))
+        if (one.sighting.is_sent) senders[one.term].insert(one.sighting.node);
+      if (senders.empty()) continue;
+      const auto& [first_term, first] = *senders.begin();
+      trial_.has_seen_second_election |=
+          !campaigns.empty() && campaigns.rbegin()->first > first_term;
+      const auto has_campaigned = [&, term = first_term](raft::NodeId node) {
+        return campaigns.contains({term, node});
+      };
+      if (first_term <= 0 && senders.size() == 1)
+        doubt(type, "term", "It is never above 0. If terms start at 0, add `+ 1` to each.");
+      if (first.size() > 1 && !std::ranges::all_of(first, has_campaigned))
+        doubt(type, "term",
+              "Several nodes sent this call in one term. If it is not a leader's, list it under "
+              "`ignore`.");
+    }
+  }
+
+  // A pre-vote that is taken for a vote makes every voter seem to vote twice.
+  void test_kinds_of_votes() {
+    if (is_given(request_vote, "pre_vote")) return;
+    std::map<std::tuple<raft::NodeId, raft::NodeId, std::int64_t>, const Tree*> firsts;
+    for (const Seen& vote : seen({request_vote})) {
+      if (!vote.sighting.is_sent || vote.rule.pre_vote.is_mapped()) continue;
+      // The real vote has the term of its pre-vote, or the next one.
+      for (const std::int64_t term : {vote.term, vote.term - 1}) {
+        const auto first = firsts.find({vote.sighting.node, vote.sighting.peer, term});
+        const std::string flag = first == firsts.end() ? "" : difference(*first->second, vote.body);
+        if (flag.empty()) continue;
+        return trial_.questions.push_back(question_on(
+            request_vote, "pre_vote",
+            fmt::format("Does `{}` mark a pre-vote? It differs between two {} of one candidate. If "
+                        "not, the answer is `none`.",
+                        flag, vote.rule.call),
+            flag));
+      }
+      firsts.try_emplace({vote.sighting.node, vote.sighting.peer, vote.term}, &vote.body);
+    }
+  }
+
+  // The first field that differs, and that nothing explains.
+  static std::string difference(const Tree& one, const Tree& other) {
+    for (const auto& [first, second] : {std::pair(&one, &other), std::pair(&other, &one)}) {
+      for (const auto& [path, value] : fields_of(*first)) {
+        const bool may_be_flag = value->kind != Tree::Kind::number || value->number <= 2;
+        if (may_be_flag && !value->is_zero() && notions_of(path).empty() && !names_a_detail(path) &&
+            second->text_at(path) != value->shown())
+          return path;
+      }
+    }
+    return {};
+  }
+
+  void test_outcomes(WireType type, const std::string& contradiction) {
+    const std::vector<Seen> replies = seen({type});
+    const auto successes = std::ranges::count_if(
+        replies, [](const Seen& reply) { return reply.rule.success.holds(reply.body); });
+    const bool is_rare = type == append_entries_reply && 2 * successes < std::ssize(replies);
+    if (trial_.has_seen_leader && !replies.empty() && rules_.at(type).success.is_mapped() &&
+        (successes == 0 || is_rare))
+      doubt(type, "success", contradiction);
+  }
+
+  // The earliest entry follows index 0. Returns whether there is an index to test the others by.
+  bool fit_previous_index() {
+    std::optional<std::pair<std::int64_t, std::int64_t>> lowest;  // with its term
+    for (const Seen& one : seen({append_entries})) {
+      const std::pair position(one.rule.log_index.raw(one.body), one.rule.log_term.raw(one.body));
+      if (one.rule.count_entries(one.body) > 0 && (!lowest || position < lowest)) lowest = position;
+    }
+    if (!lowest) {
+      trial_.notes.emplace_back("No entry was replicated, so only terms and votes are mapped.");
+      return false;
+    }
+    Rule& rule = rules_.at(append_entries);
+    if (!rule.log_index.is_mapped()) {
+      if (!is_given(append_entries, "log_index"))
+        trial_.questions.push_back(question_on(
+            append_entries, "log_index",
+            fmt::format("Which field of {} is the index before its entries?", rule.call), "FIELD"));
+      return false;
+    }
+    const std::string notions = notions_of(rule.log_index.path);
+    const bool is_start = lowest->first < 0 || lowest->second <= 0;
+    const bool names_first_entry = notions == "IN";
+    if (notions != "IP" && !names_first_entry && (!is_start || lowest->first > 0))
+      doubt(append_entries, "log_index", "It may be the index of the first or last entry instead.");
+    fit(rule.log_index, is_start ? -lowest->first : (names_first_entry ? -1 : 0));
+    base_ = rule.log_index.offset + (names_first_entry ? 1 : 0);
+    if (rules_.contains(heartbeat)) fit(rules_.at(heartbeat).log_index, base_);
+    return true;
+  }
+
+  static std::int64_t end_of(const Seen& append) {
+    return append.rule.log_index.number(append.body) +
+           static_cast<std::int64_t>(append.rule.count_entries(append.body));
+  }
+
+  // If the index is right, an index and a term always come with the same entry.
+  void test_entries() {
+    std::map<std::int64_t, std::map<std::uint64_t, std::string>> log;  // by index and term
+    std::map<std::string, std::string> problems;                       // by role
+    const std::vector<Seen> appends = seen({append_entries});
+    for (const Seen& append : appends) {
+      std::int64_t index = append.rule.log_index.number(append.body);
+      for (const WireEntry& entry : append.rule.entries_in(append.body)) {
+        highest_ = std::max(highest_, ++index);
+        if (std::cmp_greater(entry.term, append.term))
+          problems["entry_term"] = "It exceeds the leader's term.";
+        if (log[index].try_emplace(entry.term, entry.digest).first->second != entry.digest)
+          problems["log_index"] = "Entries that differ were sent with the same index and term.";
+      }
+    }
+    if (log.empty()) return;
+    if (log.rbegin()->first - log.begin()->first >= std::ssize(log))
+      problems["log_index"] = "It skips some indexes.";
+    for (const Seen& append : seen({append_entries, heartbeat})) {
+      const auto before = log.find(append.rule.log_index.number(append.body));
+      const std::int64_t term = append.rule.log_term.number(append.body);
+      if (term > 0 && before != log.end() &&
+          !before->second.contains(static_cast<std::uint64_t>(term)))
+        problems["log_term"] = "The entry before had been sent with another term.";
+    }
+    for (const auto& [role, problem] : problems)
+      doubt(append_entries, role, problem);
+  }
+
+  // In the pause all is committed. A commit index that stays lower accuses nobody, so only one that
+  // lies beyond the log is lowered: it counts the entries.
+  void fit_commit_index(WireType type) {
+    if (!rules_.contains(type) || !rules_.at(type).commit_index.is_mapped()) return;
+    std::int64_t most = 0;
+    for (const Seen& one : seen({type}))
+      most = std::max(most, one.rule.commit_index.raw(one.body));
+    if (most + base_ > highest_ + 1)
+      doubt(type, "commit_index", fmt::format("It was {}, after {} entries.", most, highest_));
+    fit(rules_.at(type).commit_index, most + base_ == highest_ + 1 ? base_ - 1 : base_);
+  }
+
+  // After the pause, a candidate's log ends with the last entry that it has got.
+  void fit_last_index() {
+    std::map<raft::NodeId, std::int64_t> last;
+    std::set<std::int64_t> offsets;
+    std::optional<std::int64_t> when_empty;
+    for (const Seen& one : seen({append_entries, request_vote, pre_vote})) {
+      std::int64_t& own = last[one.sighting.node];
+      if (one.rule.type == append_entries) {
+        if (one.rule.count_entries(one.body) > 0) own = std::max(own, end_of(one));
+      } else if (one.sighting.is_sent && one.rule.log_index.is_mapped()) {
+        const std::int64_t index = one.rule.log_index.raw(one.body);
+        if (own == 0) when_empty = std::min(when_empty.value_or(index), index);
+        if (own > 0) offsets.insert(own - index);
+      }
+    }
+    // An index of 0 can stand for both an empty log and its first entry.
+    const auto suits_empty_log = [&](std::int64_t offset) {
+      return !when_empty || *when_empty + offset == 0 || (when_empty == 0 && offset == 1);
+    };
+    std::optional<std::int64_t> offset;
+    if (offsets.contains(base_) || (offsets.empty() && when_empty == -base_)) {
+      offset = base_;
+    } else if (offsets.size() == 1 && suits_empty_log(*offsets.begin()) &&
+               std::abs(*offsets.begin() - base_) == 1) {
+      offset = *offsets.begin();
+    }
+    for (const WireType type : {request_vote, pre_vote}) {
+      if (!rules_.contains(type) || !rules_.at(type).log_index.is_mapped()) continue;
+      fit(rules_.at(type).log_index, offset.value_or(base_));
+      if (offset || rules_.at(type).log_index.has_offset) continue;
+      if (!offsets.empty()) {
+        doubt(type, "log_index", "It is not the index of the candidate's last entry.");
+      } else if (!is_given(type, "log_index")) {
+        trial_.notes.emplace_back("No candidate had an entry, so its last index is not mapped.");
+        leave_out(type, {"log_index", "log_term"});
+      }
+    }
+  }
+
+  // In the pause each follower acknowledges all that it has got. A reply can do without the field.
+  void fit_match_index() {
+    const auto rule = rules_.find(append_entries_reply);
+    if (rule == rules_.end() || !rule->second.log_index.is_mapped()) return;
+    std::int64_t most = 0;
+    for (const Seen& reply : seen({append_entries_reply}))
+      if (reply.rule.success.holds(reply.body))
+        most = std::max(most, reply.rule.log_index.raw(reply.body));
+    const std::int64_t offset = highest_ - most;
+    const bool fits = most > 0 && !group_ && (offset == base_ || offset == base_ - 1);
+    fit(rule->second.log_index, fits ? offset : base_);
+    if (!fits) leave_out(append_entries_reply, {"log_index"});
+  }
+
+  Trial trial_;
+  RpcSpec::Mapping given_;
+  const std::vector<Sighting>& sightings_;
+  std::map<WireType, Rule> rules_;
+  std::optional<std::string> group_;
+  std::int64_t base_ = 0;     // added to the server's index of an entry, it gives squall's
+  std::int64_t highest_ = 0;  // index that was sent
+};
+
+}  // namespace
+
+Trial try_mapping(RpcSpec given, const std::vector<Sighting>& sightings) {
+  return Examiner(std::move(given), sightings).run();
+}
+
+}  // namespace node::rpc

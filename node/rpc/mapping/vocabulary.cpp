@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/rpc/mapping/vocabulary.h"
+
+#include <algorithm>
+#include <cctype>
+#include <deque>
+#include <set>
+
+namespace node::rpc {
+namespace {
+
+using WordList = std::initializer_list<std::string_view>;
+
+// "MsgAppResp" and "AE_request" give "msg app resp" and "ae request", with a space at each end.
+std::string spaced_words(std::string_view name) {
+  const auto at = [name](std::size_t i) {
+    return i < name.size() ? static_cast<unsigned char>(name[i]) : 0;
+  };
+  std::string words = " ";
+  for (std::size_t i = 0; i < name.size(); ++i) {
+    const bool begins_word =
+        std::isupper(at(i)) != 0 && (std::isupper(at(i - 1)) == 0 || std::islower(at(i + 1)) != 0);
+    if ((begins_word || std::isalnum(at(i)) == 0) && words.back() != ' ') words += ' ';
+    if (std::isalnum(at(i)) != 0) words += static_cast<char>(std::tolower(at(i)));
+  }
+  return words + ' ';
+}
+
+std::string_view leaf_of(std::string_view path) {
+  return path.substr(path.rfind('.') + 1);
+}
+
+bool has_part(std::string_view text, WordList parts) {
+  return std::ranges::any_of(parts, [text](auto part) { return text.find(part) != text.npos; });
+}
+
+bool leaf_is(std::string_view path, WordList names) {
+  return std::ranges::count(names, letters_of(leaf_of(path))) > 0;
+}
+
+// Appends the letter of each word. Returns false if the text is not made of these words.
+bool spell_notions(std::string_view text, std::string& notions) {
+  static const std::vector<std::pair<char, std::vector<std::string_view>>> kWords{
+      {'I', {"index", "indx", "idx", "ind", "position", "pos", "length", "len", "size"}},
+      {'T', {"term", "epoch"}},
+      {'P', {"previous", "preceding", "prefix", "prior", "prev", "pre"}},
+      {'L', {"latest", "last"}},
+      {'N', {"next", "start", "first"}},
+      {'C', {"committed", "commited", "commit"}},
+      {'M', {"matched", "match", "acked", "ack"}},
+      {'S', {"included", "include", "snapshot", "snap"}},
+      {'G', {"logs", "log", "entry"}},
+      {' ',
+       {"current", "curr", "cur", "leaders", "leader", "candidates", "candidate", "follower",
+        "voter", "sender", "peer", "node", "server", "my", "number", "num", "id", "c"}}};
+  if (text.empty()) return true;
+  for (const auto& [notion, words] : kWords) {
+    for (const std::string_view word : words) {
+      if (!text.starts_with(word) || !spell_notions(text.substr(word.size()), notions)) continue;
+      if (notion != ' ') notions += notion;
+      return true;
+    }
+  }
+  return false;
+}
+
+std::set<Family> signs_of_request(const std::vector<NamedValue>& fields, bool counts_zeros) {
+  std::set<Family> signs;
+  for (const auto& [path, value] : fields) {
+    if (!counts_zeros && value->is_zero()) continue;
+    const std::string notions = notions_of(path);
+    const std::string name = letters_of(leaf_of(path));
+    if (notions.find('S') != std::string::npos) {
+      signs.insert(Family::snapshot);
+    } else if (names_entries(path) || has_part(notions, {"P", "C"}) ||
+               (!counts_zeros && name == "leaderid")) {
+      signs.insert(Family::append);
+    } else if (notions == "LT" || name.starts_with("candidate")) {
+      signs.insert(Family::vote);
+    }
+  }
+  return signs;
+}
+
+}  // namespace
+
+std::string letters_of(std::string_view name) {
+  std::string letters;
+  for (const char byte : name) {
+    const auto c = static_cast<unsigned char>(byte);
+    if (std::isalnum(c) != 0) letters += static_cast<char>(std::tolower(c));
+  }
+  return letters;
+}
+
+Family family_of(std::string_view name) {
+  const std::string letters = letters_of(name);
+  const std::string words = spaced_words(name);
+  if (has_part(letters, {"prevote"})) return Family::pre_vote;
+  if (has_part(letters, {"vote"}) || has_part(words, {" rv "})) return Family::vote;
+  if (has_part(letters, {"snap"})) return Family::snapshot;
+  if (has_part(letters, {"timeoutnow"})) return Family::timeout_now;
+  if (has_part(letters, {"append", "entries", "replicate", "logrequest", "logresponse"}) ||
+      has_part(words, {" ae ", " msg app "}))
+    return Family::append;
+  return has_part(letters, {"heartbeat"}) ? Family::heartbeat : Family::none;
+}
+
+bool names_a_reply(std::string_view name) {
+  return has_part(letters_of(name), {"reply", "resp", "result", "answer"}) ||
+         has_part(spaced_words(name), {" res ", " rsp ", " ret "}) ||
+         polarity_of(name) != Polarity::none;
+}
+
+bool names_a_log(std::string_view name) {
+  return has_part(letters_of(name), {"entr", "log"});
+}
+
+bool names_a_type(std::string_view path) {
+  return leaf_is(path, {"type", "msgtype", "messagetype", "rpctype", "requesttype", "kind",
+                        "method", "rpc", "rpcname", "action", "op"});
+}
+
+bool names_a_payload(std::string_view path) {
+  return leaf_is(path, {"payload", "data", "body", "args", "params", "message", "msg", "content"});
+}
+
+bool names_entries(std::string_view path) {
+  return leaf_is(path, {"entries", "entry", "logentries", "logentry", "newentries", "entrylist",
+                        "ents", "logs", "log", "logitems", "suffix", "records"});
+}
+
+bool names_content(std::string_view path) {
+  return leaf_is(path, {"command", "cmd", "commandbytes", "data", "payload", "content", "item",
+                        "op", "operation", "key", "value", "msg", "message", "body"});
+}
+
+bool names_a_group(std::string_view path) {
+  return leaf_is(path, {"group", "groupid", "gid", "shard", "shardid", "partition", "partitionid",
+                        "rangeid", "regionid"});
+}
+
+bool names_a_pre_vote(std::string_view path) {
+  return family_of(leaf_of(path)) == Family::pre_vote;
+}
+
+bool names_last_chunk(std::string_view path) {
+  return leaf_is(path, {"done", "isdone", "last", "islast", "lastchunk", "islastchunk", "final",
+                        "isfinal", "eof", "finished"});
+}
+
+bool names_a_chunk(std::string_view path) {
+  return has_part(letters_of(leaf_of(path)), {"offset", "chunk"});
+}
+
+bool names_a_detail(std::string_view path) {
+  return has_part(spaced_words(path), {" id ", " uuid ", " seq", " time", " ts ", " at ", " nonce ",
+                                       " trace", " to ", " dest", " dst ", " target ", " receiver ",
+                                       " recipient ", " signature ", " checksum ", " crc "});
+}
+
+Polarity polarity_of(std::string_view name) {
+  const std::string letters = letters_of(name);
+  const std::string words = spaced_words(name);
+  if (has_part(letters, {"reject", "denied", "deny", "fail", "refuse", "unsuccess"}) ||
+      has_part(words, {" nack ", " not ", " no "}))
+    return Polarity::no;
+  const bool says_yes = has_part(letters, {"succ", "grant", "accept", "approve", "agree"}) ||
+                        has_part(words, {" ok ", " ack ", " yes ", " voted "});
+  return says_yes ? Polarity::yes : Polarity::none;
+}
+
+std::string notions_of(std::string_view path) {
+  constexpr std::size_t kMaxName = 40;
+  const std::string leaf = letters_of(leaf_of(path));
+  std::string notions;
+  if (leaf.size() > kMaxName || !spell_notions(leaf, notions) || notions.empty()) return {};
+  // As in prev_log.index. Any other outer name is that of an envelope.
+  const std::string outer = letters_of(
+      leaf_of(path.substr(0, path.size() - leaf_of(path).size()).substr(0, path.rfind('.'))));
+  if (std::string more;
+      outer.size() <= kMaxName && spell_notions(outer, more) && has_part(more, {"P", "L"}))
+    notions += more;
+  if (has_part(notions, {"P", "L", "N", "C", "M", "S"})) std::erase(notions, 'G');
+  std::ranges::sort(notions);
+  notions.erase(std::unique(notions.begin(), notions.end()), notions.end());
+  return notions;
+}
+
+std::vector<NamedValue> fields_of(const Tree& body) {
+  constexpr std::size_t kMaxFields = 200;
+  constexpr std::size_t kMaxPath = 120;
+  std::vector<NamedValue> fields;
+  std::deque<NamedValue> outer{{"", &body}};
+  for (std::size_t seen = 0; !outer.empty(); outer.pop_front()) {
+    const auto& [prefix, tree] = outer.front();
+    for (std::size_t i = 0; i < tree->children.size() && seen < kMaxFields; ++i, ++seen) {
+      const Tree& child = tree->children[i];
+      std::string path = prefix + (tree->kind == Tree::Kind::list ? std::to_string(i) : child.key);
+      if (child.key == kTypeKey || path.size() > kMaxPath) continue;
+      const bool holds_arguments = child.kind == Tree::Kind::list && child.children.size() == 1 &&
+                                   (child.key.empty() || names_a_payload(path));
+      if (holds_arguments || (child.kind == Tree::Kind::map && !names_entries(path))) {
+        outer.push_back({path + '.', &child});
+      } else {
+        fields.push_back({std::move(path), &child});
+      }
+    }
+  }
+  return fields;
+}
+
+// One struct for all messages has every field, and then only those that are set tell.
+Family family_of_request(const std::vector<NamedValue>& fields) {
+  const auto is_outcome = [](const NamedValue& field) {
+    return field.value->kind == Tree::Kind::flag &&
+           polarity_of(leaf_of(field.path)) == Polarity::yes;
+  };
+  std::set<Family> signs = signs_of_request(fields, true);
+  if (signs.size() > 1 || std::ranges::any_of(fields, is_outcome))
+    signs = signs_of_request(fields, false);
+  const bool has_succeeded = std::ranges::any_of(fields, [&](const NamedValue& field) {
+    return is_outcome(field) && !field.value->is_zero();
+  });
+  return signs.empty() || has_succeeded ? Family::none : *signs.rbegin();
+}
+
+Family family_of_reply(const std::vector<NamedValue>& fields) {
+  std::set<Family> present;
+  for (const auto& [path, value] : fields) {
+    if (value->kind != Tree::Kind::flag || polarity_of(leaf_of(path)) == Polarity::none) continue;
+    const bool is_of_vote = has_part(letters_of(leaf_of(path)), {"vote", "grant"});
+    const Family family = is_of_vote ? Family::vote : Family::append;
+    if (!value->is_zero()) return family;
+    present.insert(family);
+  }
+  return present.size() == 1 ? *present.begin() : Family::none;
+}
+
+}  // namespace node::rpc

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the names of calls and fields mean in the Rafts that people write. Case and separators do
+// not matter: PrevLogIndex, prev_log_index and preLogIdx are all the same.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/rpc/tree.h"
+
+namespace node::rpc {
+
+// A request and its reply are of one family.
+enum class Family : std::uint8_t { none, vote, pre_vote, append, heartbeat, snapshot, timeout_now };
+
+// Its letters and digits, in lower case.
+std::string letters_of(std::string_view name);
+
+// Of the name of a call or a type.
+Family family_of(std::string_view name);
+bool names_a_reply(std::string_view name);
+bool names_a_log(std::string_view name);
+
+// The rest take the path of a field.
+
+bool names_a_type(std::string_view path);     // its value says which message this is
+bool names_a_payload(std::string_view path);  // in an envelope, it holds the encoded message
+bool names_entries(std::string_view path);
+bool names_content(std::string_view path);  // of an entry
+bool names_a_group(std::string_view path);
+bool names_a_pre_vote(std::string_view path);
+bool names_last_chunk(std::string_view path);
+bool names_a_chunk(std::string_view path);
+// It differs from one request to the next without changing their meaning, as an id or a time does.
+bool names_a_detail(std::string_view path);
+
+// Whether a field, an enumerator or a call says yes, as `voteGranted` or `OK` do, or says no.
+enum class Polarity : std::uint8_t { none, yes, no };
+Polarity polarity_of(std::string_view name);
+
+// The notions of Raft in a field's name, as sorted letters: "IP" for prev_log_index. It is empty if
+// the name has any other word.
+//   I index   T term   P previous   L last   N next or first   C commit   M match   S snapshot
+//   G log, where no other letter says which entry is meant
+std::string notions_of(std::string_view path);
+
+struct NamedValue {
+  std::string path;
+  const Tree* value = nullptr;
+};
+// The fields of a message and of the envelopes around it, outermost first. A list is one field.
+std::vector<NamedValue> fields_of(const Tree& body);
+
+// What the fields say that a request or a reply is, if its name says nothing.
+Family family_of_request(const std::vector<NamedValue>& fields);
+Family family_of_reply(const std::vector<NamedValue>& fields);
+
+}  // namespace node::rpc

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/rpc/survey.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "node/rpc/mapping/guess.h"
+#include "raft/assert.h"
+
+namespace node::rpc {
+namespace {
+
+using Words = std::vector<std::string>;
+
+// The framing that names itself in a client's first bytes; empty for the others.
+std::string framing_by_greeting(std::string_view bytes) {
+  if (bytes.starts_with("PRI * HTTP/2")) return "grpc";
+  if (bytes.starts_with("CONNECT ")) return "net_rpc";
+  const std::string_view line = bytes.substr(0, bytes.find_first_of("\r\n"));
+  return line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0") ? "http" : "";
+}
+
+// The simplest comes first, and wins if another reads the traffic no better.
+std::vector<RpcSpec> with_each_framing(const RpcSpec& given, const std::string& greeted) {
+  const std::string& known = given.framing.empty() ? greeted : given.framing;
+  std::vector<RpcSpec> all;
+  for (const char* framing : {"grpc", "http", "net_rpc", "lines", "stream"}) {
+    if (known.empty() ? given.prefix.empty() : known == framing)
+      all.emplace_back(given).framing = framing;
+  }
+  if (!known.empty() && known != "length_prefix") return all;
+  std::vector<Words> prefixes{given.prefix};
+  if (given.prefix.empty()) {
+    prefixes = {{"length32"}, {"length32le"}, {"varint"},
+                {"length64"}, {"length64le"}, {"length16"}};
+    for (const std::string order : {"", "le"}) {
+      for (const std::string& type : {std::string("type8"), "type16" + order, "type32" + order}) {
+        prefixes.push_back({type, "length32" + order});
+        prefixes.push_back({"length32" + order, type});
+      }
+    }
+  }
+  for (const char* counts : {"body", "rest", "all"}) {
+    if (!given.length_counts.empty() && given.length_counts != counts) continue;
+    for (const Words& prefix : prefixes) {
+      RpcSpec& one = all.emplace_back(given);
+      one.framing = "length_prefix";
+      one.prefix = prefix;
+      one.length_counts = counts;
+    }
+  }
+  return all;
+}
+
+struct Reading {
+  RpcSpec spec;
+  std::vector<Sighting> sightings{};
+  std::size_t with_fields = 0;  // calls
+  std::string problem{};        // the first one, with a call that may be Raft's
+  bool is_cut_short = false;
+};
+
+Reading read_as(RpcSpec spec, const Traffic& traffic) {
+  constexpr std::size_t kMaxSightings = 30'000;
+  constexpr std::size_t kMaxProblems = 200;
+  Reading reading{std::move(spec)};
+  std::map<raft::NodeId, CallReader> readers;
+  std::map<std::size_t, std::unique_ptr<CallReader::Connection>> connections;
+  std::size_t problems = 0;
+  try {
+    for (const Piece& piece : traffic) {
+      if (reading.sightings.size() > kMaxSightings || problems > kMaxProblems) break;
+      auto& connection = connections[piece.connection];
+      if (!connection)
+        connection = readers.try_emplace(piece.node, reading.spec).first->second.open(piece.link);
+      for (Call& call : piece.bytes.empty() ? connection->close(piece.from)
+                                            : connection->feed(piece.from, piece.bytes)) {
+        reading.with_fields += call.body.is_scalar() ? 0U : 1U;
+        if (hides_a_message(call) && !is_ignored(reading.spec, call) && ++problems == 1)
+          reading.problem = call.problem;
+        reading.sightings.push_back(
+            {piece.node, piece.link.peer, piece.from == piece.link.own_side, std::move(call)});
+      }
+    }
+  } catch (const Undecodable& error) {
+    reading.problem = error.what();
+    reading.is_cut_short = true;
+  }
+  return reading;
+}
+
+// A framing that cuts the traffic into calls is right, even if their bodies are unreadable.
+auto merit_of(const Reading& reading) {
+  const std::size_t calls = reading.is_cut_short ? 0 : reading.sightings.size();
+  return std::tuple(reading.is_cut_short ? 0 : reading.with_fields,
+                    reading.problem.empty() && calls > 0, calls);
+}
+
+std::string plain_or_quoted(const std::string& text) {
+  const bool is_plain = !text.empty() && text.find_first_not_of(
+                                             "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+                                             "0123456789_./+=- ") == std::string::npos;
+  const bool is_safe = is_plain && text.front() != '-' && text.front() != ' ' &&
+                       text.back() != ' ' && text != "null" && text != "Null" && text != "NULL";
+  return is_safe ? text : json_of(Tree::of_text(text));
+}
+
+std::string list_line(std::string_view key, Words words) {
+  if (words.empty()) return {};
+  std::ranges::transform(words, words.begin(), plain_or_quoted);
+  return fmt::format("  {}: [{}]\n", key, fmt::join(words, ", "));
+}
+
+std::string flow_map(const Rule::Roles& roles, const Words& order) {
+  Words parts;
+  for (const std::string& key : order)
+    if (roles.contains(key))
+      parts.push_back(plain_or_quoted(key) + ": " + plain_or_quoted(roles.at(key)));
+  return fmt::format("{{{}}}", fmt::join(parts, ", "));
+}
+
+}  // namespace
+
+Trial survey(const RpcSpec& given, const Traffic& traffic) {
+  RAFT_ASSERT(!traffic.empty());
+  const std::string& first_bytes = traffic.front().bytes;
+  const std::string greeted = framing_by_greeting(first_bytes);
+  Words encodings{given.encoding};
+  if (given.encoding.empty()) encodings = {"json", "gob", "msgpack"};
+  if (given.encoding.empty() && !given.schema.empty())
+    encodings.insert(encodings.begin(), "protobuf");
+  std::optional<Reading> best;
+  for (RpcSpec& spec : with_each_framing(given, greeted)) {
+    for (const std::string& encoding : encodings) {
+      spec.encoding = encoding;
+      Reading reading = read_as(spec, traffic);
+      if (!best || merit_of(reading) > merit_of(*best)) best = std::move(reading);
+    }
+  }
+  Reading& reading = best.value();
+  if (reading.problem.empty() && reading.with_fields > 0) {
+    Trial trial = try_mapping(std::move(reading.spec), reading.sightings);
+    const auto is_mapped = [](const auto& entry) { return entry.second.contains("call"); };
+    if (trial.questions.empty() && std::ranges::none_of(trial.spec.mapping, is_mapped))
+      trial.questions.push_back(
+          question_on(WireType::request_vote, "call",
+                      fmt::format("No call on this port looks like one of Raft. The first is {}.",
+                                  Shape(reading.sightings.front().call).text()),
+                      "NAME, term: FIELD"));
+    return trial;
+  }
+  std::string cause = reading.problem.empty() ? "no message has fields" : reading.problem;
+  const bool is_compressed = reading.problem.starts_with(compressed_with("").substr(0, 20));
+  if (given.schema.empty() && reading.with_fields == 0 && !is_compressed)
+    cause += ". If the messages are protobuf, name their file under `wire`: `proto: raft.proto`";
+  const bool knows_framing =
+      !given.framing.empty() || !greeted.empty() || std::get<2>(merit_of(reading)) > 0;
+  if (knows_framing) return {given, {fmt::format("Read as {}, {}.", reading.spec.framing, cause)}};
+  return {
+      given,
+      {fmt::format("The traffic is in no framing and encoding that squall knows. It begins with "
+                   "{:?}. State `framing`, `prefix` and `encoding` under `wire`, or write a "
+                   "`decoder`.",
+                   first_bytes.substr(0, 32))}};
+}
+
+bool is_spoken(WireSpec::Protocol protocol, const Traffic& traffic) try {
+  std::map<raft::NodeId, decoders::Factory> factories;
+  std::map<std::size_t, std::unique_ptr<decoders::Decoder>> connections;
+  decoders::Decoded decoded;
+  for (const Piece& piece : traffic) {
+    decoders::Factory& factory = factories[piece.node];
+    if (!factory) factory = decoders::built_in(protocol);
+    auto& connection = connections[piece.connection];
+    if (!connection) connection = factory(piece.link);
+    if (!piece.bytes.empty()) connection->feed(piece.from, piece.bytes, decoded);
+  }
+  return std::ranges::any_of(decoded.messages, &WireMessage::grants_vote);
+} catch (const Undecodable&) {
+  return false;
+}
+
+std::string yaml_of(const WireSpec& wire) {
+  std::string text = fmt::format("wire:\n  port: {}\n", wire.port);
+  if (wire.protocol != WireSpec::Protocol::none) {
+    constexpr std::array kProtocols{"", "etcd", "hashicorp", "ovsdb", "nats"};
+    return text +
+           fmt::format("  protocol: {}\n", kProtocols.at(static_cast<std::size_t>(wire.protocol)));
+  }
+  const RpcSpec& rpc = wire.rpc;
+  if (wire.first_byte >= 0) text += fmt::format("  first_byte: {}\n", wire.first_byte);
+  text += list_line("log_files", wire.log_files);
+  text += fmt::format("  framing: {}\n", rpc.framing) + list_line("prefix", rpc.prefix);
+  if (!rpc.length_counts.empty() && rpc.length_counts != "body")
+    text += fmt::format("  length_counts: {}\n", rpc.length_counts);
+  text += fmt::format("  encoding: {}\n", rpc.encoding) + list_line("proto", rpc.proto);
+  Words calls;
+  for (const auto& [call, type] : rpc.messages)
+    calls.push_back(call);
+  if (!calls.empty()) text += fmt::format("  messages: {}\n", flow_map(rpc.messages, calls));
+  text += list_line("ignore", rpc.ignore) + "  mapping:\n";
+  for (const std::string_view type : words_of(WireType{})) {
+    const auto roles = rpc.mapping.find(std::string(type));
+    if (roles == rpc.mapping.end() || roles->second.empty()) continue;
+    text += fmt::format("    {}: {}\n", type,
+                        flow_map(roles->second, {RpcSpec::kRoles.begin(), RpcSpec::kRoles.end()}));
+  }
+  return text;
+}
+
+}  // namespace node::rpc

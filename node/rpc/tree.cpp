@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/rpc/tree.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace node::rpc {
+namespace {
+
+constexpr std::string_view kBase64Digits =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+
+std::optional<std::int64_t> integer_in(std::string_view text) {
+  std::int64_t value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return value;
+}
+
+}  // namespace
+
+Tree Tree::of_real(double value) {
+  constexpr double kLargestExact = 9e15;
+  if (std::abs(value) < kLargestExact && value == std::floor(value))
+    return of_number(static_cast<std::int64_t>(value));
+  return of_text(fmt::format("{}", value));
+}
+
+bool Tree::is_zero() const {
+  if (kind == Kind::list) return children.empty();
+  const auto is_unset = [](const Tree& child) { return child.key == kTypeKey || child.is_zero(); };
+  return number == 0 && text.empty() && std::ranges::all_of(children, is_unset);
+}
+
+std::optional<std::int64_t> Tree::integer() const {
+  if (kind == Kind::number) return number;
+  return kind == Kind::text ? integer_in(text) : std::nullopt;
+}
+
+std::string Tree::shown() const {
+  return kind == Kind::text ? text : json_of(*this);
+}
+
+const Tree* Tree::find(std::string_view path) const {
+  const std::string_view first = path.substr(0, path.find('.'));
+  const Tree* child = nullptr;
+  if (kind == Kind::list) {
+    const std::int64_t position = integer_in(first).value_or(-1);
+    if (position >= 0 && position < std::ssize(children))
+      child = &children[static_cast<std::size_t>(position)];
+  } else if (const auto found = std::ranges::find(children, first, &Tree::key);
+             found != children.end()) {
+    child = &*found;
+  }
+  if (child == nullptr || first.size() == path.size()) return child;
+  return child->find(path.substr(first.size() + 1));
+}
+
+std::string Tree::text_at(std::string_view path) const {
+  const Tree* found = find(path);
+  return found == nullptr || found->kind == Kind::null ? "" : found->shown();
+}
+
+Tree& Tree::add(std::string_view its_key, Tree child) {
+  child.key = its_key;
+  return children.emplace_back(std::move(child));
+}
+
+void Budget::spend(std::size_t depth, std::size_t text_bytes) {
+  text_bytes_ += text_bytes;
+  if (depth > decoders::kMaxNesting) throw Undecodable("a message is nested too deeply");
+  if (++values_ > kMaxValues || text_bytes_ > kMaxTextBytes)
+    throw Undecodable("a message has more than 500,000 values, or 128 MiB of text");
+}
+
+Tree& TreeBuilder::place(Tree value) {
+  budget_.spend(open_.size(), key_.size() + value.text.size());
+  if (open_.empty()) return root_ = std::move(value);
+  return open_.back()->add(std::exchange(key_, {}), std::move(value));
+}
+
+void TreeBuilder::value(Tree value) {
+  place(std::move(value));
+}
+
+void TreeBuilder::open(Tree::Kind kind) {
+  open_.push_back(&place({kind}));
+}
+
+std::string base64_of(std::string_view bytes) {
+  std::string text;
+  for (std::size_t at = 0; at < bytes.size(); at += 3) {
+    const std::string_view group = bytes.substr(at, 3);
+    std::uint32_t bits = 0;
+    for (std::size_t i = 0; i < 3; ++i)
+      bits = bits << 8U | (i < group.size() ? static_cast<unsigned char>(group[i]) : 0U);
+    for (std::size_t i = 0; i < 4; ++i)
+      text += i <= group.size() ? kBase64Digits[bits >> (18 - 6 * i) & 63U] : '=';
+  }
+  return text;
+}
+
+std::optional<std::string> from_base64(std::string_view text) {
+  std::string bytes;
+  std::size_t bits = 0;
+  std::size_t count = 0;
+  for (const char digit : text.substr(0, text.find_last_not_of('=') + 1)) {
+    const std::size_t value = kBase64Digits.find(digit);
+    if (value == std::string_view::npos) return std::nullopt;
+    bits = bits << 6U | value;
+    count += 6;
+    if (count < 8) continue;
+    count -= 8;
+    bytes += static_cast<char>(bits >> count & 0xFFU);
+  }
+  return bytes;
+}
+
+// Each part between two stars matches as early as it can, which leaves the most for the others.
+bool matches(std::string_view pattern, std::string_view text) {
+  const std::size_t first = pattern.find('*');
+  if (first == std::string_view::npos) return pattern == text;
+  if (!text.starts_with(pattern.substr(0, first))) return false;
+  text.remove_prefix(first);
+  pattern.remove_prefix(first + 1);
+  for (std::size_t star = 0; (star = pattern.find('*')) != std::string_view::npos;) {
+    const std::size_t found = text.find(pattern.substr(0, star));
+    if (found == std::string_view::npos) return false;
+    text.remove_prefix(found + star);
+    pattern.remove_prefix(star + 1);
+  }
+  return text.ends_with(pattern);
+}
+
+}  // namespace node::rpc

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+// Has protoc compile the .proto files that a kind names.
+#pragma once
+
+#include "orchestrator/scenario/kinds/kind.h"
+#include "proxy/wire/result.h"
+
+namespace engine {
+
+// The FileDescriptorSet in base64; empty without files. The error quotes protoc.
+squall::Result<std::string> schema_of(const std::vector<std::string>& files,
+                                      const scenario::NodeKind& kind);
+
+// The .proto files below the kind's folder, as the kind would name them.
+std::vector<std::string> proto_files_near(const scenario::NodeKind& kind);
+
+}  // namespace engine

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// The run whose traffic shows a server's protocol (node/rpc/survey.h): a few writes without any
+// fault, a pause, and then a cut that makes the others elect a new leader. Nothing is judged.
+#pragma once
+
+#include <map>
+
+#include "node/rpc/survey.h"
+#include "orchestrator/scenario/kinds/kind.h"
+
+namespace engine {
+
+struct QuietRun {
+  int exit_code = 0;
+  std::map<std::uint16_t, node::rpc::Traffic> traffic{};  // by port; none is empty
+  std::map<std::uint16_t, std::string> problems{};        // such as TLS
+};
+
+// It is stretched by `time_scale`.
+QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate);
+
+}  // namespace engine

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/kinds/surveyed_kind.h"
+
+#include <algorithm>
+#include <csignal>
+
+#include <fmt/format.h>
+
+#include "node/client/description.h"
+#include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/kinds/proto_files.h"
+#include "orchestrator/engine/kinds/quiet_run.h"
+#include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/time_scale.h"
+
+namespace engine {
+namespace {
+
+using scenario::NodeKind;
+
+// Gives up on the survey. Returns whether the run has ended by a signal.
+bool passes_on_signal(const QuietRun& run) {
+  if (run.exit_code > kSignalled) ::raise(run.exit_code - kSignalled);
+  return run.exit_code > kSignalled;
+}
+
+// The timers of a kind without a time scale may be far longer than the run.
+std::vector<unsigned> scales_to_try(const NodeKind& kind) {
+  if (!kind.time_scale) return {1, 5, 25};
+  return {*kind.time_scale, std::min(3 * *kind.time_scale, scenario::kMaxTimeScale)};
+}
+
+// The driver with its schema, after a test of each request.
+squall::Result<NodeKind::Words> client_of(const NodeKind& kind) try {
+  NodeKind::Words driver = kind.server().spec.driver;
+  const squall::Result<std::string> schema = schema_of(kind.server().client_proto, kind);
+  if (!schema) return squall::Error{schema.error()};
+  node::client::Description(driver.at(1), *schema).try_all();
+  driver.resize(2);
+  driver.push_back(*schema);
+  return driver;
+} catch (const node::rpc::Undecodable& error) {
+  return squall::Error{
+      fmt::format("in `client`, {}{}", error.what(),
+                  kind.server().client_proto.empty() ? ". Name them under `proto`" : "")};
+}
+
+std::string why_no_traffic(const QuietRun& run, std::uint16_t port) {
+  if (run.problems.contains(port))
+    return fmt::format("The traffic on port {} cannot be read: {}.", port, run.problems.at(port));
+  std::vector<std::uint16_t> used;
+  for (const auto& [other, traffic] : run.traffic)
+    used.push_back(other);
+  if (used.empty()) return {};
+  return fmt::format("The peers sent nothing on port {}. They use port {}.", port,
+                     fmt::join(used, " and "));
+}
+
+WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
+  WireSurvey found{kind.server().spec.wire};
+  node::RpcSpec given = found.wire.rpc;
+  const squall::Result<std::string> schema = schema_of(given.proto, kind);
+  if (!schema) return {.questions = {schema.error() + '.'}};
+  given.schema = *schema;
+  for (const unsigned scale : scales_to_try(kind)) {
+    const QuietRun run = run_quietly(kind, nodes, scale, simulate);
+    if (passes_on_signal(run)) return {.questions = {"The survey of the wire was interrupted."}};
+    const bool has_broken_off = run.exit_code == kFail || run.exit_code == kHarnessError;
+    const auto traffic = run.traffic.find(found.wire.port);
+    if (traffic == run.traffic.end()) {
+      // If the nodes did not talk at all, the run itself will say why.
+      const std::string why = why_no_traffic(run, found.wire.port);
+      if (!why.empty()) found.questions = {why};
+      if (has_broken_off || run.problems.contains(found.wire.port)) break;
+      continue;
+    }
+    node::rpc::Trial trial = node::rpc::survey(given, traffic->second);
+    found.wire.rpc = std::move(trial.spec);
+    found.questions = std::move(trial.questions);
+    found.notes = std::move(trial.notes);
+    const bool is_unreadable = !found.questions.empty() && found.wire.rpc.framing.empty();
+    if (has_broken_off || trial.has_seen_second_election || is_unreadable) break;
+    if (trial.has_seen_leader && (!found.questions.empty() || scale > 1)) break;
+  }
+  return found;
+}
+
+// The same file with another binary may speak another protocol. A soak's thresholds do not.
+NodeKind::Words identity_of(const NodeKind& kind) {
+  return {kind.file, kind.command.front(),
+          node::encode_server_spec({.wire = kind.server().spec.wire})};
+}
+
+std::map<NodeKind::Words, WireSurvey>& surveys() {
+  static std::map<NodeKind::Words, WireSurvey> known;
+  return known;
+}
+
+const WireSurvey& survey_of(const NodeKind& kind, unsigned nodes, bool simulate) {
+  constexpr unsigned kFewestForFailover = 3;
+  if (const WireSurvey* known = known_survey_of(kind)) return *known;
+  WireSurvey survey = survey_anew(kind, std::clamp(nodes, kFewestForFailover, 5U), simulate);
+  return surveys()[identity_of(kind)] = std::move(survey);
+}
+
+squall::Result<void> complete(scenario::NodeSettings& settings, unsigned nodes, bool simulate) {
+  if (!settings.kind) return {};
+  const scenario::ServerKind& server = settings.kind->server();
+  if (!server.has_client && !server.spec.wire.uses_rpc()) return {};
+  NodeKind kind = *settings.kind;
+  const auto refuse = [&kind](const std::string& why) {
+    return squall::Error{fmt::format("{}: {}", kind.file, why)};
+  };
+  if (server.has_client && server.spec.driver.size() > 1) {
+    static std::map<NodeKind::Words, squall::Result<NodeKind::Words>> clients;
+    const NodeKind::Words key{kind.file, server.spec.driver[1]};
+    if (!clients.contains(key)) clients.emplace(key, client_of(kind));
+    if (!clients.at(key)) return refuse(clients.at(key).error());
+    kind.as_server().spec.driver = *clients.at(key);
+  }
+  if (server.spec.wire.uses_rpc()) {
+    const WireSurvey& survey = survey_of(kind, nodes, simulate);
+    if (!survey.questions.empty())
+      return refuse(fmt::format("{}", fmt::join(survey.questions, " ")));
+    kind.as_server().spec.wire = survey.wire;
+  }
+  settings.kind = std::move(kind);
+  return {};
+}
+
+void collect_settings(std::vector<scenario::Step>& steps,
+                      std::vector<scenario::NodeSettings*>& all) {
+  for (scenario::Step& step : steps) {
+    if (auto* set = std::get_if<scenario::SetStep>(&step.action)) all.push_back(&set->settings);
+    if (std::vector<scenario::Step>* inner = scenario::inner_steps(step))
+      collect_settings(*inner, all);
+  }
+}
+
+// The best reading of one port's traffic. With `proto`, it tries each file near the kind.
+WireSurvey proposal_for(std::uint16_t port, const node::rpc::Traffic& traffic,
+                        const NodeKind& kind) {
+  using enum node::WireSpec::Protocol;
+  for (const auto protocol : {etcd, hashicorp, nats, ovsdb})
+    if (node::rpc::is_spoken(protocol, traffic)) return {{.port = port, .protocol = protocol}};
+  node::rpc::Trial best = node::rpc::survey({}, traffic);
+  if (best.spec.framing.empty()) {
+    for (const std::string& file : proto_files_near(kind)) {
+      const squall::Result<std::string> schema = schema_of({file}, kind);
+      if (!schema) continue;
+      node::rpc::Trial trial = node::rpc::survey({.proto = {file}, .schema = *schema}, traffic);
+      if (trial.has_seen_leader && !best.has_seen_leader) best = std::move(trial);
+    }
+  }
+  return {{.port = port, .rpc = std::move(best.spec)},
+          std::move(best.questions),
+          std::move(best.notes)};
+}
+
+}  // namespace
+
+const WireSurvey* known_survey_of(const NodeKind& kind) {
+  const auto found = surveys().find(identity_of(kind));
+  return found == surveys().end() ? nullptr : &found->second;
+}
+
+WireSurvey propose_wire(const NodeKind& kind, unsigned nodes, bool simulate) {
+  const QuietRun run = run_quietly(kind, nodes, kind.time_scale.value_or(5), simulate);
+  WireSurvey best;
+  if (passes_on_signal(run)) return best;
+  const auto merit = [](const WireSurvey& one) {
+    return std::tuple(one.wire.port != 0, one.questions.empty(), one.wire.rpc.mapping.size());
+  };
+  for (const auto& [port, traffic] : run.traffic)
+    best = std::max(best, proposal_for(port, traffic, kind),
+                    [&](const auto& one, const auto& other) { return merit(one) < merit(other); });
+  if (best.wire.port == 0 && !run.problems.empty())
+    best.questions = {why_no_traffic(run, run.problems.begin()->first)};
+  return best;
+}
+
+squall::Result<scenario::Scenario> with_surveyed_kinds(scenario::Scenario scenario, bool simulate) {
+  const auto is_open = [](const NodeKind* kind) {
+    return kind->server().has_client || kind->server().spec.wire.uses_rpc();
+  };
+  if (std::ranges::none_of(scenario::kinds_of(scenario), is_open) ||
+      !why_not_here(scenario, simulate).empty())
+    return scenario;
+  std::vector all{&scenario.cluster.settings};
+  for (auto& [node, settings] : scenario.cluster.node_settings)
+    all.push_back(&settings);
+  collect_settings(scenario.steps, all);
+  for (scenario::NodeSettings* settings : all)
+    if (const auto done = complete(*settings, scenario.cluster.nodes, simulate); !done)
+      return squall::Error{done.error()};
+  return scenario;
+}
+
+}  // namespace engine

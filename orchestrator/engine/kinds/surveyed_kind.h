@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Completes a kind whose `wire` or `client` leaves something to squall: it compiles the .proto
+// files, and finds the framing, the encoding and the mapping in a quiet run. A command does that
+// once for each kind, and forked workers keep the result of their parent.
+#pragma once
+
+#include "orchestrator/scenario/kinds/kind.h"
+#include "orchestrator/scenario/scenario.h"
+#include "proxy/wire/result.h"
+
+namespace engine {
+
+struct WireSurvey {
+  node::WireSpec wire{};  // its port is 0 if the nodes did not talk
+  std::vector<std::string> questions{};
+  std::vector<std::string> notes{};
+};
+
+// Null unless with_surveyed_kinds() has surveyed its wire.
+const WireSurvey* known_survey_of(const scenario::NodeKind& kind);
+// For a kind without `wire`.
+WireSurvey propose_wire(const scenario::NodeKind& kind, unsigned nodes, bool simulate);
+
+// The scenario as the nodes run it. The error is a mistake in a kind's files, or a question on its
+// wire: a run would be meaningless, or could accuse a correct server.
+squall::Result<scenario::Scenario> with_surveyed_kinds(scenario::Scenario scenario, bool simulate);
+
+}  // namespace engine

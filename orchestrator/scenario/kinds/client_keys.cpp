@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+// The key `client` of a server's kind. This checks its form, and passes it on to squall-client
+// (node/client/) in JSON. docs/reference/client.md explains it.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/kinds/keys.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/program_kinds.h"
+#include "orchestrator/scenario/values.h"
+#include "proxy/wire/json.h"
+
+namespace scenario {
+namespace {
+
+using YamlKind = YamlNode::Kind;
+
+constexpr std::size_t kMaxRequestText = 4096;
+constexpr std::array kClientProtocols{"http", "grpc", "redis", "line", "frame", "command"};
+
+std::string quoted_for_json(std::string_view text) {
+  std::string line;
+  proxy::JsonLine(line).field("", text).end_line();
+  const std::size_t begin = line.find(':') + 1;
+  return line.substr(begin, line.rfind('}') - begin);
+}
+
+// YAML's plain true, false, null and whole numbers keep their types.
+std::string json_of_yaml(const YamlNode& node) {
+  if (node.kind == YamlKind::nothing) return "null";
+  if (node.kind == YamlKind::scalar) {
+    const std::string_view digits = std::string_view(node.text).substr(node.text.starts_with('-'));
+    const bool is_number = !digits.empty() && digits.size() < 19 &&
+                           (digits == "0" || digits[0] != '0') &&
+                           digits.find_first_not_of("0123456789") == std::string_view::npos;
+    const bool is_typed = is_number || node.text == "true" || node.text == "false";
+    return is_typed && !node.quoted ? node.text : quoted_for_json(node.text);
+  }
+  std::vector<std::string> parts;
+  for (const YamlNode& child : node.children)
+    parts.push_back((node.kind == YamlKind::map ? quoted_for_json(child.key) + ':' : "") +
+                    json_of_yaml(child));
+  const std::string_view brackets = node.kind == YamlKind::map ? "{}" : "[]";
+  return fmt::format("{}{}{}", brackets[0], fmt::join(parts, ","), brackets[1]);
+}
+
+// A value that only the client interprets.
+Value of_form(const std::string& expected, const std::function<bool(const YamlNode&)>& is_right) {
+  return {expected, [expected, is_right](const YamlNode& node, Reading& reading) {
+            if (!is_right(node)) reading.refuse(node, expected);
+          }};
+}
+
+bool is_text(const YamlNode& node) {
+  return node.kind == YamlKind::scalar && !node.text.empty();
+}
+
+bool is_list_of_texts(const YamlNode& node) {
+  return node.kind == YamlKind::sequence && !node.children.empty() &&
+         std::ranges::all_of(node.children,
+                             [](const YamlNode& one) { return one.kind == YamlKind::scalar; });
+}
+
+bool is_map_of_values(const YamlNode& node) {
+  return node.kind == YamlKind::map && !node.children.empty() &&
+         std::ranges::none_of(node.children,
+                              [](const YamlNode& one) { return one.kind == YamlKind::map; });
+}
+
+// YAML reads an unquoted {key} as a map whose only key has no value.
+bool has_bare_placeholder(const YamlNode& node) {
+  static const NodeKind::Words kNames{"key", "value", "from", "to", "id", "seq", "member"};
+  const bool is_one = node.kind == YamlKind::map && node.children.size() == 1 &&
+                      node.children[0].kind == YamlKind::nothing &&
+                      std::ranges::count(kNames, node.children[0].key) > 0;
+  return is_one || std::ranges::any_of(node.children, has_bare_placeholder);
+}
+
+Value body_value() {
+  return of_form("a text, a map or a list, with each placeholder in quotes",
+                 [](const YamlNode& node) {
+                   return node.kind != YamlKind::nothing && !has_bare_placeholder(node);
+                 });
+}
+
+Value condition_value() {
+  return of_form("a map from fields of the reply to values, or a list of such maps",
+                 [](const YamlNode& node) {
+                   return is_map_of_values(node) ||
+                          (node.kind == YamlKind::sequence && !node.children.empty() &&
+                           std::ranges::all_of(node.children, is_map_of_values));
+                 });
+}
+
+Value port_value() {
+  return of_form("a number from 1 to 65535", [](const YamlNode& node) {
+    return is_text(node) && !node.quoted && node.text.size() <= 5 && node.text[0] != '0' &&
+           node.text.find_first_not_of("0123456789") == std::string::npos &&
+           std::stoi(node.text) <= UINT16_MAX;
+  });
+}
+
+// A shell would run what a key or a value says.
+bool has_data_in_script(const NodeKind::Words& command) {
+  const auto flag = std::ranges::find_if(command, [](const std::string& word) {
+    return word.starts_with('-') && !word.starts_with("--") && word.ends_with('c');
+  });
+  if (command.end() - flag < 2 || flag == command.begin() || !flag[-1].ends_with("sh"))
+    return false;
+  return std::ranges::any_of(
+      std::array{"{key}", "{value}", "{from}", "{to}"},
+      [&](const char* one) { return flag[1].find(one) != std::string::npos; });
+}
+
+// What the requests take from the keys around them.
+struct ClientDefaults {
+  bool has_port = false;
+  bool has_ok = false;
+};
+
+void reply_fields(Form& f, std::string_view name) {
+  f.optional("value", of_form("a field of the reply, or a map from one to a pattern with one *",
+                              [](const YamlNode& node) {
+                                return is_text(node) ||
+                                       (is_map_of_values(node) && node.children.size() == 1 &&
+                                        std::ranges::count(node.children[0].text, '*') == 1);
+                              }));
+  for (const char* key : {"ok", "refused", "missing", "mismatch", "unchanged"})
+    f.optional(key, condition_value());
+  f.optional("leader", of_form("a field of the reply, or a list of them", [](const YamlNode& node) {
+               return is_text(node) || is_list_of_texts(node);
+             }));
+  f.optional("voters", of_form("a field of the reply", is_text));
+  const bool compares = name == "cas" || name == "create";
+  for (const auto& [key, belongs] : {std::pair("value", name == "read"),
+                                     {"missing", name == "read" || name == "cas"},
+                                     {"mismatch", compares},
+                                     {"unchanged", name.ends_with("_member")},
+                                     {"leader", name == "status"},
+                                     {"voters", name == "status"}})
+    f.check(belongs || !f.has(key), {key}, fmt::format("'{}' has no '{}'", name, key));
+  f.check(!compares || f.has("mismatch"), {},
+          fmt::format("'{}' needs 'mismatch': the reply if the key has another value", name));
+  f.check(name != "status" || f.has("leader"), {}, "'status' needs 'leader'");
+}
+
+Value request_value(std::string_view name, const ClientDefaults& defaults) {
+  return map("a request", [name, &defaults](Form& f) {
+    NodeKind::Words command;
+    f.optional(
+        "http", of_form("a method and a path, such as \"GET /kv/{key}\"", [](const YamlNode& node) {
+          return node.text.find(" /") == node.text.find(' ') &&
+                 node.text.size() < kMaxRequestText && std::ranges::count(node.text, ' ') == 1;
+        }));
+    f.optional("grpc", of_form("the name of a method", is_text));
+    f.optional("redis",
+               of_form("a list of texts, with each placeholder in quotes", is_list_of_texts));
+    f.optional("line", body_value());
+    f.optional("frame", body_value());
+    f.optional("command", command_value(command));
+    f.optional("port", port_value());
+    f.optional("body", body_value());
+    f.optional("headers", of_form("a map from names to texts", is_map_of_values));
+    reply_fields(f, name);
+    f.check(
+        std::ranges::count_if(kClientProtocols, [&f](const char* key) { return f.has(key); }) == 1,
+        {"http", "grpc", "redis", "line", "frame", "command"},
+        fmt::format("'{}' needs exactly one of {}", name, fmt::join(kClientProtocols, ", ")));
+    f.check(f.has("command") || f.has("port") || defaults.has_port, {},
+            fmt::format("'{}' needs a 'port', its own or that of 'client'", name));
+    f.check(f.has("http") || f.has("grpc") || !f.has("body"), {"body"},
+            "only http and grpc take a 'body'");
+    const bool has_status = !f.has("line") && !f.has("frame");
+    f.check(has_status || name == "read" || name == "status" || f.has("ok") || defaults.has_ok,
+            {"line", "frame"},
+            "this reply has no status, so 'ok' must say what a success looks like");
+    f.check(
+        !has_data_in_script(command), {"command"},
+        R"(a shell would run the key or the value. Pass them as arguments: [sh, -c, 'put "$1"', sh, "{key}"])");
+  });
+}
+
+void client_fields(Form& f, ServerKind& kind, Duration& timeout) {
+  const ClientDefaults defaults{f.has("port"), f.has("ok")};
+  std::string checked;
+  f.optional("port", port_value());
+  f.optional("host", of_form("an IPv4 address, or localhost", is_text));
+  f.optional("proto", one_or_more_texts(kind.client_proto));
+  f.optional("timeout", duration(timeout, std::chrono::milliseconds(1), std::chrono::minutes(10)));
+  f.optional("headers", of_form("a map from names to texts", is_map_of_values));
+  for (const char* key : {"key_encoding", "value_encoding"}) {
+    Value value = word(checked, {"hex", "base64"});
+    value.write = [] { return std::nullopt; };
+    f.optional(key, value);
+  }
+  f.optional("ok", condition_value());
+  f.optional("refused", condition_value());
+  f.required("read", request_value("read", defaults));
+  f.required("write", request_value("write", defaults));
+  for (const char* name : {"cas", "create", "status", "add_member", "remove_member"}) {
+    f.optional(name, request_value(name, defaults));
+    if (f.has(name)) kind.client_requests.emplace_back(name);
+  }
+  f.check(f.has("cas") || !f.has("create"), {"create"}, "'create' needs 'cas'");
+  f.check(
+      f.has("add_member") == f.has("remove_member") && (f.has("status") || !f.has("add_member")),
+      {"add_member", "remove_member"},
+      "membership changes need 'add_member', 'remove_member', and a 'status' with 'voters'");
+}
+
+}  // namespace
+
+Value client_value(ServerKind& kind) {
+  const auto timeout = std::make_shared<Duration>(std::chrono::seconds(10));
+  Value value = map("client", [&kind, timeout](Form& f) { client_fields(f, kind, *timeout); });
+  value.read = [&kind, timeout, read = value.read](const YamlNode& node, Reading& reading) {
+    read(node, reading);
+    YamlNode keys = node;
+    keys.children.push_back(
+        {YamlKind::scalar, {}, std::to_string(timeout->count()), false, "timeout_us"});
+    if (node.find("host") == nullptr)
+      keys.children.push_back({YamlKind::scalar, {}, "{address}", true, "host"});
+    kind.has_client = true;
+    kind.spec.driver = {(shipped_folder() / "../../../bin/squall-client").lexically_normal(),
+                        json_of_yaml(keys)};
+  };
+  return value;
+}
+
+}  // namespace scenario
