@@ -2,10 +2,10 @@
 # The shipped kinds. squall looks for them in ../lib/squall/kinds, seen from its program.
 set(shipped ${CMAKE_BINARY_DIR}/lib/squall/kinds)
 file(GLOB_RECURSE files CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.yaml *.py
-  *.go *.mod *.sh)
+  *.go *.mod *.proto *.sh)
 foreach(file ${files})
   # Each system has a folder here, but its kind file and its driver are installed side by side.
-  string(REGEX REPLACE "^[^/]+/([^/]+\\.(yaml|py))$" "\\1" installed_as ${file})
+  string(REGEX REPLACE "^[^/]+/([^/]+\\.(yaml|py|proto))$" "\\1" installed_as ${file})
   if(file MATCHES "^traces/")
     set(installed_as ${file})
   endif()

@@ -5,7 +5,6 @@
 #include <cstdio>
 #include <list>
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include "node/client/attempt.h"
@@ -61,12 +60,11 @@ class ClientLoop {
       const Tree line = rpc::parse_json(std::string_view(unread).substr(0, end));
       unread.erase(0, end + 1);
       const std::chrono::microseconds now = proxy::monotonic_now();
-      if (const Tree* addresses = line.find("body.addresses")) {
-        addresses_ = *addresses;
-        unique_prefix_ = fmt::format("{}-{}", line.text_at("dest"), now.count());
-      }
-      begin(open_.emplace_back(
-          Open{{client_, line, unique_prefix_, addresses_}, now + client_.timeout()}));
+      if (const Tree* addresses = line.find("body.addresses")) addresses_ = *addresses;
+      // The time tells this process from earlier ones, and the last digits from other nodes.
+      last_tick_ = std::max<std::int64_t>(last_tick_ + 1, now.count());
+      const std::int64_t id = 1000 * last_tick_ + std::stoi(line.text_at("dest").substr(1));
+      begin(open_.emplace_back(Open{{client_, line, id, addresses_}, now + client_.timeout()}));
     }
     return true;
   }
@@ -129,7 +127,7 @@ class ClientLoop {
 
   const Description& client_;
   Tree addresses_;
-  std::string unique_prefix_;
+  std::int64_t last_tick_ = 0;
   std::list<Open> open_;  // by their deadlines
   std::vector<std::unique_ptr<Attempt>> idle_;
   unsigned calls_ = 0;

@@ -156,10 +156,10 @@ Request Description::request(const Tree& described, const Values& values) const 
 
 void Description::try_all() const {
   Values values;
-  for (const char* name : {"key", "value", "from", "to", "id", "member", "member_address"})
+  for (const char* name : {"key", "value", "from", "to", "member", "member_address"})
     values[name] = Tree::of_text("x");
   // The host fills in a node's own placeholders before the client sees them.
-  for (const char* name : {"seq", "reply_port", "member_number", "number", "nodes"})
+  for (const char* name : {"id", "reply_port", "member_number", "number", "nodes"})
     values[name] = Tree::of_number(1);
   for (const Tree& described : keys_.children) {
     if (described.find("grpc") == nullptr) continue;

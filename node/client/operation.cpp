@@ -3,8 +3,6 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "raft/assert.h"
 
 namespace node::client {
@@ -21,12 +19,10 @@ enum ErrorCode : std::uint8_t {
 
 }  // namespace
 
-Operation::Operation(const Description& client, const Tree& line, std::string_view unique_prefix,
+Operation::Operation(const Description& client, const Tree& line, std::int64_t id,
                      const Tree& addresses)
     : client_(client), line_(line), type_(line.text_at("body.type")) {
-  const std::string number = line.text_at("body.msg_id");
-  Values values{{"id", Tree::of_text(fmt::format("{}-{}", unique_prefix, number))},
-                {"seq", Tree::of_number(Tree::of_text(number).integer().value_or(0))},
+  Values values{{"id", Tree::of_number(id)},
                 {"key", Tree::of_text(client.encoded("key_encoding", line.text_at("body.key")))}};
   for (const std::string name : {"value", "from", "to"})
     values[name] = Tree::of_text(client.encoded("value_encoding", line.text_at("body." + name)));

@@ -11,10 +11,8 @@ namespace node::client {
 
 class Operation {
  public:
-  // `line` is from the host. `unique_prefix` is this process's own, and `addresses` those of
-  // `init`.
-  Operation(const Description& client, const Tree& line, std::string_view unique_prefix,
-            const Tree& addresses);
+  // `line` is from the host, `id` is unique in the run, and `addresses` are those of `init`.
+  Operation(const Description& client, const Tree& line, std::int64_t id, const Tree& addresses);
 
   // The request to make next. Null once there is an answer.
   const Tree* described() const { return answer_ ? nullptr : steps_.front().described; }

@@ -73,12 +73,6 @@ std::string exchange_id(const Tree& body) {
   return {};
 }
 
-std::optional<std::int64_t> stated_term(const Tree& body) {
-  for (const auto& [path, value] : fields_of(body))
-    if (notions_of(path) == "T") return value->integer();
-  return std::nullopt;
-}
-
 Tree outline_of(const Tree& tree, std::size_t& room) {
   Tree outline{tree.kind, tree.number, tree.text.substr(0, kMaxCallName),
                tree.key.substr(0, kMaxCallName)};
@@ -103,6 +97,12 @@ bool may_answer(Family reply, Family request) {
 }
 
 }  // namespace
+
+std::optional<std::int64_t> stated_term(const Tree& body) {
+  for (const auto& [path, value] : fields_of(body))
+    if (notions_of(path) == "T") return value->integer();
+  return std::nullopt;
+}
 
 bool is_ignored(const RpcSpec& spec, const Call& call) {
   return std::ranges::any_of(spec.ignore, [&call](const std::string& pattern) {
@@ -191,9 +191,14 @@ void CallReader::Connection::open_payload(Tree& body, const std::string& name) c
 
 Call CallReader::Connection::call_of(Side from, Frame frame) {
   Call call{without_node_names(frame.name.substr(0, kMaxCallName)), std::move(frame.body),
-            std::move(frame.problem)};
-  const bool framing_names_it = family_of(call.name) != Family::none;
+            std::move(frame.problem), std::move(frame.unread)};
+  const std::string& call_field = reader_.spec_.call_field;
+  const bool framing_names_it = call_field.empty() && family_of(call.name) != Family::none;
   std::string own_name = framing_names_it ? "" : stated_type(call.body);
+  if (!call_field.empty() && call.body.find(call_field) != nullptr) {
+    own_name = call.body.text_at(call_field);
+    call.name.clear();
+  }
   open_payload(call.body, own_name.empty() ? frame.name : own_name);
   if (!framing_names_it && family_of(own_name) == Family::none)
     append_word(own_name, named_part(call.body));

@@ -29,6 +29,7 @@ struct Call {
   std::string name{};
   Tree body{};
   std::string problem{};  // why it has no body
+  std::string unread{};   // the start of its bytes, in that case
   bool is_reply = false;
   bool is_named_by_request = false;  // a reply of the framing, which may be a mere receipt
   Pairing pairing = Pairing::none;
@@ -36,6 +37,7 @@ struct Call {
   std::shared_ptr<const Call> request{};
 };
 
+std::optional<std::int64_t> stated_term(const Tree& body);
 // Whether the kind lists the call, or the request of this reply, under `ignore`.
 bool is_ignored(const RpcSpec& spec, const Call& call);
 // Whether its body could not be read, and its name does not rule out that it is Raft's.

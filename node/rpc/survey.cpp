@@ -21,14 +21,14 @@ std::string framing_by_greeting(std::string_view bytes) {
   return line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0") ? "http" : "";
 }
 
-// The simplest comes first, and wins if another reads the traffic no better.
+// An earlier one wins if another reads the traffic no better.
 std::vector<RpcSpec> with_each_framing(const RpcSpec& given, const std::string& greeted) {
-  const std::string& known = given.framing.empty() ? greeted : given.framing;
+  std::string known = given.framing.empty() ? greeted : given.framing;
+  if (!given.prefix.empty() || !given.length_counts.empty()) known = "length_prefix";
   std::vector<RpcSpec> all;
-  for (const char* framing : {"grpc", "http", "net_rpc", "lines", "stream"}) {
-    if (known.empty() ? given.prefix.empty() : known == framing)
-      all.emplace_back(given).framing = framing;
-  }
+  for (const char* framing : {"grpc", "http", "net_rpc", "lines"})
+    if (known.empty() || known == framing) all.emplace_back(given).framing = framing;
+  if (known == "stream") all.emplace_back(given);
   if (!known.empty() && known != "length_prefix") return all;
   std::vector<Words> prefixes{given.prefix};
   if (given.prefix.empty()) {
@@ -50,6 +50,8 @@ std::vector<RpcSpec> with_each_framing(const RpcSpec& given, const std::string& 
       one.length_counts = counts;
     }
   }
+  // Last, since the bytes of a prefix may pass for small numbers of msgpack.
+  if (known.empty()) all.emplace_back(given).framing = "stream";
   return all;
 }
 
@@ -57,8 +59,10 @@ struct Reading {
   RpcSpec spec;
   std::vector<Sighting> sightings{};
   std::size_t with_fields = 0;  // calls
-  std::string problem{};        // the first one, with a call that may be Raft's
+  std::size_t with_term = 0;
+  std::string problem{};  // the first one, with a call that may be Raft's
   bool is_cut_short = false;
+  std::string question{};
 };
 
 Reading read_as(RpcSpec spec, const Traffic& traffic) {
@@ -77,6 +81,7 @@ Reading read_as(RpcSpec spec, const Traffic& traffic) {
       for (Call& call : piece.bytes.empty() ? connection->close(piece.from)
                                             : connection->feed(piece.from, piece.bytes)) {
         reading.with_fields += call.body.is_scalar() ? 0U : 1U;
+        reading.with_term += stated_term(call.body) ? 1U : 0U;
         if (hides_a_message(call) && !is_ignored(reading.spec, call) && ++problems == 1)
           reading.problem = call.problem;
         reading.sightings.push_back(
@@ -90,11 +95,63 @@ Reading read_as(RpcSpec spec, const Traffic& traffic) {
   return reading;
 }
 
+bool is_readable(const Reading& reading) {
+  return reading.problem.empty() && reading.with_fields > 0;
+}
+
 // A framing that cuts the traffic into calls is right, even if their bodies are unreadable.
 auto merit_of(const Reading& reading) {
-  const std::size_t calls = reading.is_cut_short ? 0 : reading.sightings.size();
-  return std::tuple(reading.is_cut_short ? 0 : reading.with_fields,
-                    reading.problem.empty() && calls > 0, calls);
+  if (reading.is_cut_short) return std::tuple(std::size_t{0}, false, false);
+  return std::tuple(reading.with_term, is_readable(reading), !reading.sightings.empty());
+}
+
+// A number in the prefix says which message of protobuf follows, but not by its name. It is the one
+// of Raft's messages that all those bodies fit. Returns a question if several do.
+std::string name_numbered_messages(RpcSpec& spec, const std::vector<Sighting>& sightings) {
+  const Schema schema(from_base64(spec.schema).value_or(""));
+  std::map<std::string, Words> candidates;  // by number
+  for (const Sighting& sighting : sightings) {
+    const Call& call = sighting.call;
+    if (call.problem.empty() || !Tree::of_text(call.name).integer()) continue;
+    const auto [entry, is_new] = candidates.try_emplace(call.name);
+    for (const auto& [name, fields] : schema.messages()) {
+      const Family family = family_of(name.substr(name.rfind('.')));
+      if (is_new && family != Family::none && family != Family::snapshot)
+        entry->second.push_back(name.substr(1));
+    }
+    std::erase_if(entry->second,
+                  [&](const auto& name) { return !schema.fits('.' + name, call.unread); });
+  }
+  for (std::size_t round = 0; round < candidates.size(); ++round) {
+    for (auto& [number, names] : candidates) {
+      const auto is_taken = [&, own = number](const std::string& name) {
+        return std::ranges::any_of(spec.messages, [&](const auto& one) {
+          return one.first != own && schema.message_name(one.second) == '.' + name;
+        });
+      };
+      std::erase_if(names, is_taken);
+      if (names.size() == 1) spec.messages[number] = names.front();
+    }
+  }
+  for (const auto& [number, names] : candidates) {
+    if (names.empty()) spec.ignore.push_back(number);
+    if (names.size() > 1)
+      return fmt::format(
+          "Is the type {0} {1}? Answer under `wire`, as in `messages: {{{0}: {2}}}`.", number,
+          fmt::join(names, " or "), names.front());
+  }
+  return {};
+}
+
+Reading with_named_messages(Reading reading, const Traffic& traffic) {
+  if (reading.spec.encoding != "protobuf" || reading.is_cut_short || reading.problem.empty())
+    return reading;
+  RpcSpec named = reading.spec;
+  std::string question = name_numbered_messages(named, reading.sightings);
+  if (named.messages == reading.spec.messages) return reading;
+  reading = read_as(std::move(named), traffic);
+  reading.question = std::move(question);
+  return reading;
 }
 
 std::string plain_or_quoted(const std::string& text) {
@@ -126,20 +183,19 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
   RAFT_ASSERT(!traffic.empty());
   const std::string& first_bytes = traffic.front().bytes;
   const std::string greeted = framing_by_greeting(first_bytes);
-  Words encodings{given.encoding};
-  if (given.encoding.empty()) encodings = {"json", "gob", "msgpack"};
-  if (given.encoding.empty() && !given.schema.empty())
-    encodings.insert(encodings.begin(), "protobuf");
+  Words encodings{given.schema.empty() ? given.encoding : "protobuf"};
+  if (encodings.front().empty()) encodings = {"json", "gob", "msgpack"};
   std::optional<Reading> best;
   for (RpcSpec& spec : with_each_framing(given, greeted)) {
     for (const std::string& encoding : encodings) {
       spec.encoding = encoding;
-      Reading reading = read_as(spec, traffic);
+      Reading reading = with_named_messages(read_as(spec, traffic), traffic);
       if (!best || merit_of(reading) > merit_of(*best)) best = std::move(reading);
     }
   }
   Reading& reading = best.value();
-  if (reading.problem.empty() && reading.with_fields > 0) {
+  if (!reading.question.empty()) return {given, {reading.question}};
+  if (is_readable(reading)) {
     Trial trial = try_mapping(std::move(reading.spec), reading.sightings);
     const auto is_mapped = [](const auto& entry) { return entry.second.contains("call"); };
     if (trial.questions.empty() && std::ranges::none_of(trial.spec.mapping, is_mapped))
@@ -155,7 +211,7 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
   if (given.schema.empty() && reading.with_fields == 0 && !is_compressed)
     cause += ". If the messages are protobuf, name their file under `wire`: `proto: raft.proto`";
   const bool knows_framing =
-      !given.framing.empty() || !greeted.empty() || std::get<2>(merit_of(reading)) > 0;
+      !given.framing.empty() || !greeted.empty() || std::get<2>(merit_of(reading));
   if (knows_framing) return {given, {fmt::format("Read as {}, {}.", reading.spec.framing, cause)}};
   return {
       given,
@@ -199,6 +255,8 @@ std::string yaml_of(const WireSpec& wire) {
   for (const auto& [call, type] : rpc.messages)
     calls.push_back(call);
   if (!calls.empty()) text += fmt::format("  messages: {}\n", flow_map(rpc.messages, calls));
+  if (!rpc.call_field.empty())
+    text += fmt::format("  call_field: {}\n", plain_or_quoted(rpc.call_field));
   text += list_line("ignore", rpc.ignore) + "  mapping:\n";
   for (const std::string_view type : words_of(WireType{})) {
     const auto roles = rpc.mapping.find(std::string(type));

@@ -387,8 +387,14 @@ bool Interpreter::advance_forming() {
   if (!running_->advance(context_)) return false;
   const Running over = std::move(running_);
   if (over->outcome) conclude(*over->outcome);
-  // The cluster has replicated a write, so its messages must have shown an entry.
-  if (phase_ != Phase::over && context_.wire() && scenario::offers(scenario_, "requests") &&
+  // The cluster has acknowledged a write, so its messages should have shown an entry. If a survey
+  // has found the entries, it is the server that is early.
+  const node::RpcSpec::Mapping& mapping =
+      scenario::kind_of(scenario_.cluster.settings).server().spec.wire.rpc.mapping;
+  const bool has_mapped_entries =
+      mapping.contains("append_entries") && mapping.at("append_entries").contains("entries");
+  if (phase_ != Phase::over && context_.wire() && !has_mapped_entries &&
+      scenario::offers(scenario_, "requests") &&
       context_.view().configuration().voters.size() > 1 &&
       context_.wire()->last_index_of_leader() == raft::Index{})
     conclude(impossible("the steps can follow Raft on the wire", "no entry was decoded"));

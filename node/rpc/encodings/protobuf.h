@@ -37,6 +37,8 @@ class Schema {
 
   // The tree has the zeros that the encoding omits, except for messages and members of a oneof.
   Tree decode(const std::string& type, std::string_view bytes) const;
+  // Whether the bytes decode, and have no field that the message lacks.
+  bool fits(const std::string& type, std::string_view bytes) const;
   std::string encode(const std::string& type, const Tree& value) const;
 
  private:

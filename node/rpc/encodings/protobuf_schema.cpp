@@ -264,6 +264,17 @@ Tree Schema::decode(const std::string& type, std::string_view bytes, std::size_t
   return map;
 }
 
+bool Schema::fits(const std::string& type, std::string_view bytes) const try {
+  bool is_known = true;
+  for_each_record(bytes, [&](const ProtoRecord& record) {
+    is_known = is_known && std::ranges::count(message(type), record.number, &Field::number) > 0;
+  });
+  decode(type, bytes);
+  return is_known;
+} catch (const Undecodable&) {
+  return false;
+}
+
 std::uint64_t Schema::bits_of(const Field& field, const Tree& value) const {
   if (field.type == kEnum && enums_.contains(field.type_name)) {
     for (const auto& [number, name] : enums_.at(field.type_name))

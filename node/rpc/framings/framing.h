@@ -19,6 +19,7 @@ struct Frame {
   std::uint64_t channel = 0;  // a reply has that of its request. 0: the framing does not pair them
   Tree body{};                // null in a reply that reports an error
   std::string problem{};      // why the body could not be read. The next one may be readable
+  std::string unread{};       // the start of that body
   bool ends_channel = false;  // this is all that it says
 };
 using Frames = std::vector<Frame>;

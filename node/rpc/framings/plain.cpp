@@ -152,6 +152,8 @@ class LengthPrefix final : public Framing {
 void read_body(Frame& frame, Encoding& encoding, std::string_view bytes, BodyOf of) try {
   frame.body = encoding.read(bytes, of);
 } catch (const Undecodable& error) {
+  constexpr std::size_t kMaxUnread = 4096;
+  frame.unread = bytes.substr(0, kMaxUnread);
   const std::string_view compression = compression_of(bytes);
   frame.problem = compression.empty() ? error.what() : compressed_with(compression);
 }

@@ -57,12 +57,13 @@ CallTypes assign_types(const RpcSpec& given, const std::vector<Sighting>& sighti
             ? named
             : shape.type(request != requests.end() ? std::optional(request->second) : std::nullopt);
     if (!type) {
-      if (shape.has_term() && !shape.is_named_by_request)
-        found.questions.push_back(question_on(
-            WireType::append_entries, "call",
-            fmt::format("Which of Raft's messages is {}? If it is none, list it under `ignore`.",
-                        shape.text()),
-            fmt::format("{:?}", shape.name)));
+      if ((shape.has_term() || shape.is_positional()) && !shape.is_named_by_request)
+        found.questions.push_back(
+            question_on(WireType::append_entries, "call",
+                        fmt::format("Which of Raft's messages is {}? If it is none, list it under "
+                                    "`ignore`. If a field tells, name that as `call_field`.",
+                                    shape.text()),
+                        fmt::format("{:?}", shape.name)));
       continue;
     }
     if (!is_reply(*type)) requests.emplace(shape.name, *type);

@@ -266,9 +266,22 @@ const Shape::Field* Shape::find(std::string_view path) const {
 }
 
 bool Shape::has_term() const {
-  return std::ranges::any_of(fields, [](const Field& one) {
-    return notions_of(one.path) == "T" && one.values.front().integer() > 0;
+  // A client's request in one struct with the others has a term of 0. So may a cluster's founder.
+  const auto is_of_log = [](const Field& one) {
+    return is_ever_set(one) && notions_of(one.path).size() > 1;
+  };
+  const bool may_be_zero =
+      family_of(name) != Family::none || std::ranges::any_of(fields, is_of_log);
+  return std::ranges::any_of(fields, [may_be_zero](const Field& one) {
+    return notions_of(one.path) == "T" && one.values.front().integer() >= (may_be_zero ? 0 : 1);
   });
+}
+
+bool Shape::is_positional() const {
+  constexpr std::size_t kFewestFields = 4;  // of a request of Raft
+  return fields.size() >= kFewestFields && std::ranges::all_of(fields, [](const Field& one) {
+           return Tree::of_text(last_key(one.path)).integer().has_value();
+         });
 }
 
 std::optional<WireType> Shape::type(std::optional<WireType> request) const {

@@ -23,6 +23,8 @@ class Shape {
   std::optional<WireType> type(std::optional<WireType> request) const;
   // Whether it states a term. Every message of Raft does, and a client's request does not.
   bool has_term() const;
+  // Whether its fields have only positions, so that no name rules out that it is Raft's.
+  bool is_positional() const;
   std::string text() const;  // "RequestVote (term, candidate_id)"
 
   std::string name;

@@ -82,7 +82,8 @@ const Rule* Mapper::learn(const Call& call, decoders::Decoded& out) {
   const bool is_receipt = call.is_named_by_request && asked == nullptr;
   const std::optional<WireType> type =
       shape.type(asked ? std::optional(asked->type) : std::nullopt);
-  if (is_receipt || (!shape.has_term() && !(type && is_reply(*type)))) return nullptr;
+  if (is_receipt || (!shape.has_term() && !shape.is_positional() && !(type && is_reply(*type))))
+    return nullptr;
   if (call.is_reply && family_of(call.name) == Family::timeout_now) return nullptr;
 
   const auto given = type ? spec_.mapping.find(std::string(name_of(*type))) : spec_.mapping.end();
@@ -97,7 +98,7 @@ const Rule* Mapper::learn(const Call& call, decoders::Decoded& out) {
   const bool is_plain = is_snapshot || type == install_snapshot_reply || binds_nobody;
   if (!is_plain || !guess.questions.empty() || rules_.size() == kMaxRules) {
     out.doubt = fmt::format(
-        "the call {} has a term, and the mapping lacks it. Add it to `mapping` or `ignore`",
+        "the call {} may be one of Raft, and the mapping lacks it. Add it to `mapping` or `ignore`",
         shape.text());
     return nullptr;
   }
@@ -111,6 +112,8 @@ const Rule* Mapper::learn(const Call& call, decoders::Decoded& out) {
     rule.log_index.offset = is_known ? vote->log_index.offset : 0;
     if (!is_known) rule.log_index = {};
   }
+  for (Selector* term : {&rule.term, &rule.log_term})
+    if (append != nullptr && term->is_mapped()) term->offset = append->term.offset;
   out.learned.emplace(name_of(rule.type), rule.roles());
   return &rules_.emplace_back(std::move(rule));
 }

@@ -93,6 +93,7 @@ class Examiner {
   }
 
   void test_rules() {
+    fit_terms();
     test_terms();
     test_kinds_of_votes();
     test_outcomes(request_vote_reply, "No vote was granted, and yet a leader was elected.");
@@ -108,6 +109,16 @@ class Examiner {
     for (const WireType type : {request_vote, pre_vote, append_entries, heartbeat})
       leave_out(type, {"log_index", "log_term", "commit_index"});
     leave_out(append_entries_reply, {"log_index"});
+  }
+
+  // A founder may lead term 0, which to the checks means "none".
+  void fit_terms() {
+    const std::vector<Seen> appends = seen({append_entries, heartbeat});
+    const auto is_early = [](const Seen& one) { return one.rule.term.raw(one.body) <= 0; };
+    if (std::ranges::none_of(appends, is_early)) return;
+    for (auto& [type, rule] : rules_)
+      for (Selector* term : {&rule.term, &rule.log_term, &rule.entry_term})
+        fit(*term, term->is_mapped() ? 1 : 0);
   }
 
   // Only a node that has campaigned in a term leads it.
@@ -126,8 +137,11 @@ class Examiner {
       const auto has_campaigned = [&, term = first_term](raft::NodeId node) {
         return campaigns.contains({term, node});
       };
-      if (first_term <= 0 && senders.size() == 1)
-        doubt(type, "term", "It is never above 0. If terms start at 0, add `+ 1` to each.");
+      const bool is_candidates_term = std::ranges::any_of(
+          campaigns, [&senders](const auto& one) { return senders.contains(one.first); });
+      if (!is_candidates_term && !campaigns.empty() && campaigns.begin()->first > first_term &&
+          senders.size() > 1)
+        doubt(type, "term", "No candidate had any of its values as its term.");
       if (first.size() > 1 && !std::ranges::all_of(first, has_campaigned))
         doubt(type, "term",
               "Several nodes sent this call in one term. If it is not a leader's, list it under "

@@ -132,7 +132,7 @@ bool names_entries(std::string_view path) {
 
 bool names_content(std::string_view path) {
   return leaf_is(path, {"command", "cmd", "commandbytes", "data", "payload", "content", "item",
-                        "op", "operation", "key", "value", "msg", "message", "body"});
+                        "op", "operation", "key", "value", "val", "msg", "message", "body"});
 }
 
 bool names_a_group(std::string_view path) {

@@ -70,7 +70,7 @@ bool is_map_of_values(const YamlNode& node) {
 
 // YAML reads an unquoted {key} as a map whose only key has no value.
 bool has_bare_placeholder(const YamlNode& node) {
-  static const NodeKind::Words kNames{"key", "value", "from", "to", "id", "seq", "member"};
+  static const NodeKind::Words kNames{"key", "value", "from", "to", "id", "member"};
   const bool is_one = node.kind == YamlKind::map && node.children.size() == 1 &&
                       node.children[0].kind == YamlKind::nothing &&
                       std::ranges::count(kNames, node.children[0].key) > 0;
