@@ -1,0 +1,193 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A Raft is tested without a driver or a decoder: docs/your-raft.md, and each other transport."""
+import json
+import re
+import shutil
+
+from kit import FAIL, HERE, PASS, ROOT, UNKNOWN, USAGE, Case, needs_namespaces
+
+EXAMPLE = ROOT / "node/adapters/example"
+PROTO = str(EXAMPLE / "example.proto")
+OLDER_LOG = "guide/longer_log_is_not_newer"
+NETCAT = ("import socket, sys; s = socket.create_connection(('127.0.0.1', 7002)); "
+          "s.sendall(' '.join(sys.argv[1:]).encode() + b'\\n'); print(s.makefile().read(), end='')")
+AS_LINE = {"value_encoding": "hex", "refused": {"$text": "not the leader"}, "ok": {"$text": "OK *"}}
+CLIENTS = {
+    "http": {"read": {"http": "GET /{key}"}, "write": {"http": "PUT /{key}", "body": "{value}"},
+             "refused": {"error": "not the leader"}},
+    "redis": {"read": {"redis": ["GET", "{key}"]}, "write": {"redis": ["SET", "{key}", "{value}"]},
+              "refused": {"$text": "not the leader"}},
+    "line": {"read": {"line": "Get {key}", "value": {"$text": "OK *"}},
+             "write": {"line": "Put {key} {value}"}, **AS_LINE},
+    "frame": {"read": {"frame": {"command": ["Get", "{key}"], "reply_to": "{reply_port}"}},
+              "write": {"frame": {"command": ["Put", "{key}", "{value}"],
+                                  "reply_to": "{reply_port}"}},
+              "ok": {"error": None}, "refused": {"error": "not the leader"}},
+    "command": {"read": {"command": ["/usr/bin/python3", "-Sc", NETCAT, "Get", "{key}"],
+                         "value": {"$text": "OK *"}},
+                "write": {"command": ["/usr/bin/python3", "-Sc", NETCAT, "Put", "{key}", "{value}"]},
+                **AS_LINE},
+}
+
+
+@needs_namespaces
+class OwnRaft(Case):
+    def transport(self, framing="lines", encoding="json", clients="http", **keys):
+        """A key that is None is left out."""
+        usual = {
+            "speaks": "ip", "ready": {"port": 7002}, "time_scale": 2, "inherits": [],
+            "command": ["/usr/bin/python3", "-B", str(HERE.parent / "servers/transports/server.py"),
+                        "{name}", "{peers:{name}}", framing, encoding,
+                        clients.replace("command", "line")],
+            "wire": {"port": 7001, **({"proto": PROTO} if encoding == "protobuf" else {})},
+            "client": {"port": 7002, **CLIENTS[clients]}, "promises": {"clocks": ["rate"]}}
+        return self.kind(**{key: value for key, value in (usual | keys).items()
+                            if value is not None})
+
+    def result(self):
+        return json.loads((self.folder / "runs/latest/result.json").read_text())
+
+    def rules(self):
+        return {rule for check in self.result()["checks"] for rule in check.get("rules", [])}
+
+    def recorded_mapping(self):
+        lines = (self.folder / "runs/latest/nodes/n1.jsonl").read_text().splitlines()
+        return next(line for line in map(json.loads, lines) if "mapping" in line)
+
+    def passes_and_shows_its_bug(self, kind, framing, encoding):
+        self.squall(PASS, "run", "--simulate", "--kind", kind, OLDER_LOG, "--keep", "always")
+        self.assertLessEqual({"conformance", "commit_safety", "acknowledged_when_durable",
+                              "election_safety"}, set(self.checks("pass")))
+        recorded = self.recorded_mapping()
+        self.assertEqual((recorded["framing"], recorded["encoding"]), (framing, encoding))
+        self.squall(FAIL, "run", "--simulate", "--kind", f"{kind}:BUG=longer_log_wins", OLDER_LOG)
+        self.assertIn("conformance.up_to_date", self.rules())
+        self.assertRegex(self.checks("fail")["conformance"], "granted: true.*last_log_term")
+
+
+class Transports(OwnRaft):
+    def each(self, framing, encoding, clients):
+        self.passes_and_shows_its_bug(self.transport(framing, encoding, clients), framing, encoding)
+
+    def test_grpc_with_protobuf(self):
+        self.passes_and_shows_its_bug("example", "grpc", "protobuf")
+
+    def test_streams_of_grpc_with_json(self):
+        self.each("grpc", "json", "http")
+
+    def test_http_with_protobuf(self):
+        self.each("http", "protobuf", "redis")
+
+    def test_http_with_msgpack(self):
+        self.each("http", "msgpack", "frame")
+
+    def test_lines_with_json(self):
+        self.each("lines", "json", "http")
+
+    def test_a_length_prefix_with_msgpack(self):
+        self.each("length_prefix", "msgpack", "line")
+
+    def test_net_rpc_with_gob(self):
+        self.each("net_rpc", "gob", "command")
+
+    def test_a_stream_of_gob(self):
+        self.each("stream", "gob", "redis")
+
+    def test_numbered_protobuf_is_asked_for_and_answered(self):
+        kind = self.transport("length_prefix", "protobuf")
+        self.squall(USAGE, "run", "--simulate", "--kind", kind, OLDER_LOG,
+                    says="VoteReply.*messages:")
+        wire = {"port": 7001, "proto": PROTO, "messages": {"0": "VoteRequest", "1": "VoteReply"}}
+        self.passes_and_shows_its_bug(self.transport("length_prefix", "protobuf", wire=wire),
+                                      "length_prefix", "protobuf")
+
+
+class WithoutClient(OwnRaft):
+    def test_the_wire_shows_the_leader(self):
+        self.squall(PASS, "run", "--simulate", "--kind", self.transport(client=None),
+                    "lab/re_election")
+        self.assertIn("election_safety", self.checks("pass"))
+
+    def test_a_single_voter_shows_none(self):
+        scenario = self.scenario(self.transport(), "wait_for: {leader: one}", "", "nodes: 1")
+        self.squall(USAGE, "validate", scenario, says="single voter")
+
+    def test_a_thread_that_died_is_quoted(self):
+        kind = self.transport(environment={"QUIRK": "thread_dies"})
+        steps = "{fault: partition, isolate: all}, put: {key: k, value: v, timeout: 100ms}"
+        self.squall(UNKNOWN, "run", "--simulate", self.scenario(kind, steps, ""),
+                    says=r"thread died on n\d: \"KeyError: 'next_index'\", at \S+server.py:\d+")
+
+
+class BadInput(OwnRaft):
+    def refuses(self, says, *transport, **keys):
+        self.squall(USAGE, "run", "--simulate", "--kind", self.transport(*transport, **keys),
+                    "lab/re_election", says=says)
+
+    def test_a_broken_proto(self):
+        self.write("raft.proto", 'syntax = "proto3";\nmessage Vote { uint64 term = 1 }\n')
+        self.refuses(r"raft.proto:2:\d+", wire={"port": 7001, "proto": "raft.proto"})
+        self.refuses("gone.proto", wire={"port": 7001, "proto": "gone.proto"})
+
+    def test_a_wrong_method_or_field_of_the_client(self):
+        for read, says in [({"grpc": "Fetch"}, "Fetch.*Store/Get"),
+                           ({"grpc": "Get", "body": {"name": "{key}"}}, "name.*key, value"),
+                           ({"grpc": "Get", "missing": {"found": False}}, "found")]:
+            self.refuses(says, client={"port": 1, "proto": PROTO, "read": read,
+                                       "write": {"grpc": "Put"}})
+
+    def test_a_client_that_cannot_be_right(self):
+        read = {"http": "GET /{key}"}
+        for write, says in [({"line": "set {key}"}, "'ok' must"),
+                            ({"command": ["sh", "-c", "put {value}"]}, "shell"),
+                            ({"http": "PUT /", "body": {"v": {"value": None}}}, "quotes"),
+                            ({"http": "PUT /", "redis": ["SET"]}, "exactly one")]:
+            self.refuses(says, client={"port": 1, "read": read, "write": write})
+
+    def test_traffic_that_cannot_be_read(self):
+        self.refuses("7001", wire={"port": 7002})
+        self.refuses("gzip", "length_prefix", environment={"QUIRK": "gzip"})
+        self.refuses("`proto:", "http", "protobuf", wire={"port": 7001})
+
+    def test_tls_and_unknown_bytes(self):
+        for greeting, says in [(r"\x16\x03\x01", "TLS"), (r"\xc1\xfehello", "hello")]:
+            code = ("import socket, sys, time; s = socket.create_server(('', 7001)); time.sleep(.3); "
+                    f"socket.create_connection((sys.argv[1], 7001)).send(b'{greeting}'); "
+                    "time.sleep(999)")
+            self.refuses(says, client=None, ready={"port": 7001},
+                         command=["/usr/bin/python3", "-Sc", code, "{first_address}"])
+
+    def test_a_request_that_times_out_is_indeterminate(self):
+        kind = self.transport(client={"port": 7002, "timeout": "50ms", **CLIENTS["http"]})
+        steps = ("{mark: old, nodes: leader}, {fault: partition, isolate: old}, "
+                 "put: {key: k, value: v, at: old, retry: false, may_fail: true}")
+        self.squall(PASS, "run", "--simulate", self.scenario(kind, steps, ""))
+        history = (self.folder / "runs/latest/history.jsonl").read_text().splitlines()
+        writes = [line for line in map(json.loads, history) if line.get("key") == "k"][:2]
+        self.assertEqual([line["event"] for line in writes], ["invoke", "info"])
+        self.assertLess(writes[1]["mono_us"] - writes[0]["mono_us"], 200_000)
+
+
+class Verify(OwnRaft):
+    def test_a_proposed_wire_can_be_pasted_and_a_busy_thread_is_named(self):
+        kind = self.transport(wire=None, client=None, environment={"QUIRK": "spins"})
+        self.squall(PASS, "kinds", "--verify", kind, says=r"Thread 2 .*server.py.* spins")
+        plain = self.transport(wire=None, client=None)
+        wire = re.search(r"(?ms)^wire:.*?\n\n", self.lines("kinds", "--verify", plain))[0]
+        keys = json.loads((self.folder / plain).read_text())
+        self.write("pasted.yaml", "".join(f"{key}: {json.dumps(keys[key])}\n" for key in keys) + wire)
+        self.squall(PASS, "run", "--simulate", "--kind", "pasted.yaml", "lab/re_election")
+        self.assertEqual(self.recorded_mapping()["mapping"]["append_entries"]["log_index"],
+                         "body.prev_index")
+
+    def test_the_chapter_and_the_readme_have_the_kind_file_of_the_example(self):
+        for page in ("README.md", "docs/your-raft.md"):
+            shown = re.search("(?s)```yaml\n(name: example\n.*?)```", (ROOT / page).read_text())[1]
+            self.assertTrue((EXAMPLE / "example.yaml").read_text().startswith(shown), page)
+
+    def test_the_server_is_blamed_for_its_own_bug(self):
+        folder = shutil.copytree(EXAMPLE, self.folder / "mine")
+        source = folder / "example_raft.py"
+        source.write_text(source.read_text().replace("os.fsync(self.file.fileno())", "pass"))
+        self.squall(FAIL, "kinds", "--verify", "mine/example.yaml",
+                    says="ok step 1: .*mapping.*FAILED step .*Figure 2.*The server is at fault")

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+// The guess of a mapping, on the traffic of a quiet run in several dialects.
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "node/rpc/rpc_decoder.h"
+#include "node/rpc/survey.h"
+
+namespace node::rpc {
+namespace {
+
+using testing::AllOf, testing::ElementsAre, testing::HasSubstr, testing::IsEmpty;
+
+// In these texts, T is the term, I and L the index and term of an entry, C the commit index, and E
+// the entries. All but T count from `first_index`.
+struct Dialect {
+  std::string vote = R"({"type":"vote","term":T,"lastLogIndex":I,"lastLogTerm":L})";
+  std::string granted = R"({"term":T,"voteGranted":true})";
+  std::string append =
+      R"({"type":"append","term":T,"preLogIndex":I,"preLogTerm":L,"commit":C,"entries":[E]})";
+  std::string accepted = R"({"term":T,"success":true})";
+  std::string entry = R"({"term":T,"command":"setI"})";
+  int first_index = 1;
+  int commit_ahead = 0;
+  bool has_own_replies = false;  // each is a request on a connection of its own
+  std::string before_vote{};
+};
+
+std::string filled_dialect(const std::string& text, const std::map<char, std::string>& values) {
+  std::string result;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const bool is_in_word = i + 1 < text.size() && std::isalpha(text[i + 1]) != 0;
+    result += values.contains(text[i]) && !is_in_word ? values.at(text[i]) : text.substr(i, 1);
+  }
+  return result;
+}
+
+// n1 is elected, and replicates three entries to n2. Then n2 is elected.
+Traffic quiet_traffic(const Dialect& dialect) {
+  Traffic traffic;
+  std::size_t connections = 0;
+  const auto send = [&](raft::NodeId client, Side from, const std::string& line) {
+    const raft::NodeId server{3 - client.value};
+    if (from == kClient) connections += 2;
+    traffic.push_back({client, connections, {server, kClient}, from, line + '\n'});
+    traffic.push_back({server, connections + 1, {client, kServer}, from, line + '\n'});
+  };
+  const auto call = [&](std::uint64_t term, const std::string& request, const std::string& reply,
+                        int last, int count) {
+    const auto index = [&](int number) { return std::to_string(number + dialect.first_index - 1); };
+    std::map<char, std::string> values{{'T', std::to_string(term)}, {'I', index(last)},
+                                       {'L', last > 0 ? "1" : "0"},
+                                       {'C', index(last + dialect.commit_ahead)}};
+    values['E'] = count > 0 ? filled_dialect(dialect.entry, values) : "";
+    send({term}, kClient, filled_dialect(request, values));
+    values['I'] = index(last + count);
+    dialect.has_own_replies ? send({3 - term}, kClient, filled_dialect(reply, values))
+                            : send({term}, kServer, filled_dialect(reply, values));
+  };
+  if (!dialect.before_vote.empty()) call(1, dialect.before_vote, dialect.granted, 0, 0);
+  call(1, dialect.vote, dialect.granted, 0, 0);
+  for (int last = 0; last <= 3; ++last)
+    call(1, dialect.append, dialect.accepted, last, last < 3 ? 1 : 0);
+  call(2, dialect.vote, dialect.granted, 3, 0);
+  return traffic;
+}
+
+std::vector<std::string> messages_of_n1(const RpcSpec& spec, const Traffic& traffic,
+                                        std::string* doubt = nullptr) {
+  const decoders::Factory factory = rpc_decoders(spec);
+  std::map<std::size_t, std::unique_ptr<decoders::Decoder>> connections;
+  decoders::Decoded out;
+  for (const Piece& piece : traffic) {
+    if (piece.node != raft::NodeId{1}) continue;
+    auto& connection = connections[piece.connection];
+    if (!connection) connection = factory(piece.link);
+    connection->feed(piece.from, piece.bytes, out);
+  }
+  if (doubt != nullptr) *doubt = out.doubt;
+  std::vector<std::string> texts(out.messages.size());
+  std::ranges::transform(out.messages, texts.begin(), text_of);
+  return texts;
+}
+
+std::vector<std::string> guessed_messages(const Dialect& dialect, const RpcSpec& given = {}) {
+  const Trial trial = survey(given, quiet_traffic(dialect));
+  EXPECT_THAT(trial.questions, IsEmpty());
+  return messages_of_n1(trial.spec, quiet_traffic(dialect));
+}
+
+std::vector<std::string> questions_on(const Dialect& dialect, const RpcSpec& given = {}) {
+  return survey(given, quiet_traffic(dialect)).questions;
+}
+
+TEST(Mapping, a_reply_acknowledges_the_entries_of_its_request) {
+  const std::vector<std::string> messages = guessed_messages({});
+  ASSERT_EQ(messages.size(), 12U);
+  EXPECT_EQ(messages[4], "append_entries (term 1, 1 entry, after index 1 of term 1, commit 1)");
+  EXPECT_EQ(messages[5], "append_entries_reply (term 1, up to index 2)");
+  EXPECT_EQ(messages[10], "request_vote (term 2, up to index 3 of term 1)");
+  EXPECT_EQ(messages[11], "request_vote_reply (term 2, granted)");
+}
+
+TEST(Mapping, the_traps_change_no_message) {
+  const std::vector<std::string> plain = guessed_messages({});
+  EXPECT_EQ(guessed_messages({.granted = R"({"granted":true})", .accepted = R"({"ok":true})"}), plain);
+  EXPECT_EQ(guessed_messages({.accepted = R"({"term":T,"result":"SUCCESS"})"}), plain);
+  EXPECT_EQ(guessed_messages({.accepted = R"({"term":T,"rejected":false})"}), plain);
+  EXPECT_EQ(guessed_messages({.entry = R"([T,"setI"])"}), plain);
+  EXPECT_EQ(guessed_messages({.commit_ahead = 1}), plain);
+  const std::vector<std::string> from_zero = guessed_messages({.first_index = 0});
+  EXPECT_TRUE(std::equal(plain.begin() + 5, plain.end(), from_zero.begin() + 5));
+  EXPECT_THAT(from_zero[4], HasSubstr("commit 0"));  // it could mean the first entry, or none
+}
+
+TEST(Mapping, replies_may_be_requests_of_their_own) {
+  const std::vector<std::string> messages = guessed_messages(
+      {.granted = R"({"type":"vote_reply","granted":true})",
+       .accepted = R"({"type":"append_reply","term":T,"success":true,"match_index":I})",
+       .first_index = 0,
+       .has_own_replies = true});
+  EXPECT_EQ(messages.at(1), "request_vote_reply (term 1, granted)");
+  EXPECT_EQ(messages.at(5), "append_entries_reply (term 1, up to index 2)");
+}
+
+TEST(Mapping, a_pre_vote_is_known_by_its_flag_or_asked_for) {
+  Dialect dialect{.before_vote = R"({"type":"vote","term":T,"lastLogIndex":I,"preVote":true})"};
+  EXPECT_EQ(guessed_messages(dialect).at(1), "pre_vote_reply (term 1, granted)");
+  dialect.before_vote = R"({"type":"vote","term":T,"lastLogIndex":I,"dry_run":true})";
+  EXPECT_THAT(questions_on(dialect), ElementsAre(HasSubstr("pre_vote: dry_run")));
+  EXPECT_EQ(guessed_messages(dialect, {.mapping = {{"request_vote", {{"pre_vote", "dry_run"}}}}}).at(1),
+            "pre_vote_reply (term 1, granted)");
+  dialect.before_vote = R"({"type":"straw_vote","term":T,"lastLogIndex":I})";
+  EXPECT_THAT(questions_on(dialect), ElementsAre(AllOf(HasSubstr("straw_vote"), HasSubstr(" or vote"))));
+}
+
+TEST(Mapping, what_is_ambiguous_is_asked) {
+  const auto append = [](const char* fields) {
+    return Dialect{.append = fmt::format(R"({{"type":"append","term":T,"entries":[E],{}}})", fields)};
+  };
+  EXPECT_THAT(questions_on(append(R"("prev_index":I,"commit":C,"leader_commit":I)")),
+              ElementsAre(AllOf(HasSubstr("`commit`"), HasSubstr("`leader_commit`"))));
+  EXPECT_THAT(questions_on(append(R"("prev_index":I,"commit":C,"leader_commit":0)")), IsEmpty());
+  EXPECT_THAT(questions_on(append(R"("after":I)")), ElementsAre(HasSubstr("log_index")));
+  EXPECT_THAT(questions_on({.granted = R"({"term":T,"verdict":2})"}), ElementsAre(HasSubstr("verdict")));
+}
+
+TEST(Mapping, a_guess_that_the_traffic_contradicts_is_asked) {
+  EXPECT_THAT(questions_on({.append = R"({"type":"append","term":T,"prev_index":0,"entries":[E]})"}),
+              testing::Contains(HasSubstr("`prev_index`")));
+  EXPECT_THAT(questions_on({.commit_ahead = 5}), ElementsAre(HasSubstr("`commit`")));
+  EXPECT_THAT(questions_on({.accepted = R"({"term":T,"success":false})"}), ElementsAre(HasSubstr("`success`")));
+  const Dialect odd{.vote = R"({"type":"vote","term":T,"lastLogIndex":9,"lastLogTerm":L})"};
+  EXPECT_THAT(questions_on(odd), ElementsAre(HasSubstr("`lastLogIndex`")));
+  // Once the user has confirmed it, the checks see the server's bug.
+  EXPECT_EQ(guessed_messages(odd, {.mapping = {{"request_vote", {{"log_index", "lastLogIndex"}}}}}).at(10),
+            "request_vote (term 2, up to index 9 of term 1)");
+}
+
+TEST(Mapping, a_given_field_must_exist) {
+  EXPECT_THAT(questions_on({}, {.mapping = {{"append_entries", {{"commit_index", "comit"}}}}}),
+              ElementsAre(AllOf(HasSubstr("`comit`"), HasSubstr("preLogTerm"))));
+}
+
+TEST(Mapping, a_later_call_is_read_only_if_it_is_plain) {
+  const RpcSpec spec = survey({}, quiet_traffic({.first_index = 0})).spec;
+  std::string doubt;
+  const auto read = [&](const std::string& request) {
+    return messages_of_n1(spec, {{{1}, 0, {}, kClient, request + '\n'},
+                                 {{1}, 0, {}, kServer, "{\"term\":3}\n"}}, &doubt);
+  };
+  EXPECT_THAT(read(R"({"type":"snapshot","term":3,"last_included_index":9,"last_included_term":2})"),
+              ElementsAre("install_snapshot (term 3, up to index 10 of term 2)",
+                          "install_snapshot_reply (term 3, up to index 10)"));
+  EXPECT_EQ(read(R"({"type":"snapshot","term":3,"last_index":9,"last_term":2,"done":false})").at(1),
+            "install_snapshot_reply (term 3)");
+  EXPECT_THAT(read(R"({"type":"forward","key":"k"})"), IsEmpty());
+  EXPECT_EQ(doubt, "");
+  EXPECT_THAT(read(R"({"type":"fetch_snapshot","term":3})"), IsEmpty());
+  EXPECT_THAT(doubt, HasSubstr("fetch_snapshot"));
+}
+
+TEST(Mapping, unknown_bytes_are_shown) {
+  const Trial trial = survey({}, {{{1}, 0, {}, kClient, "\xfe\xed\xc1 own format"}});
+  EXPECT_THAT(trial.questions, ElementsAre(HasSubstr("own format")));
+}
+
+}  // namespace
+}  // namespace node::rpc

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// Framings and encodings. tests/servers/own_raft_test.py runs each on a real server.
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "node/rpc/calls.h"
+#include "node/rpc/framings/grpc.h"
+#include "tests/unit/node/allocation_meter.h"
+
+namespace node::rpc {
+namespace {
+
+using namespace std::string_literals;
+using testing::ElementsAre, testing::HasSubstr;
+using RpcPieces = std::vector<std::pair<Side, std::string>>;  // an empty one closes its side
+
+// "NAME BODY", and for a reply " to REQUEST". It reads the pieces whole, and again byte by byte.
+std::vector<std::string> calls_in(const RpcSpec& spec, const RpcPieces& pieces) {
+  std::array<std::vector<std::string>, 2> texts;
+  for (const bool by_byte : {false, true}) {
+    CallReader reader(spec);
+    const auto connection = reader.open({});
+    const auto add = [&](const std::vector<Call>& calls) {
+      for (const Call& call : calls)
+        texts.at(by_byte ? 1 : 0)
+            .push_back(fmt::format("{} {}{}", call.name,
+                                   call.problem.empty() ? json_of(call.body) : call.problem,
+                                   call.request ? " to " + call.request->body.text_at("n") : ""));
+    };
+    for (const auto& [from, bytes] : pieces) {
+      if (bytes.empty()) add(connection->close(from));
+      const std::size_t step = by_byte ? 1 : bytes.size();
+      for (std::size_t at = 0; at < bytes.size(); at += step)
+        add(connection->feed(from, bytes.substr(at, step)));
+    }
+  }
+  EXPECT_EQ(texts[0], texts[1]);
+  return texts[0];
+}
+
+// Go 1.19's encoder wrote these: two headers of net/rpc, each with its arguments. The first entry
+// has an interface within an interface, whose types are defined in the middle of the value.
+TEST(Rpc, gob_as_go_writes_it) {
+  const char* const recorded =
+      "L/+BAwEBB1JlcXVlc3QB/4IAAQIBDVNlcnZpY2VNZXRob2QBDAABA1NlcQEGAAAAGf+CARJSYWZ0LkFwcGVuZEVudH"
+      "JpZXMBBwBM/4MDAQEEQXJncwH/hAABBQEEVGVybQEEAAEMUHJldkxvZ0luZGV4AQQAAQdFbnRyaWVzAf+IAAEFUmF0"
+      "aW8BCAABBERvbmUBAgAAABv/hwIBAQxbXW1haW4uRW50cnkB/4gAAf+GAAAo/4UDAQEFRW50cnkB/4YAAQIBBFRlcm"
+      "0BBAABB0NvbW1hbmQBEAAAAEn/hAH+AlgBAQECAQQBB21haW4uT3D/iQMBAQJPcAH/igABBAEDS2V5AQwAAQRUYWdz"
+      "Af+MAAEFSW5uZXIBEAABAkF0Af+OAAAAHv+LBAEBDm1hcFtzdHJpbmddaW50Af+MAAEMAQQAABD/jQUBAQRUaW1lAf"
+      "+OAAAASv+KLwEBawEBAWECAQptYWluLklubmVy/48DAQEFSW5uZXIB/5AAAQEBA0FueQEQAAAADv+QCgEDaW50BAIA"
+      "CgAAAAEGAAH+4D8AGf+CARJSYWZ0LkFwcGVuZEVudHJpZXMBCAAF/4QBCAA=";
+  const std::string stream = "CONNECT /_goRPC_ HTTP/1.0\n\n" + from_base64(recorded).value();
+  EXPECT_THAT(
+      calls_in({.framing = "net_rpc", .encoding = "gob"}, {{kClient, stream}}),
+      ElementsAre(R"(Raft.AppendEntries {"Term":300,"PrevLogIndex":-1,"Entries":[{"Term":2,)"
+                  R"("Command":{"Key":"k","Tags":{"a":1},"Inner":{"Any":5,"@type":"Inner"},)"
+                  R"("At":null,"@type":"Op"}},{"Term":3,"Command":null}],"Ratio":"0.5",)"
+                  R"("Done":false,"@type":"Args"})",
+                  R"(Raft.AppendEntries {"Term":4,"PrevLogIndex":0,"Entries":[],"Ratio":null,)"
+                  R"("Done":false,"@type":"Args"})"));
+}
+
+TEST(Rpc, a_response_of_http_counts_from_the_end_of_its_value) {
+  const RpcSpec spec{.framing = "http", .encoding = "json"};
+  const std::string post = "POST /n2/vote?x=1 HTTP/1.1\r\nContent-Length: 7\r\n\r\n{\"n\":1}";
+  EXPECT_THAT(calls_in(spec, {{kClient, post}, {kServer, "HTTP/1.0 200 OK\r\n\r\n{\"ok\":true}"}}),
+              ElementsAre(R"(/*/vote {"n":1})", R"(/*/vote reply {"ok":true} to 1)"));
+  const std::string error = "HTTP/1.1 503 Busy\r\nContent-Length: 4\r\n\r\nbusy";
+  EXPECT_EQ(calls_in(spec, {{kClient, post}, {kServer, error}}).back(), "/*/vote reply null to 1");
+  const std::string packed = "HTTP/1.1 200 OK\r\ncontent-encoding: gzip\r\n\r\n\x1f\x8b";
+  EXPECT_THAT(calls_in(spec, {{kClient, post}, {kServer, packed}}).back(),
+              HasSubstr("compressed (gzip)"));
+}
+
+std::string http2_frame(char type, char flags, char stream, const std::string& payload) {
+  return with_length32(payload).substr(1, 3) + type + flags + "\0\0\0"s + stream + payload;
+}
+
+TEST(Rpc, grpc_pairs_by_stream_and_reads_a_reply_that_crosses_a_cancellation) {
+  const auto data = [](char stream, const std::string& json, char is_compressed = 0) {
+    return http2_frame(0, 0, stream, is_compressed + with_length32(json));
+  };
+  const std::string path = "\x44\x07/R/Vote";  // a literal that enters HPACK's table as 62
+  const std::string cancel = http2_frame(3, 0, 1, "\0\0\0\x08"s);
+  EXPECT_THAT(
+      calls_in({.framing = "grpc", .encoding = "json"},
+               {{kClient, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + http2_frame(1, 4, 1, path) +
+                              data(1, R"({"n":1})") + http2_frame(1, 4, 3, "\xbe") +
+                              data(3, R"({"n":2})") + cancel},
+                {kServer, data(3, "{}") + data(1, "{}") + data(3, "zip", 1)}}),
+      ElementsAre(R"(Vote {"n":1})", R"(Vote {"n":2})", "Vote reply {} to 2", "Vote reply {} to 1",
+                  HasSubstr("compressed")));
+}
+
+TEST(Rpc, a_prefix_has_a_type_and_a_length_in_any_order) {
+  const std::string body = "\x81\xa1n\x05";
+  for (const auto& [prefix, counts, head] :
+       {std::tuple<std::vector<std::string>, std::string, std::string>{{"type8", "varint"}, "body", "\7\4"},
+        {{"length16le", "type8"}, "rest", "\5\0\7"s},
+        {{"length32", "skip8", "type16"}, "all", "\0\0\0\x0b?\0\7"s}}) {
+    EXPECT_THAT(calls_in({"length_prefix", prefix, counts, "msgpack"}, {{kClient, head + body}}),
+                ElementsAre(R"(7 {"n":5})"));
+  }
+}
+
+TEST(Rpc, a_reply_with_an_id_finds_its_request_out_of_order) {
+  const std::string requests = R"({"method":"vote","id":1,"n":1})" "\n" R"({"method":"vote","id":2,"n":2})" "\n";
+  EXPECT_THAT(calls_in({.framing = "lines", .encoding = "json"},
+                       {{kClient, requests}, {kServer, R"({"id":2,"result":{}})"}, {kServer, ""}})
+                  .back(),
+              testing::EndsWith(" to 2"));
+}
+
+TEST(Rpc, an_envelope_is_opened) {
+  const std::string line = R"({"type":"vote","payload":")" + base64_of(R"({"term":3})") + "\"}";
+  EXPECT_THAT(calls_in({.framing = "stream", .encoding = "json"}, {{kClient, line}}),
+              ElementsAre(R"(vote {"type":"vote","payload":{"term":3}})"));
+}
+
+TEST(Rpc, claimed_sizes_and_depths_cost_no_memory) {
+  const AllocationMeter meter;
+  const std::string huge_list = "\xdd\xff\xff\xff\xff";
+  std::string_view bytes = huge_list;
+  EXPECT_FALSE(msgpack_encoding()->take(bytes));
+  EXPECT_THROW(msgpack_encoding()->read(std::string(5000, '\x91'), {}), Undecodable);
+  EXPECT_THROW(json_encoding()->read(std::string(5000, '['), {}), Undecodable);
+  EXPECT_THROW(gob_encoding()->read("\xf8\x7f\xff\xff\xff\xff\xff\xff\xff", {}), Undecodable);
+  EXPECT_LT(meter.total(), 100'000U);
+  EXPECT_THROW(msgpack_encoding()->read("\xdd\0\x10\0\0"s + std::string(1 << 20, '\xc0'), {}),
+               Undecodable);
+}
+
+}  // namespace
+}  // namespace node::rpc
