@@ -2,6 +2,7 @@
 // Steps that send a request to the leader and wait for its effect: membership changes and transfers
 // of leadership.
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 
@@ -29,7 +30,8 @@ class LeaderRequest : public RunningStep {
       resolved_ = true;
       resolve(context);
     }
-    if (!over_ && resolved_ && (no_change_left_ || is_done(context.view()))) {
+    const bool is_moot = no_change_left_ && !is_under_way(context);
+    if (!over_ && resolved_ && (is_moot || is_done(context.view()))) {
       on_done(context);
       outcome = StepResult{true, expected(), observed(context.view()), Expectation::About::time};
       over_ = true;
@@ -53,13 +55,18 @@ class LeaderRequest : public RunningStep {
   }
 
   void on_answer(raft::NodeId from, const node::Answer& answer, RunContext& context) override {
-    if (answer.id != request_ || !resolved_) return;
+    // A leader may accept only when the change is committed, long after the request was repeated.
+    const auto asked = configuration_when_asked_.find(answer.id);
+    const bool is_late_yes = asked != configuration_when_asked_.end() &&
+                             answer.refusal == Refusal::none && !accepted_ &&
+                             context.wire() != nullptr;
+    if ((answer.id != request_ && !is_late_yes) || !resolved_) return;
     last_answer_ =
         fmt::format("; {} answered: {}", node::node_name(from),
                     answer.refusal == Refusal::none ? "accepted" : name_of(answer.refusal));
     if (answer.refusal == Refusal::none) {
       accepted_ = true;
-      configuration_before_ = configuration_when_asked_;
+      configuration_before_ = asked->second;
       on_accepted(context);
       return;
     }
@@ -95,7 +102,8 @@ class LeaderRequest : public RunningStep {
  private:
   virtual void resolve(RunContext& context) = 0;
   virtual void on_accepted(RunContext& /*context*/) {}
-  virtual void on_asked_again(raft::NodeId /*leader*/, RunContext& /*context*/) {}
+  virtual void on_asked(raft::NodeId /*leader*/, bool /*is_repeated*/, RunContext& /*context*/) {}
+  virtual bool is_under_way(RunContext& /*context*/) const { return false; }
   virtual void on_done(RunContext& /*context*/) {}
   virtual node::ToNode request(std::uint64_t id) const = 0;
   virtual bool is_done(const ClusterView& view) const = 0;
@@ -116,9 +124,9 @@ class LeaderRequest : public RunningStep {
     const std::optional<raft::NodeId> leader = context.view().leader();
     if (!leader) return;
     next_ask_ = context.now() + answer_timeout_;
-    if (request_ != 0 && !accepted_) on_asked_again(*leader, context);
+    if (!accepted_) on_asked(*leader, request_ != 0, context);
     request_ = context.new_id();
-    configuration_when_asked_ = context.view().configuration_index();
+    configuration_when_asked_[request_] = context.view().configuration_index();
     context.send(*leader, request(request_));
   }
 
@@ -130,7 +138,7 @@ class LeaderRequest : public RunningStep {
   bool over_ = false;
   raft::Time next_ask_;
   std::uint64_t request_ = 0;
-  raft::Index configuration_when_asked_;
+  std::map<std::uint64_t, raft::Index> configuration_when_asked_;  // by request
   raft::Index configuration_before_;
   bool accepted_ = false;
   bool no_change_left_ = false;  // a leader answered `no_change`
@@ -186,10 +194,21 @@ class RunningMembers final : public LeaderRequest {
   }
 
   // A leader may answer only when the new server has caught up (dissertation, 4.2.1).
-  void on_asked_again(raft::NodeId leader, RunContext& context) override {
-    if (scenario::kind_of(context.scenario().cluster.settings).speaks.starts_once_added &&
-        std::exchange(asked_again_, leader) != leader)
+  // A driver that answers at once keeps the order that it relies on: first the change, then the
+  // start.
+  void on_asked(raft::NodeId leader, bool is_repeated, RunContext& context) override {
+    const scenario::NodeKind& kind = scenario::kind_of(context.scenario().cluster.settings);
+    if (kind.speaks.starts_once_added && (is_repeated || kind.server().has_client) &&
+        std::exchange(awaited_caller_, leader) != leader)
       start_added(context, leader);
+  }
+
+  // A server that adds a voter as a learner first may call it a member from then on.
+  bool is_under_way(RunContext& context) const override {
+    const Nodes& learners = context.view().configuration().learners;
+    const bool is_catching_up = std::ranges::find_first_of(voters_, learners) != voters_.end();
+    return step_.wait && is_catching_up &&
+           scenario::kind_of(context.scenario().cluster.settings).speaks.starts_once_added;
   }
 
   void on_done(RunContext& context) override {
@@ -269,7 +288,7 @@ class RunningMembers final : public LeaderRequest {
   Nodes learners_;
   Nodes removed_;
   bool has_started_added_ = false;
-  raft::NodeId asked_again_;
+  raft::NodeId awaited_caller_;
 };
 
 class RunningTransfer final : public LeaderRequest {
