@@ -19,9 +19,11 @@ namespace {
 
 using proxy::Descriptor;
 
-// Appends what can be read now. Returns false at the end of the stream, and after a reset.
+// Appends what can be read now. Returns false at the end of the stream, and after a reset, which
+// leaves errno set.
 bool read_available(int fd, std::string& bytes) {
   std::array<char, 65536> part;
+  errno = 0;
   const ssize_t size = ::read(fd, part.data(), part.size());
   if (size > 0) decoders::append_bounded(bytes, {part.data(), static_cast<std::size_t>(size)});
   return size > 0 || (size < 0 && (errno == EAGAIN || errno == EINTR));
@@ -77,6 +79,7 @@ class SocketAttempt final : public Attempt {
     std::string bytes;
     if (!has_sent_) return std::nullopt;
     if (!read_available(socket_.get(), bytes)) {
+      if (errno != 0) fail();  // the reply may be cut short
       if (std::optional<Reply> reply = exchange_->on_close()) return reply;
       throw std::runtime_error("the server closed the connection without a reply");
     }

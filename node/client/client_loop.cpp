@@ -81,14 +81,17 @@ class ClientLoop {
   }
 
   void begin(Open& one) {
-    // Below the kernel's own ports, and in turn, so that a late reply finds no other request.
+    // Below the kernel's own ports, and in turn, so that a late reply finds no other request. The
+    // clock carries the turn across a restart.
+    constexpr std::chrono::milliseconds kTimeOfPort(10);
     constexpr std::uint16_t kFirstReplyPort = 20'000;
     constexpr std::uint16_t kReplyPorts = 10'000;
     const Tree* described = one.operation.described();
     if (described == nullptr) return;
     std::optional<std::uint16_t> reply_port;
     if (is_answered_by_call(*described)) {
-      reply_port = kFirstReplyPort + calls_++ % kReplyPorts;
+      turn_ = std::max<std::int64_t>(turn_ + 1, proxy::monotonic_now() / kTimeOfPort);
+      reply_port = static_cast<std::uint16_t>(kFirstReplyPort + turn_ % kReplyPorts);
       one.operation.values()["reply_port"] = Tree::of_number(*reply_port);
     }
     guarded(one.operation, [&] {
@@ -130,7 +133,7 @@ class ClientLoop {
   std::int64_t last_tick_ = 0;
   std::list<Open> open_;  // by their deadlines
   std::vector<std::unique_ptr<Attempt>> idle_;
-  unsigned calls_ = 0;
+  std::int64_t turn_ = 0;
 };
 
 }  // namespace

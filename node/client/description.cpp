@@ -74,8 +74,21 @@ Tree structured(const Tree& body) {
   }
 }
 
+// Also if it is valid only once its numbers are filled in, as {"seq": {id}} is.
+bool is_json(const Tree& body) {
+  const std::size_t first = body.text.find_first_not_of("{[ ");
+  return !structured(body).is_scalar() ||
+         (first > 0 && first < body.text.size() && body.text[first] == '"');
+}
+
+std::string within_quotes(const std::string& text) {
+  const std::string json = json_of(Tree::of_text(text));
+  return json.substr(1, json.size() - 2);
+}
+
 std::string text_of_body(const Tree& body, const Values& values, Escape escape) {
   const Tree tree = structured(body);
+  if (is_json(body)) escape = within_quotes;
   return tree.is_scalar() ? filled(tree.shown(), values, escape)
                           : json_of(filled_tree(tree, values));
 }
@@ -110,12 +123,11 @@ std::string Description::http_request(const Tree& described, const Values& value
                                              {"Connection", "close"}};
   std::string content;
   if (const Tree* body = described.find("body")) {
-    const bool is_json = !structured(*body).is_scalar();
-    const bool is_form = !is_json && body->text.find('=') < body->text.find_first_of(" {");
+    const bool is_form = !is_json(*body) && body->text.find('=') < body->text.find_first_of(" {");
     content = text_of_body(*body, values, is_form ? percent_encoded : as_it_is);
-    headers["Content-Type"] = is_json   ? "application/json"
-                              : is_form ? "application/x-www-form-urlencoded"
-                                        : "text/plain";
+    headers["Content-Type"] = is_json(*body) ? "application/json"
+                              : is_form      ? "application/x-www-form-urlencoded"
+                                             : "text/plain";
   }
   if (!head.starts_with("GET ") || !content.empty())
     headers["Content-Length"] = std::to_string(content.size());

@@ -35,9 +35,26 @@ const Tree* holding(const Tree* condition, const Reply& reply) {
   return nullptr;
 }
 
+// "OK" and "STATUS_SUCCESS" are, and "timed out waiting for ack" is not.
 bool is_word_for_success(const std::string& text) {
-  return rpc::polarity_of(text) == rpc::Polarity::yes || rpc::matches("NO*ERROR", text) ||
-         text == "NONE";
+  constexpr std::array kWords{"none",   "noerror", "true",      "done",
+                              "stored", "applied", "committed", "succeeded"};
+  const std::string letters = rpc::letters_of(text);
+  const bool is_enumerator =
+      text.find(' ') == std::string::npos && rpc::polarity_of(text) == rpc::Polarity::yes;
+  return std::ranges::count(kWords, letters) > 0 ||
+         (is_enumerator && (letters.ends_with("ok") || letters.ends_with("success")));
+}
+
+// This text may be a value too, so only a few phrases count.
+bool sounds_like_error(const std::string& text) {
+  constexpr std::array kPhrases{"notleader",   "nottheleader", "notaleader", "noleader",
+                                "wrongleader", "timeout",      "timedout",   "redirect"};
+  const std::string letters = rpc::letters_of(text);
+  const auto is_part = [&letters](const char* one) {
+    return letters.find(one) != std::string::npos;
+  };
+  return letters.starts_with("err") || letters == "false" || std::ranges::any_of(kPhrases, is_part);
 }
 
 // A kind that does not say what success looks like must not turn an error into a lost write.
@@ -49,10 +66,19 @@ bool is_sign_of_failure(const Tree& field) {
       name == "wrongleader" || name == "notleader")
     return is_set && !is_word_for_success(field.text);
   if (name == "success" || name == "issuccess" || name == "ok" || name == "isleader")
-    return field.kind == Tree::Kind::flag && !is_set;
-  if (name != "status" && name != "code") return false;
+    return !is_set || field.text == "false";
+  const bool is_status = name == "status" || name == "code";
+  if (!is_status && name != "result" && name != "message" && name != "msg" && name != "response")
+    return false;
+  if (field.kind == Tree::Kind::map) return std::ranges::any_of(field.children, is_sign_of_failure);
+  if (field.kind == Tree::Kind::flag) return !is_set;
+  if (!is_status) return sounds_like_error(field.text);
   if (field.kind == Tree::Kind::number) return is_set && field.number / 100 != 2;
-  return field.kind == Tree::Kind::text && is_set && !is_word_for_success(field.text);
+  return is_set && !is_word_for_success(field.text);
+}
+
+bool has_body_fields(const Reply& reply) {
+  return reply.fields.children.size() > 2;
 }
 
 // `explained` is a condition whose fields mean something else than failure.
@@ -67,8 +93,8 @@ bool has_succeeded(const Tree* ok, const Reply& reply, const Tree* explained) {
     const Tree* held = holding(&rest, reply);
     return held != nullptr && (reply.is_good || held->find(kStatusKey) != nullptr);
   }
-  const std::string text = reply.fields.text_at(kTextKey);
-  const bool is_error_line = text.starts_with("ERR") || text.starts_with("-ERR");
+  const bool is_error_line =
+      !has_body_fields(reply) && sounds_like_error(reply.fields.text_at(kTextKey));
   return reply.is_good && !is_error_line &&
          std::ranges::none_of(reply.fields.children, [&](const Tree& field) {
            return is_sign_of_failure(field) && !is_explained(field);
@@ -81,13 +107,22 @@ bool says(const Tree* condition, const Tree* ok, const Reply& reply) {
   return held != nullptr && (!held->is_zero() || has_succeeded(ok, reply, held));
 }
 
+// Any error lacks `is_leader`, so a condition on zeros alone counts only if the reply states them.
+bool is_refusal(const Tree* condition, const Reply& reply) {
+  const Tree* held = holding(condition, reply);
+  const auto is_stated = [&reply](const Tree& part) {
+    return reply.fields.find(part.key) != nullptr;
+  };
+  return held != nullptr && (!held->is_zero() || std::ranges::all_of(held->children, is_stated));
+}
+
 // `place` is a path, or a map from a path to a pattern whose star is the value.
 std::optional<std::string> value_in(const Tree* place, const Reply& reply) {
-  const bool has_body_fields = reply.fields.children.size() > 2;
   const bool has_pattern = place != nullptr && place->kind == Tree::Kind::map;
-  const std::string path = has_pattern        ? place->children.at(0).key
-                           : place != nullptr ? place->shown()
-                                              : std::string(has_body_fields ? "value" : kTextKey);
+  const std::string path = has_pattern ? place->children.at(0).key
+                           : place != nullptr
+                               ? place->shown()
+                               : std::string(has_body_fields(reply) ? "value" : kTextKey);
   if (reply.fields.find(path) == nullptr) return std::nullopt;
   const std::string text = reply.fields.text_at(path);
   if (!has_pattern) return text;
@@ -138,7 +173,8 @@ Outcome outcome_of(const Description& client, const Tree& described, const Reply
   // RFC 9110, 15.4.8: the request must be repeated elsewhere.
   const bool is_redirect =
       described.find("http") != nullptr && (status == "307" || status == "308");
-  if (is_redirect || holding(client.setting(described, "refused"), reply) != nullptr)
+  const Tree* refused = client.setting(described, "refused");
+  if (refused != nullptr ? is_refusal(refused, reply) : is_redirect)
     return {Kind::refused, quoted(reply)};
   const Tree* missing = described.find("missing");
   if (says(missing, ok, reply)) return {Kind::missing};

@@ -42,7 +42,7 @@ class Errors(Case):
     def test_a_failed_step_quotes_the_driver(self):
         said = self.run_server(FAIL, ('key == "x"', REFUSES % "read-only"),
                                steps="put: {key: x, timeout: 500ms}",
-                               says="into 'x'.* it was refused.*\"read-only at offset")
+                               says="into 'x'.* was refused.*\"read-only at offset")
         self.assertNotIn("not_leader", said)
 
     def test_a_cluster_that_never_serves_quotes_the_driver(self):

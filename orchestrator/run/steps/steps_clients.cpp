@@ -37,7 +37,7 @@ bool has_met_disk_error(const ClusterView& view) {
 std::string state_of(const Clerk& clerk, const RunContext& context) {
   if (!clerk.end || !clerk.end->error || !hides_reason(*clerk.end->error, context.scenario()))
     return clerk.state();
-  return "it was refused";
+  return "its last attempt was refused";
 }
 
 Running without_receiver(const scenario::Target& at) {

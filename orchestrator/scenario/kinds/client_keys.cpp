@@ -106,8 +106,10 @@ bool has_data_in_script(const NodeKind::Words& command) {
   const auto flag = std::ranges::find_if(command, [](const std::string& word) {
     return word.starts_with('-') && !word.starts_with("--") && word.ends_with('c');
   });
-  if (command.end() - flag < 2 || flag == command.begin() || !flag[-1].ends_with("sh"))
-    return false;
+  const auto is_interpreter = [](const std::string& word) {
+    return word.ends_with("sh") || word.find("python") != std::string::npos;
+  };
+  if (command.end() - flag < 2 || std::none_of(command.begin(), flag, is_interpreter)) return false;
   return std::ranges::any_of(
       std::array{"{key}", "{value}", "{from}", "{to}"},
       [&](const char* one) { return flag[1].find(one) != std::string::npos; });
