@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "node/rpc/survey.h"
+#include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/run_scenario.h"
@@ -381,12 +382,22 @@ class Verification {
     failed_[number_] = ability;
   }
 
+  // A signal during a quiet run takes effect when this returns, and leaves no empty folder.
+  template <class Work>
+  std::invoke_result_t<Work> quietly(const Work& work) const {
+    const cluster::Interrupts interrupts;
+    auto result = work();
+    std::error_code is_not_empty;
+    if (cluster::Interrupts::has_come()) std::filesystem::remove(out_, is_not_empty);
+    return result;
+  }
+
   // The other steps would stop at the same question.
   void survey() {
     page_.flush();
     scenario::Scenario plain = scenario_for(steps_without_driver().front(), kind_);
     plain.cluster.nodes = nodes_;
-    const auto surveyed = with_surveyed_kinds(plain, false);
+    const auto surveyed = quietly([&] { return with_surveyed_kinds(plain, false); });
     const WireSurvey* found = known_survey_of(kind_);
     const bool is_mapped = found != nullptr && !found->wire.rpc.mapping.empty();
     if (surveyed && !is_mapped) return;  // the next step says why the nodes did not talk
@@ -405,7 +416,7 @@ class Verification {
 
   void propose() {
     page_.flush();
-    const WireSurvey proposal = propose_wire(kind_, nodes_, false);
+    const WireSurvey proposal = quietly([&] { return propose_wire(kind_, nodes_, false); });
     if (proposal.wire.port == 0 && proposal.questions.empty()) return;
     page_.print(report::indented(
         fmt::format("The kind has no `wire`, so no rule of Raft is checked on its messages.{}",

@@ -248,7 +248,9 @@ class Soak {
   int fit_to_time_scale() {
     const scenario::Scenario sample = scenario_of({options_.seed});
     if (const auto surveyed = engine::with_surveyed_kinds(sample, options_.simulate); !surveyed) {
+      if (const std::optional<int> signal = interrupts_.read()) return engine::kSignalled + *signal;
       console_.warn(surveyed.error());
+
       return engine::kUsage;
     }
     if (const auto kinds = scenario::kinds_of_unknown_time_scale(sample); !kinds.empty()) {
