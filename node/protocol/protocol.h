@@ -326,6 +326,8 @@ struct Logged {
 
 // What the steps need to know of a WireMessage. A number that it lacks is 0.
 struct WireSeen {
+  static constexpr std::uint8_t kUndecoded = UINT8_MAX;  // as `type`: a message may be missing
+
   raft::NodeId peer;
   bool is_sent = false;
   std::uint8_t type = 0;  // a WireType

@@ -83,6 +83,7 @@ struct RpcSpec {
   std::vector<std::string> proto{};
   std::map<std::string, std::string> messages{};  // the types of protobuf, by call
   std::string call_field{};
+  std::string id_field{};  // that a reply repeats
   std::vector<std::string> ignore{};
   Mapping mapping{};
   std::string schema{};  // not in the file: what protoc makes of `proto`, in base64

@@ -59,7 +59,8 @@ std::string named_part(const Tree& body) {
 }
 
 // What a reply repeats of its request. A plain `id` is that only in JSON-RPC.
-std::string exchange_id(const Tree& body) {
+std::string exchange_id(const Tree& body, const std::string& id_field) {
+  if (!id_field.empty()) return body.text_at(id_field);
   if (is_msgpack_rpc(body)) return body.text_at("1");
   if (body.find("method") != nullptr || body.find("result") != nullptr)
     if (const Tree* id = body.find("id"); id != nullptr && !id->is_zero()) return id->shown();
@@ -96,6 +97,11 @@ bool may_answer(Family reply, Family request) {
          (reply == Family::append && request == Family::heartbeat);
 }
 
+Selector success_in(const RpcSpec& spec, WireType reply) {
+  const auto roles = spec.mapping.find(std::string(name_of(reply)));
+  return roles == spec.mapping.end() ? Selector() : Rule(reply, roles->second).success;
+}
+
 }  // namespace
 
 std::optional<std::int64_t> stated_term(const Tree& body) {
@@ -115,7 +121,10 @@ bool hides_a_message(const Call& call) {
   return !call.problem.empty() && (is_nameless || family_of(call.name) != Family::none);
 }
 
-CallReader::CallReader(const RpcSpec& spec) : spec_(spec) {
+CallReader::CallReader(const RpcSpec& spec)
+    : spec_(spec),
+      granted_(success_in(spec, WireType::request_vote_reply)),
+      accepted_(success_in(spec, WireType::append_entries_reply)) {
   if (spec.encoding == "protobuf")
     schema_ = std::make_shared<Schema>(from_base64(spec.schema).value_or(""));
 }
@@ -137,6 +146,18 @@ std::unique_ptr<Framing> CallReader::make_framing() const {
   if (spec_.framing == "stream") return stream_framing(std::move(both));
   RAFT_ASSERT(spec_.framing == "length_prefix");
   return length_prefix_framing(std::move(both), spec_.prefix, spec_.length_counts);
+}
+
+// A server may say nothing instead of no. Its next yes shows that, if it is of a later term, or
+// accepts entries where a vote was due.
+bool CallReader::is_passed_over(const Request& request, const Tree& reply) const {
+  const auto has = [&reply](const Selector& one) {
+    return one.is_mapped() && reply.find(one.path) != nullptr;
+  };
+  const bool accepts = has(accepted_) && accepted_.holds(reply);
+  if (accepts && is_vote(request.family) && granted_.is_mapped() && !has(granted_)) return true;
+  const std::optional<std::int64_t> term = stated_term(request.call->body);
+  return (accepts || (has(granted_) && granted_.holds(reply))) && term && stated_term(reply) > term;
 }
 
 std::unique_ptr<CallReader::Connection> CallReader::open(decoders::Link link) {
@@ -191,14 +212,12 @@ void CallReader::Connection::open_payload(Tree& body, const std::string& name) c
 
 Call CallReader::Connection::call_of(Side from, Frame frame) {
   Call call{without_node_names(frame.name.substr(0, kMaxCallName)), std::move(frame.body),
-            std::move(frame.problem), std::move(frame.unread)};
+            std::move(frame.problem), std::move(frame.unread), frame.is_compressed};
   const std::string& call_field = reader_.spec_.call_field;
   const bool framing_names_it = call_field.empty() && family_of(call.name) != Family::none;
   std::string own_name = framing_names_it ? "" : stated_type(call.body);
-  if (!call_field.empty() && call.body.find(call_field) != nullptr) {
+  if (!call_field.empty() && call.body.find(call_field) != nullptr)
     own_name = call.body.text_at(call_field);
-    call.name.clear();
-  }
   open_payload(call.body, own_name.empty() ? frame.name : own_name);
   if (!framing_names_it && family_of(own_name) == Family::none)
     append_word(own_name, named_part(call.body));
@@ -243,7 +262,8 @@ void CallReader::Connection::remember(Side from, std::uint64_t channel, const Ca
   constexpr std::size_t kMaxRecent = 256;
   std::size_t room = 64;
   Request request{std::make_shared<Call>(Call{call.name, outline_of(call.body, room)}),
-                  family_of(call.name), exchange_id(call.body).substr(0, kMaxCallName)};
+                  family_of(call.name),
+                  exchange_id(call.body, reader_.spec_.id_field).substr(0, kMaxCallName)};
   if (request.family == Family::none) request.family = family_of_request(fields_of(call.body));
   if (is_vote(request.family) || !request.id.empty()) {
     Requests& recent = recent_from(from);
@@ -262,7 +282,7 @@ void CallReader::Connection::remember(Side from, std::uint64_t channel, const Ca
 
 void CallReader::Connection::pair(Side from, std::uint64_t channel, Family family, Call& reply) {
   const Side asker = from == kClient ? kServer : kClient;
-  const std::string id = exchange_id(reply.body).substr(0, kMaxCallName);
+  const std::string id = exchange_id(reply.body, reader_.spec_.id_field).substr(0, kMaxCallName);
   const auto fits = [&](const Request& one) {
     return may_answer(family, one.family) && (id.empty() || one.id.empty() || one.id == id);
   };
@@ -272,6 +292,9 @@ void CallReader::Connection::pair(Side from, std::uint64_t channel, Family famil
     request.is_answered = true;
   };
   Requests& open = open_[{channel, asker}];
+  for (; id.empty() && open.size() > 1 && reader_.is_passed_over(open.front(), reply.body);
+       --open_count_)
+    open.pop_front();
   if (const auto oldest = std::ranges::find_if(open, fits);
       oldest != open.end() && !has_lost_order_) {
     const bool is_alone = std::find_if(oldest + 1, open.end(), fits) == open.end();

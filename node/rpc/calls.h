@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the connections of one node into calls: it names each, and pairs each reply with its
-// request. It does not know the mapping, so the guess and the runs see the same calls.
+// request. The names do not depend on the mapping, so the guess and the runs see the same calls.
 //
 //   gRPC     /raft.Raft/RequestVote                        RequestVote, and "RequestVote reply"
 //   HTTP     POST /raft/n2/vote?x=1                        /raft/*/vote
@@ -12,7 +12,7 @@
 
 #include "node/rpc/encodings/protobuf.h"
 #include "node/rpc/framings/framing.h"
-#include "node/rpc/mapping/vocabulary.h"
+#include "node/rpc/mapping/rule.h"
 
 namespace node::rpc {
 
@@ -30,6 +30,7 @@ struct Call {
   Tree body{};
   std::string problem{};  // why it has no body
   std::string unread{};   // the start of its bytes, in that case
+  bool is_compressed = false;
   bool is_reply = false;
   bool is_named_by_request = false;  // a reply of the framing, which may be a mere receipt
   Pairing pairing = Pairing::none;
@@ -63,9 +64,11 @@ class CallReader {
 
   std::unique_ptr<Encoding> make_encoding() const;
   std::unique_ptr<Framing> make_framing() const;
+  bool is_passed_over(const Request& request, const Tree& reply) const;
 
   const RpcSpec& spec_;
   std::shared_ptr<const Schema> schema_;
+  Selector granted_, accepted_;  // `success` in the two kinds of replies, once they are mapped
   // The latest ones, for replies on other connections: by peer, and by whether the node sent them.
   std::map<std::pair<raft::NodeId, bool>, Requests> recent_;
 };

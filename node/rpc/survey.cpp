@@ -101,8 +101,10 @@ bool is_readable(const Reading& reading) {
 
 // A framing that cuts the traffic into calls is right, even if their bodies are unreadable.
 auto merit_of(const Reading& reading) {
-  if (reading.is_cut_short) return std::tuple(std::size_t{0}, false, false);
-  return std::tuple(reading.with_term, is_readable(reading), !reading.sightings.empty());
+  if (reading.is_cut_short) return std::tuple(false, std::size_t{0}, false, false);
+  const bool has_terms = reading.with_term > 0;
+  return std::tuple(has_terms, has_terms ? reading.with_term : reading.with_fields,
+                    is_readable(reading), !reading.sightings.empty());
 }
 
 // A number in the prefix says which message of protobuf follows, but not by its name. It is the one
@@ -143,13 +145,33 @@ std::string name_numbered_messages(RpcSpec& spec, const std::vector<Sighting>& s
   return {};
 }
 
-Reading with_named_messages(Reading reading, const Traffic& traffic) {
-  if (reading.spec.encoding != "protobuf" || reading.is_cut_short || reading.problem.empty())
+// A type of frame whose bodies are never in the encoding is no call, but a greeting or a ping.
+void ignore_foreign_frames(RpcSpec& spec, const std::vector<Sighting>& sightings) {
+  std::map<std::string, bool> is_foreign;
+  for (const Sighting& sighting : sightings) {
+    const Call& call = sighting.call;
+    const std::string type = call.name.substr(0, call.name.find(' '));
+    bool& so_far =
+        is_foreign.try_emplace(type, Tree::of_text(type).integer().has_value()).first->second;
+    so_far = so_far && !call.problem.empty() && !call.is_compressed;
+  }
+  for (const auto& [type, is_it] : is_foreign)
+    if (is_it) spec.ignore.push_back(type);
+}
+
+Reading with_numbered_frames(Reading reading, const Traffic& traffic) {
+  if (reading.spec.framing != "length_prefix" || reading.is_cut_short || reading.problem.empty())
     return reading;
-  RpcSpec named = reading.spec;
-  std::string question = name_numbered_messages(named, reading.sightings);
-  if (named.messages == reading.spec.messages) return reading;
-  reading = read_as(std::move(named), traffic);
+  RpcSpec known = reading.spec;
+  std::string question;
+  if (known.encoding == "protobuf") {
+    question = name_numbered_messages(known, reading.sightings);
+    if (known.messages == reading.spec.messages) return reading;
+  } else {
+    ignore_foreign_frames(known, reading.sightings);
+    if (known.ignore == reading.spec.ignore || reading.with_fields == 0) return reading;
+  }
+  reading = read_as(std::move(known), traffic);
   reading.question = std::move(question);
   return reading;
 }
@@ -189,7 +211,7 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
   for (RpcSpec& spec : with_each_framing(given, greeted)) {
     for (const std::string& encoding : encodings) {
       spec.encoding = encoding;
-      Reading reading = with_named_messages(read_as(spec, traffic), traffic);
+      Reading reading = with_numbered_frames(read_as(spec, traffic), traffic);
       if (!best || merit_of(reading) > merit_of(*best)) best = std::move(reading);
     }
   }
@@ -197,21 +219,25 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
   if (!reading.question.empty()) return {given, {reading.question}};
   if (is_readable(reading)) {
     Trial trial = try_mapping(std::move(reading.spec), reading.sightings);
-    const auto is_mapped = [](const auto& entry) { return entry.second.contains("call"); };
-    if (trial.questions.empty() && std::ranges::none_of(trial.spec.mapping, is_mapped))
-      trial.questions.push_back(
-          question_on(WireType::request_vote, "call",
-                      fmt::format("No call on this port looks like one of Raft. The first is {}.",
-                                  Shape(reading.sightings.front().call).text()),
-                      "NAME, term: FIELD"));
+    if (trial.questions.empty() && !trial.has_seen_raft)
+      trial.questions.push_back(question_on(
+          WireType::request_vote, "call",
+          fmt::format("No call on this port looks like one of Raft. The first is {}.",
+                      Shape(std::ranges::find_if(
+                                reading.sightings,
+                                [](const Sighting& one) { return !one.call.body.is_scalar(); })
+                                ->call)
+                          .text()),
+          "NAME, term: FIELD"));
     return trial;
   }
   std::string cause = reading.problem.empty() ? "no message has fields" : reading.problem;
-  const bool is_compressed = reading.problem.starts_with(compressed_with("").substr(0, 20));
+  const bool is_compressed = std::ranges::any_of(
+      reading.sightings, [](const Sighting& one) { return one.call.is_compressed; });
   if (given.schema.empty() && reading.with_fields == 0 && !is_compressed)
     cause += ". If the messages are protobuf, name their file under `wire`: `proto: raft.proto`";
   const bool knows_framing =
-      !given.framing.empty() || !greeted.empty() || std::get<2>(merit_of(reading));
+      !given.framing.empty() || !greeted.empty() || std::get<3>(merit_of(reading));
   if (knows_framing) return {given, {fmt::format("Read as {}, {}.", reading.spec.framing, cause)}};
   return {
       given,
@@ -257,6 +283,7 @@ std::string yaml_of(const WireSpec& wire) {
   if (!calls.empty()) text += fmt::format("  messages: {}\n", flow_map(rpc.messages, calls));
   if (!rpc.call_field.empty())
     text += fmt::format("  call_field: {}\n", plain_or_quoted(rpc.call_field));
+  if (!rpc.id_field.empty()) text += fmt::format("  id_field: {}\n", plain_or_quoted(rpc.id_field));
   text += list_line("ignore", rpc.ignore) + "  mapping:\n";
   for (const std::string_view type : words_of(WireType{})) {
     const auto roles = rpc.mapping.find(std::string(type));

@@ -62,6 +62,10 @@ void WireView::Server::on_received(const node::WireMessage& type, const node::Wi
 }
 
 void WireView::on_message(raft::NodeId node, const node::WireSeen& seen) {
+  if (seen.type == node::WireSeen::kUndecoded) {
+    has_gap_ = true;
+    return;
+  }
   if (!group_) group_ = seen.group;
   if (seen.group != group_ || seen.type >= words_of(WireType{}).size()) return;
   const node::WireMessage type{static_cast<WireType>(seen.type)};

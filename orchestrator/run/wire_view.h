@@ -29,6 +29,8 @@ class WireView {
 
   // Replaces what the driver cannot know.
   node::Status completed(node::Status status) const;
+  // Whether it has had messages, and all of them.
+  bool is_complete() const { return !has_gap_ && !counts_.empty(); }
   // No acknowledged write has a higher index.
   raft::Index last_index_of_leader() const;
   // The proxy counts packets. This makes its totals count Raft's messages.
@@ -56,6 +58,7 @@ class WireView {
   };
 
   bool has_driver_terms_;
+  bool has_gap_ = false;
   std::optional<std::string> group_;  // the first one that has spoken
   std::map<raft::NodeId, Server> servers_;
   std::map<std::pair<proxy::MessageType, proxy::MessageKind>, proxy::Outcomes> counts_;

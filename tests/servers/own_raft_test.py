@@ -25,7 +25,8 @@ CLIENTS = {
               "ok": {"error": None}, "refused": {"error": "not the leader"}},
     "command": {"read": {"command": ["/usr/bin/python3", "-Sc", NETCAT, "Get", "{key}"],
                          "value": {"$text": "OK *"}},
-                "write": {"command": ["/usr/bin/python3", "-Sc", NETCAT, "Put", "{key}", "{value}"]},
+                "write": {"command": ["/usr/bin/python3", "-Sc", NETCAT,
+                                      "Put", "{key}", "{value}"]},
                 **AS_LINE},
 }
 
@@ -108,6 +109,13 @@ class WithoutClient(OwnRaft):
                     "lab/re_election")
         self.assertIn("election_safety", self.checks("pass"))
 
+    def test_a_wire_that_is_not_decoded_accuses_nobody(self):
+        mute = ["sh", "-c", "while read -r piece; do echo; done"]
+        kind = self.transport(client=None, wire={"port": 7001, "decoder": mute})
+        scenario = self.scenario(kind, "wait_for: {leader: one, timeout: 100ms}", "")
+        self.squall(UNKNOWN, "run", "--simulate", scenario)
+        self.assertEqual(self.rules(), set())
+
     def test_a_single_voter_shows_none(self):
         scenario = self.scenario(self.transport(), "wait_for: {leader: one}", "", "nodes: 1")
         self.squall(USAGE, "validate", scenario, says="single voter")
@@ -151,7 +159,8 @@ class BadInput(OwnRaft):
 
     def test_tls_and_unknown_bytes(self):
         for greeting, says in [(r"\x16\x03\x01", "TLS"), (r"\xc1\xfehello", "hello")]:
-            code = ("import socket, sys, time; s = socket.create_server(('', 7001)); time.sleep(.3); "
+            code = ("import socket, sys, time; s = socket.create_server(('', 7001)); "
+                    "time.sleep(.3); "
                     f"socket.create_connection((sys.argv[1], 7001)).send(b'{greeting}'); "
                     "time.sleep(999)")
             self.refuses(says, client=None, ready={"port": 7001},
@@ -175,7 +184,8 @@ class Verify(OwnRaft):
         plain = self.transport(wire=None, client=None)
         wire = re.search(r"(?ms)^wire:.*?\n\n", self.lines("kinds", "--verify", plain))[0]
         keys = json.loads((self.folder / plain).read_text())
-        self.write("pasted.yaml", "".join(f"{key}: {json.dumps(keys[key])}\n" for key in keys) + wire)
+        rest = "".join(f"{key}: {json.dumps(keys[key])}\n" for key in keys)
+        self.write("pasted.yaml", rest + wire)
         self.squall(PASS, "run", "--simulate", "--kind", "pasted.yaml", "lab/re_election")
         self.assertEqual(self.recorded_mapping()["mapping"]["append_entries"]["log_index"],
                          "body.prev_index")

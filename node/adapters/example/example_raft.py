@@ -160,7 +160,8 @@ class Raft:
                 previous = self.match_index[peer] = previous + len(entries)
                 self.commit_own_term()
                 if previous == len(self.log) - 1:
-                    timer = asyncio.get_running_loop().call_later(HEARTBEAT, self.has_news[peer].set)
+                    loop = asyncio.get_running_loop()
+                    timer = loop.call_later(HEARTBEAT, self.has_news[peer].set)
                     await self.has_news[peer].wait()
                     timer.cancel()
 

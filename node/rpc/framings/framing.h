@@ -20,6 +20,7 @@ struct Frame {
   Tree body{};                // null in a reply that reports an error
   std::string problem{};      // why the body could not be read. The next one may be readable
   std::string unread{};       // the start of that body
+  bool is_compressed = false;
   bool ends_channel = false;  // this is all that it says
 };
 using Frames = std::vector<Frame>;
@@ -46,7 +47,6 @@ std::unique_ptr<Framing> length_prefix_framing(Encodings encodings,
 
 // Sets the frame's body, or else its problem.
 void read_body(Frame& frame, Encoding& encoding, std::string_view bytes, BodyOf of);
-// The problem of a compressed body.
-std::string compressed_with(std::string_view method);
+void mark_compressed(Frame& frame, std::string_view method);
 
 }  // namespace node::rpc

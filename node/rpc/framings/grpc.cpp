@@ -151,7 +151,7 @@ class Grpc final : public Framing {
       Frame& one = out.emplace_back(
           Frame{.name = stream.path.substr(stream.path.rfind('/') + 1), .channel = frame.stream});
       if (message->is_compressed) {
-        one.problem = compressed_with(stream.compression);
+        mark_compressed(one, stream.compression);
       } else {
         read_body(one, *encodings_.at(from), message->bytes, {stream.path, from == kServer});
       }

@@ -58,7 +58,7 @@ class Http final : public Framing {
       paths_.pop_front();
     }
     if (way.frame && !head.header.empty() && head.header != "identity")
-      way.frame->problem = compressed_with(head.header);
+      mark_compressed(*way.frame, head.header);
   }
 
   // A receiver that decodes from the socket acts at the end of the value, which may come before

@@ -154,13 +154,15 @@ void read_body(Frame& frame, Encoding& encoding, std::string_view bytes, BodyOf 
 } catch (const Undecodable& error) {
   constexpr std::size_t kMaxUnread = 4096;
   frame.unread = bytes.substr(0, kMaxUnread);
-  const std::string_view compression = compression_of(bytes);
-  frame.problem = compression.empty() ? error.what() : compressed_with(compression);
+  frame.problem = error.what();
+  if (const std::string_view method = compression_of(bytes); !method.empty())
+    mark_compressed(frame, method);
 }
 
-std::string compressed_with(std::string_view method) {
-  return fmt::format("a message is compressed ({:.20}). Turn compression off between the peers",
-                     method);
+void mark_compressed(Frame& frame, std::string_view method) {
+  frame.is_compressed = true;
+  frame.problem = fmt::format(
+      "a message is compressed ({:.20}). Turn compression off between the peers", method);
 }
 
 std::unique_ptr<Framing> lines_framing(Encodings encodings) {

@@ -113,19 +113,32 @@ class Guesser {
       ask(role, fmt::format("{} The call is {}.", question, shape_.text()), "FIELD");
   }
 
-  // A flag that was never set may have been omitted from every message.
+  // A list is one field, and a path may lead into it.
+  bool has_field(const std::string& path) const {
+    return std::ranges::any_of(shape_.fields, [&path](const ShapeField& one) {
+      return path == one.path ||
+             (path.starts_with(one.path + '.') && !one.values.front().is_scalar());
+    });
+  }
+
+  // A flag that was never set may have been omitted from every message, and so may an empty list.
   void check_given_paths() {
-    for (const std::string role : {"term", "log_index", "log_term", "commit_index", "success"}) {
+    const bool has_list =
+        !select([](const auto& one) { return !one.values.front().is_scalar(); }).empty();
+    for (const std::string role :
+         {"term", "log_index", "log_term", "commit_index", "success", "entries"}) {
       const Selector& selector = guess_.rule[role];
       const bool is_constant = selector.path == "true" || selector.path == "false";
-      if (!selector.is_mapped() || is_constant || selector.compared_with ||
-          shape_.find(selector.path) != nullptr)
+      const bool may_be_omitted =
+          (!selector.is_negated && selector.holds({})) || (role == "entries" && !has_list);
+      if (!selector.is_mapped() || is_constant || may_be_omitted || has_field(selector.path))
         continue;
       ask(role, fmt::format("{} has no field `{}`.", shape_.text(), selector.path), "FIELD");
     }
   }
 
-  // Of several, one that is never set is unused, and an inner one is part of something else.
+  // Of several, one that is never set is unused, and an inner one is part of something else. But an
+  // outer outcome may be the transport's.
   const ShapeField* pick(const std::string& role, const Test& test) {
     if (!is_open(role)) return nullptr;
     Found found = select(test);
@@ -134,7 +147,8 @@ class Guesser {
     if (found.empty()) return nullptr;
     const auto depth = [](const ShapeField* one) { return std::ranges::count(one->path, '.'); };
     const auto outermost = depth(std::ranges::min(found, {}, depth));
-    std::erase_if(found, [&](const ShapeField* one) { return depth(one) > outermost; });
+    if (role != "success")
+      std::erase_if(found, [&](const ShapeField* one) { return depth(one) > outermost; });
     if (found.size() > 1 && is_ever_set(*found.front())) {
       ask(role,
           fmt::format("Is the {} of {} in `{}` or in `{}`?", role, shape_.name, found[0]->path,
@@ -195,7 +209,10 @@ class Guesser {
     }
     if (is_open("entry_content"))
       guess_.rule.entry_content = Selector(fmt::format("{}", fmt::join(content, ", ")));
-    if (is_open("entry_term")) {
+    const std::string& term = guess_.rule.entry_term.path;
+    const bool lacks_term =
+        !term.empty() && std::ranges::count(paths, term.substr(0, term.find('.'))) == 0;
+    if (is_open("entry_term") || lacks_term) {
       ask("entry_term",
           fmt::format("Which field of an entry in `{}` is its term? It has: {}.", entries->path,
                       fmt::join(paths, ", ")),

@@ -76,8 +76,10 @@ bool Selector::holds(const Tree& body) const {
   const Tree* field = is_mapped() ? body.find(path) : nullptr;
   const bool is_zero = field == nullptr || field->is_zero();
   if (!compared_with) return !is_zero;
-  const bool wants_zero = *compared_with == "0" || *compared_with == "false";
-  return (is_zero ? wants_zero : field->shown() == *compared_with) != is_negated;
+  const auto is_listed = [this](const std::string& value) {
+    return ('|' + *compared_with + '|').find('|' + value + '|') != std::string::npos;
+  };
+  return (is_zero ? is_listed("0") || is_listed("false") : is_listed(field->shown())) != is_negated;
 }
 
 Rule::Rule(WireType its_type, const Roles& roles) : type(its_type) {

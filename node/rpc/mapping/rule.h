@@ -9,7 +9,7 @@
 
 namespace node::rpc {
 
-// "prev_index + 1", "result == OK", "true" or "none"
+// "prev_index + 1", "result == OK", "result != STALE|MISMATCH", "true" or "none"
 struct Selector {
   Selector() = default;
   explicit Selector(std::string_view text);

@@ -30,6 +30,7 @@ class Examiner {
       trial_.questions.insert(trial_.questions.end(), guess.questions.begin(),
                               guess.questions.end());
     }
+    trial_.has_seen_raft = !rules_.empty();
     trial_.has_seen_leader = rules_.contains(append_entries) || rules_.contains(heartbeat);
     if (trial_.questions.empty()) test_rules();
     for (const auto& [type, rule] : rules_) {
@@ -96,9 +97,12 @@ class Examiner {
     fit_terms();
     test_terms();
     test_kinds_of_votes();
+    demand_reply(request_vote);
     test_outcomes(request_vote_reply, "No vote was granted, and yet a leader was elected.");
     test_outcomes(append_entries_reply, "Most appends were rejected in a run without faults.");
     if (fit_previous_index()) {
+      demand_reply(append_entries);
+      test_acknowledgements();
       test_entries();
       fit_commit_index(append_entries);
       fit_commit_index(heartbeat);
@@ -192,6 +196,35 @@ class Examiner {
     if (trial_.has_seen_leader && !replies.empty() && rules_.at(type).success.is_mapped() &&
         (successes == 0 || is_rare))
       doubt(type, "success", contradiction);
+  }
+
+  // A leader has had replies. Without them, each of its quorums would seem to be missing.
+  void demand_reply(WireType request) {
+    const WireType reply = reply_to(request);
+    if (!trial_.has_seen_leader || !rules_.contains(request) || rules_.contains(reply)) return;
+    const std::string& call = rules_.at(request).call;
+    trial_.questions.push_back(question_on(
+        reply, "call",
+        fmt::format("Which call answers {}? No reply names a term or an outcome, so map its `term` "
+                    "and `success` too. A position in a list is a number, as in `result.0`.",
+                    call),
+        fmt::format("{:?}", call + " reply")));
+  }
+
+  // Heartbeats outnumber the other appends, and their success may have another name.
+  void test_acknowledgements() {
+    const std::vector<Seen> replies = seen({append_entries_reply});
+    const auto answers_entries = [this](const Seen& reply) {
+      const auto& request = reply.sighting.call.request;
+      return request && rules_.at(append_entries).count_entries(request->body) > 0;
+    };
+    const auto acknowledges = [&](const Seen& reply) {
+      return answers_entries(reply) && reply.rule.success.holds(reply.body);
+    };
+    if (trial_.questions.empty() && std::ranges::any_of(replies, answers_entries) &&
+        std::ranges::none_of(replies, acknowledges))
+      doubt(append_entries_reply, "success",
+            "No append with entries succeeded. Several values are listed as `A|B`.");
   }
 
   // The earliest entry follows index 0. Returns whether there is an index to test the others by.

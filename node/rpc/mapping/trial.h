@@ -23,6 +23,7 @@ struct Trial {
   RpcSpec spec;
   std::vector<std::string> questions{};  // if there is one, the spec must not be used
   std::vector<std::string> notes{};      // what could not be tested, and is not mapped for that
+  bool has_seen_raft = false;
   bool has_seen_leader = false;
   bool has_seen_second_election = false;
 };

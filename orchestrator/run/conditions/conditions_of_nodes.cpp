@@ -180,8 +180,13 @@ std::string clause(const scenario::AppliedCondition& c, const BoundCondition&) {
 ConditionResult judge(const scenario::AppliedCondition& c, const Facts& facts) {
   const unsigned number =
       c.commands.empty() ? facts.view.applied_by(c.log_index) : applied_commands(c.commands, facts);
+  // No message says which entry has a server's command.
+  const bool is_presumed = number > 0 && !c.commands.empty() && facts.bound.run->wire() != nullptr;
   return {number >= c.at_least && (!c.exactly || number == *c.exactly),
-          fmt::format("{} {} applied it", number, evidence::plural(number, "node"))};
+          is_presumed
+              ? fmt::format("it was acknowledged, and {} had all entries sent by then committed",
+                            evidence::count(number, "node"))
+              : fmt::format("{} {} applied it", number, evidence::plural(number, "node"))};
 }
 
 std::string clause(const scenario::EntryCondition& c, const BoundCondition& bound) {

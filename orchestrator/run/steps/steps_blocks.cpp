@@ -8,6 +8,7 @@
 #include "orchestrator/run/election_time.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "raft/assert.h"
 
 namespace run {
@@ -379,7 +380,14 @@ Running begin_choice(const std::vector<scenario::Step>& steps, int number, RunCo
 
 }  // namespace
 
-void record_outcome(const StepResult& outcome, RunContext& context) {
+void record_outcome(const StepResult& result, RunContext& context) {
+  StepResult outcome = result;
+  // A leader whose messages were not decoded looks like none.
+  if (!outcome.met && scenario::finds_leader_on_wire(context.scenario()) &&
+      !context.wire()->is_complete()) {
+    outcome.about = Expectation::About::scenario;
+    outcome.observed += "; but only the wire shows the leader, and it was not decoded in full";
+  }
   context.record(Expectation{context.number_of(outcome.step),
                              outcome.step ? outcome.step->line : 0,
                              outcome.text,

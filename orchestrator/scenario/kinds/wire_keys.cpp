@@ -94,6 +94,7 @@ void rpc_fields(Form& f, node::RpcSpec& rpc) {
   f.optional("proto", one_or_more_texts(rpc.proto));
   f.optional("messages", texts_by_key(rpc.messages, "a map from calls to messages of protobuf"));
   f.optional("call_field", text(rpc.call_field, kMaxRpcText));
+  f.optional("id_field", text(rpc.id_field, kMaxRpcText));
   f.optional("mapping", mapping_value(rpc.mapping));
   f.optional("ignore", list<std::string>(rpc.ignore, "patterns",
                                          [](std::string& one) { return text(one, kMaxRpcText); }));

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Enough of Go's gob for structs of known types. tests/unit/node/rpc_test.cpp has Go's own bytes."""
+"""Enough of Go's gob for structs of known types. tests/unit/node/rpc_test.cpp has real bytes."""
 BASIC = {"bool": 1, "int": 2, "string": 6}
 TYPES = {
     "Header": {"ServiceMethod": "string", "Seq": "int"},

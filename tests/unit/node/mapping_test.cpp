@@ -49,7 +49,8 @@ Traffic quiet_traffic(const Dialect& dialect) {
   const auto call = [&](std::uint64_t term, const std::string& request, const std::string& reply,
                         int last, int count) {
     const auto index = [&](int number) { return std::to_string(number + dialect.first_index - 1); };
-    std::map<char, std::string> values{{'T', std::to_string(term)}, {'I', index(last)},
+    std::map<char, std::string> values{{'T', std::to_string(term)},
+                                       {'I', index(last)},
                                        {'L', last > 0 ? "1" : "0"},
                                        {'C', index(last + dialect.commit_ahead)}};
     values['E'] = count > 0 ? filled_dialect(dialect.entry, values) : "";
@@ -79,7 +80,8 @@ std::vector<std::string> messages_of_n1(const RpcSpec& spec, const Traffic& traf
   }
   if (doubt != nullptr) *doubt = out.doubt;
   std::vector<std::string> texts(out.messages.size());
-  std::ranges::transform(out.messages, texts.begin(), text_of);
+  std::ranges::transform(out.messages, texts.begin(),
+                         [](const WireMessage& one) { return text_of(one); });
   return texts;
 }
 
@@ -104,7 +106,8 @@ TEST(Mapping, a_reply_acknowledges_the_entries_of_its_request) {
 
 TEST(Mapping, the_traps_change_no_message) {
   const std::vector<std::string> plain = guessed_messages({});
-  EXPECT_EQ(guessed_messages({.granted = R"({"granted":true})", .accepted = R"({"ok":true})"}), plain);
+  EXPECT_EQ(guessed_messages({.granted = R"({"granted":true})", .accepted = R"({"ok":true})"}),
+            plain);
   EXPECT_EQ(guessed_messages({.accepted = R"({"term":T,"result":"SUCCESS"})"}), plain);
   EXPECT_EQ(guessed_messages({.accepted = R"({"term":T,"rejected":false})"}), plain);
   EXPECT_EQ(guessed_messages({.entry = R"([T,"setI"])"}), plain);
@@ -129,50 +132,115 @@ TEST(Mapping, a_pre_vote_is_known_by_its_flag_or_asked_for) {
   EXPECT_EQ(guessed_messages(dialect).at(1), "pre_vote_reply (term 1, granted)");
   dialect.before_vote = R"({"type":"vote","term":T,"lastLogIndex":I,"dry_run":true})";
   EXPECT_THAT(questions_on(dialect), ElementsAre(HasSubstr("pre_vote: dry_run")));
-  EXPECT_EQ(guessed_messages(dialect, {.mapping = {{"request_vote", {{"pre_vote", "dry_run"}}}}}).at(1),
-            "pre_vote_reply (term 1, granted)");
+  EXPECT_EQ(
+      guessed_messages(dialect, {.mapping = {{"request_vote", {{"pre_vote", "dry_run"}}}}}).at(1),
+      "pre_vote_reply (term 1, granted)");
   dialect.before_vote = R"({"type":"straw_vote","term":T,"lastLogIndex":I})";
-  EXPECT_THAT(questions_on(dialect), ElementsAre(AllOf(HasSubstr("straw_vote"), HasSubstr(" or vote"))));
+  EXPECT_THAT(questions_on(dialect),
+              ElementsAre(AllOf(HasSubstr("straw_vote"), HasSubstr(" or vote"))));
 }
 
 TEST(Mapping, what_is_ambiguous_is_asked) {
   const auto append = [](const char* fields) {
-    return Dialect{.append = fmt::format(R"({{"type":"append","term":T,"entries":[E],{}}})", fields)};
+    return Dialect{.append =
+                       fmt::format(R"({{"type":"append","term":T,"entries":[E],{}}})", fields)};
   };
   EXPECT_THAT(questions_on(append(R"("prev_index":I,"commit":C,"leader_commit":I)")),
               ElementsAre(AllOf(HasSubstr("`commit`"), HasSubstr("`leader_commit`"))));
   EXPECT_THAT(questions_on(append(R"("prev_index":I,"commit":C,"leader_commit":0)")), IsEmpty());
   EXPECT_THAT(questions_on(append(R"("after":I)")), ElementsAre(HasSubstr("log_index")));
-  EXPECT_THAT(questions_on({.granted = R"({"term":T,"verdict":2})"}), ElementsAre(HasSubstr("verdict")));
+  EXPECT_THAT(questions_on({.granted = R"({"term":T,"verdict":2})"}),
+              ElementsAre(HasSubstr("verdict")));
 }
 
 TEST(Mapping, a_guess_that_the_traffic_contradicts_is_asked) {
-  EXPECT_THAT(questions_on({.append = R"({"type":"append","term":T,"prev_index":0,"entries":[E]})"}),
-              testing::Contains(HasSubstr("`prev_index`")));
+  EXPECT_THAT(
+      questions_on({.append = R"({"type":"append","term":T,"prev_index":0,"entries":[E]})"}),
+      testing::Contains(HasSubstr("`prev_index`")));
   EXPECT_THAT(questions_on({.commit_ahead = 5}), ElementsAre(HasSubstr("`commit`")));
-  EXPECT_THAT(questions_on({.accepted = R"({"term":T,"success":false})"}), ElementsAre(HasSubstr("`success`")));
+  EXPECT_THAT(questions_on({.accepted = R"({"term":T,"success":false})"}),
+              ElementsAre(HasSubstr("`success`")));
   const Dialect odd{.vote = R"({"type":"vote","term":T,"lastLogIndex":9,"lastLogTerm":L})"};
   EXPECT_THAT(questions_on(odd), ElementsAre(HasSubstr("`lastLogIndex`")));
   // Once the user has confirmed it, the checks see the server's bug.
-  EXPECT_EQ(guessed_messages(odd, {.mapping = {{"request_vote", {{"log_index", "lastLogIndex"}}}}}).at(10),
+  EXPECT_EQ(guessed_messages(odd, {.mapping = {{"request_vote", {{"log_index", "lastLogIndex"}}}}})
+                .at(10),
             "request_vote (term 2, up to index 9 of term 1)");
 }
 
+TEST(Mapping, an_outcome_that_may_be_another_is_asked) {
+  EXPECT_THAT(questions_on({.accepted = R"({"ok":true,"result":{"term":T,"success":true}})"}),
+              ElementsAre(AllOf(HasSubstr("`ok`"), HasSubstr("`result.success`"))));
+  const Dialect tuples{.accepted = R"({"result":[T,true]})"};
+  EXPECT_THAT(questions_on(tuples), ElementsAre(HasSubstr("append_entries_reply")));
+  const Rule::Roles answer{{"call", "append reply"}, {"term", "result.0"}, {"success", "result.1"}};
+  EXPECT_EQ(guessed_messages(tuples, {.mapping = {{"append_entries_reply", answer}}}),
+            guessed_messages({}));
+}
+
+TEST(Mapping, success_may_have_two_names) {
+  Traffic traffic = quiet_traffic({.accepted = R"({"term":T,"status":"APPENDED"})"});
+  const Traffic beat = quiet_traffic({.accepted = R"({"term":T,"status":"OK"})"});
+  for (int i = 0; i < 5; ++i)
+    traffic.insert(traffic.end() - 4, beat.end() - 8, beat.end() - 4);
+  EXPECT_THAT(survey({}, traffic).questions, ElementsAre(HasSubstr("status == OK")));
+  const Trial answered = survey(
+      {.mapping = {{"append_entries_reply", {{"success", "status == OK|APPENDED"}}}}}, traffic);
+  EXPECT_EQ(messages_of_n1(answered.spec, traffic).at(5),
+            "append_entries_reply (term 1, up to index 2)");
+}
+
+TEST(Mapping, a_request_without_a_reply_shifts_no_other) {
+  RpcSpec spec = survey({}, quiet_traffic({})).spec;
+  const auto last_of = [&spec](const std::string& requests, const std::string& reply) {
+    return messages_of_n1(spec,
+                          {{{1}, 0, {}, kClient, requests}, {{1}, 0, {}, kServer, reply + '\n'}})
+        .back();
+  };
+  const std::string vote = R"({"type":"vote","term":2,"n":1})"
+                           "\n";
+  const std::string later_vote = R"({"type":"vote","term":3,"n":2})"
+                                 "\n";
+  const std::string append = R"({"type":"append","term":2,"entries":[{"term":2}]})"
+                             "\n";
+  EXPECT_EQ(last_of(vote + later_vote, R"({"term":3,"voteGranted":true})"),
+            "request_vote_reply (term 3, granted)");
+  EXPECT_EQ(last_of(vote + append, R"({"term":2,"success":true})"),
+            "append_entries_reply (term 2, up to index 1)");
+  spec.id_field = "n";
+  EXPECT_EQ(last_of(vote + later_vote, R"({"n":2,"voteGranted":true})"),
+            "request_vote_reply (term 3, granted)");
+}
+
 TEST(Mapping, a_given_field_must_exist) {
+  for (const auto& [type, role, path] : {std::tuple("append_entries", "entries", "batch"),
+                                         {"append_entries", "entry_term", "epoch"},
+                                         {"request_vote_reply", "success", "granted == true"}})
+    EXPECT_THAT(questions_on({}, {.mapping = {{type, {{role, path}}}}}),
+                ElementsAre(HasSubstr(role)))
+        << path;
   EXPECT_THAT(questions_on({}, {.mapping = {{"append_entries", {{"commit_index", "comit"}}}}}),
               ElementsAre(AllOf(HasSubstr("`comit`"), HasSubstr("preLogTerm"))));
+}
+
+TEST(Mapping, calls_that_are_mapped_and_never_come_are_no_raft) {
+  const Traffic pings{{{1}, 0, {}, kClient, "{\"type\":\"ping\"}\n"}};
+  EXPECT_THAT(survey({.mapping = {{"request_vote", {{"call", "vote"}}}}}, pings).questions,
+              ElementsAre(HasSubstr("ping")));
 }
 
 TEST(Mapping, a_later_call_is_read_only_if_it_is_plain) {
   const RpcSpec spec = survey({}, quiet_traffic({.first_index = 0})).spec;
   std::string doubt;
   const auto read = [&](const std::string& request) {
-    return messages_of_n1(spec, {{{1}, 0, {}, kClient, request + '\n'},
-                                 {{1}, 0, {}, kServer, "{\"term\":3}\n"}}, &doubt);
+    return messages_of_n1(
+        spec, {{{1}, 0, {}, kClient, request + '\n'}, {{1}, 0, {}, kServer, "{\"term\":3}\n"}},
+        &doubt);
   };
-  EXPECT_THAT(read(R"({"type":"snapshot","term":3,"last_included_index":9,"last_included_term":2})"),
-              ElementsAre("install_snapshot (term 3, up to index 10 of term 2)",
-                          "install_snapshot_reply (term 3, up to index 10)"));
+  EXPECT_THAT(
+      read(R"({"type":"snapshot","term":3,"last_included_index":9,"last_included_term":2})"),
+      ElementsAre("install_snapshot (term 3, up to index 10 of term 2)",
+                  "install_snapshot_reply (term 3, up to index 10)"));
   EXPECT_EQ(read(R"({"type":"snapshot","term":3,"last_index":9,"last_term":2,"done":false})").at(1),
             "install_snapshot_reply (term 3)");
   EXPECT_THAT(read(R"({"type":"forward","key":"k"})"), IsEmpty());

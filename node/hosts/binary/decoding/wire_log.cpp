@@ -66,7 +66,7 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
     if (::fnmatch(spec_.main_group.c_str(), message.group.c_str(), 0) == 0) {
       carried.add(label_of(message));
       role_.on_message(message, peer, is_sent);
-      if (seen_.size() == kMaxUnreported) seen_.pop_front();
+      if (seen_.size() >= kMaxUnreported) seen_.pop_front();
       seen_.push_back(summary_of(message, peer, is_sent));
     }
     proxy::JsonLine line = begin_line_("wire_message", squall::json_value(message.type));
@@ -77,7 +77,10 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
   }
   if (!news.is_other_protocol) (news.problem.empty() ? decoded_ : undecoded_) += news.bytes;
   const bool is_first_problem = problem_.empty() && !news.problem.empty();
-  if (is_first_problem) problem_ = news.problem;
+  if (is_first_problem) {
+    problem_ = news.problem;
+    seen_.push_back({peer, is_sent, WireSeen::kUndecoded, false, {}, {}, {}, {}});
+  }
   if (is_first_problem || (now >= totals_due_ && decoded_ + undecoded_ > 0)) {
     totals_due_ = now + kTotalsInterval;
     log_totals();
