@@ -2,7 +2,8 @@
 squall_python_tests()
 
 squall_command_test(format.unwind_tables ${CMAKE_CURRENT_SOURCE_DIR}/unwind_tables.sh
-  $<TARGET_FILE:squall> $<TARGET_FILE:squall-node> $<TARGET_FILE:squall-proxy>)
+  $<TARGET_FILE:squall> $<TARGET_FILE:squall-node> $<TARGET_FILE:squall-proxy>
+  $<TARGET_FILE:squall-client>)
 
 # A target must not find a header of a folder that it may not know; `finds_header` shows that the
 # same compiler call finds one that it may.
