@@ -47,9 +47,11 @@ std::string json_of_yaml(const YamlNode& node) {
 
 // A value that only the client interprets.
 Value of_form(const std::string& expected, const std::function<bool(const YamlNode&)>& is_right) {
-  return {expected, [expected, is_right](const YamlNode& node, Reading& reading) {
+  return {expected,
+          [expected, is_right](const YamlNode& node, Reading& reading) {
             if (!is_right(node)) reading.refuse(node, expected);
-          }};
+          },
+          [] { return std::nullopt; }};
 }
 
 bool is_text(const YamlNode& node) {

@@ -54,29 +54,30 @@ void read_entries(const YamlNode& node, Reading& reading, std::string_view expec
 
 Value texts_by_key(std::map<std::string, std::string>& field, const std::string& expected,
                    const std::vector<std::string_view>& keys = {}) {
-  return {expected, [&field, expected, keys](const YamlNode& node, Reading& reading) {
-            read_entries(node, reading, expected, keys, [&](const YamlNode& entry) {
-              if (entry.kind != YamlNode::Kind::scalar || entry.text.size() > kMaxRpcText)
-                reading.refuse(entry, "a name, in quotes if it has a comma or a brace");
-              field[entry.key] = entry.text;
-            });
-          }};
+  return without_default(
+      {expected, [&field, expected, keys](const YamlNode& node, Reading& reading) {
+         read_entries(node, reading, expected, keys, [&](const YamlNode& entry) {
+           if (entry.kind != YamlNode::Kind::scalar || entry.text.size() > kMaxRpcText)
+             reading.refuse(entry, "a name, in quotes if it has a comma or a brace");
+           field[entry.key] = entry.text;
+         });
+       }});
 }
 
 Value mapping_value(node::RpcSpec::Mapping& mapping) {
   constexpr std::string_view kExpected = "a map from types of messages to their fields";
-  return {std::string(kExpected), [&mapping, kExpected](const YamlNode& node, Reading& reading) {
-            constexpr auto kTypes = words_of(node::WireType{});
-            const auto& roles = node::RpcSpec::kRoles;
-            // The last two are those of etcd's read index, which no mapping can express.
-            read_entries(node, reading, kExpected, {kTypes.begin(), kTypes.end() - 2},
-                         [&](const YamlNode& type) {
-                           texts_by_key(mapping[type.key],
-                                        "a map from fields to the server's names",
-                                        {roles.begin(), roles.end()})
-                               .read(type, reading);
-                         });
-          }};
+  return without_default(
+      {std::string(kExpected), [&mapping, kExpected](const YamlNode& node, Reading& reading) {
+         constexpr auto kTypes = words_of(node::WireType{});
+         const auto& roles = node::RpcSpec::kRoles;
+         // The last two are those of etcd's read index, which no mapping can express.
+         read_entries(node, reading, kExpected, {kTypes.begin(), kTypes.end() - 2},
+                      [&](const YamlNode& type) {
+                        texts_by_key(mapping[type.key], "a map from fields to the server's names",
+                                     {roles.begin(), roles.end()})
+                            .read(type, reading);
+                      });
+       }});
 }
 
 void rpc_fields(Form& f, node::RpcSpec& rpc) {
