@@ -241,11 +241,13 @@ void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& re
   if (phase_ == Phase::over) return;
   if (reply.client == evidence::ServiceProbed::kClient && context_.probe())
     return context_.probe()->on_reply(node, reply, false);
-  if (const auto* error = std::get_if<node::ClientError>(&reply.outcome)) {
-    context_.view().on_error_reply(*error);
-  } else {
-    context_.view().on_acknowledged(node, context_.now());
-  }
+  const auto* error = std::get_if<node::ClientError>(&reply.outcome);
+  if (error != nullptr) context_.view().on_error_reply(*error);
+  // A read that may be stale needs no quorum, so it shows none.
+  const bool counts_reads =
+      context_.known_writes() == nullptr || scenario::promises_of(scenario_).fresh_reads;
+  if (error == nullptr && counts_reads) context_.view().on_acknowledged(node, context_.now());
+
   context_.with_clients([&](ClientOutput& out) {
     if (context_.workload()) context_.workload()->on_reply(node, reply, context_.now(), out);
     if (context_.probe()) context_.probe()->on_reply(node, reply, !out.history.empty());
@@ -253,6 +255,11 @@ void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& re
     context_.submissions().on_reply(
         node, reply, context_.now(), out,
         context_.wire() ? std::optional(context_.wire()->last_index_of_leader()) : std::nullopt);
+    const auto is_write = [](const evidence::Operation& one) {
+      return one.phase == evidence::Operation::Phase::ok && one.op != node::OpKind::get;
+    };
+    if (!counts_reads && std::ranges::any_of(out.history, is_write))
+      context_.view().on_acknowledged(node, context_.now());
   });
   if (running_) running_->on_reply(node, reply, context_);
 }

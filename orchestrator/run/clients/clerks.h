@@ -20,6 +20,7 @@ struct Clerk {
   std::optional<evidence::Operation> end{};  // once it is over
 
   bool succeeded() const { return end && end->phase == evidence::Operation::Phase::ok; }
+  bool has_read() const { return succeeded() && end->op == node::OpKind::get; }
   // "n2 answered 'ab' at index 4"
   std::string state() const;
 };

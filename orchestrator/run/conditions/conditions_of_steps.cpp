@@ -48,6 +48,10 @@ ConditionResult judge(const scenario::OperationCondition& c, const Facts& facts)
                         : c.is == State::accepted
                             ? clerk->accepted.has_value()
                             : clerk->end && clerk->succeeded() == (c.is == State::ok);
+  const bool is_other_read =
+      clerk->has_read() && (!in_state || (c.value && c.value != clerk->end->value));
+  if (is_other_read && !scenario::promises_of(facts.bound.run->scenario()).fresh_reads)
+    return {false, clerk->state() + ", and its reads may be stale", Expectation::About::scenario};
   if (!in_state) return {false, clerk->state()};
   const bool at_index = c.is == State::ok
                             ? clerk->end->log_index == c.log_index

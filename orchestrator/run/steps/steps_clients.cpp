@@ -62,6 +62,9 @@ class RunningOperation final : public RunningStep {
       if (!outcome->met && !clerk_.succeeded() && asks_in_vain(context.view())) {
         outcome = impossible(describe(step_),
                              "`at` names no connected leader; " + state_of(clerk_, context));
+      } else if (!outcome->met && clerk_.has_read() &&
+                 !scenario::promises_of(context.scenario()).fresh_reads) {
+        outcome = impossible(describe(step_), clerk_.state() + ", and its reads may be stale");
       } else if (!outcome->met && !context.clerks().have_sessions() &&
                  step_.kind == node::OpKind::cas &&
                  clerk_.end->phase == evidence::Operation::Phase::info) {
