@@ -124,10 +124,10 @@ std::string encode_one(const ResetConnections& reset) {
 }
 
 std::string encode_one(const Join& join) {
-  return Writer("join")
-      .field("members", join.members)
-      .field("if_called_by", join.if_called_by)
-      .finish();
+  Writer line("join");
+  line.field("members", join.members);
+  if (join.if_called_by != raft::NodeId{}) line.field("if_called_by", join.if_called_by);
+  return line.finish();
 }
 
 std::string encode_one(const SetProcess& set) {

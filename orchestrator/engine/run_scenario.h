@@ -50,6 +50,7 @@ struct ScenarioRunOptions {
   std::string run_again;                   // the command line that repeats this run
   std::string commit = "unknown";          // the commit that squall was built from
   evidence::Observer* observer = nullptr;  // gets the evidence as the checks do
+  std::function<void(int)> on_step{};      // gets its number at once; the observer may lag
   std::optional<run::Fork> fork{};
   run::Player* player = nullptr;    // adds steps while the run goes on
   RunProgress* progress = nullptr;  // receives the progress instead of the console

@@ -276,6 +276,7 @@ Scenario stretched(const Scenario& scenario, unsigned factor) {
   Reading reading{.file = scenario.name, .time_scale = factor};
   scenario_value(real).read(*scenario_value(given).write(), reading);
   copy_lines(scenario.steps, real.steps);
+  real.needs_wire = scenario.needs_wire;
   return real;
 }
 

@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """A Raft is tested without a driver or a decoder: docs/your-raft.md, and each other transport."""
+import itertools
 import json
+import os
 import re
 import shutil
+import subprocess
 
-from kit import FAIL, HERE, PASS, ROOT, UNKNOWN, USAGE, Case, needs_namespaces
+from kit import FAIL, HERE, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces
 
 EXAMPLE = ROOT / "node/adapters/example"
 PROTO = str(EXAMPLE / "example.proto")
@@ -127,6 +130,23 @@ class WithoutClient(OwnRaft):
                     says=r"thread died on n\d: \"KeyError: 'next_index'\", at \S+server.py:\d+")
 
 
+class StaleReads(OwnRaft):
+    def test_steps_demand_no_more_than_the_kind_promises(self):
+        steps = """wait_for: {leader: one, as: old}, put: {key: x, value: one},
+            {fault: partition, id: cut, isolate: old},
+            wait_for: {leader: one, is_not: old, as: new},
+            put: {key: x, value: two, at: new}, get: {key: x, at: old},
+            expect: {acknowledged: {by: old, since: cut, at_most: 0}},
+            get: {key: x, at: old, value: two}"""
+        for promises, exit_code, met in ({"stale": ["read"]}, UNKNOWN, True), ({}, FAIL, False):
+            kind = self.transport(environment={"QUIRK": "local_reads"}, promises=promises)
+            self.squall(exit_code, "run", "--simulate", self.scenario(kind, steps, ""))
+            lines = (self.folder / "runs/latest/faults.jsonl").read_text().splitlines()
+            counted = [one["met"] for one in map(json.loads, lines)
+                       if one["event"] == "expectation" and one["number"] == 7]
+            self.assertEqual(counted, [met])
+
+
 class BadInput(OwnRaft):
     def refuses(self, says, *transport, **keys):
         self.squall(USAGE, "run", "--simulate", "--kind", self.transport(*transport, **keys),
@@ -178,9 +198,18 @@ class BadInput(OwnRaft):
 
 
 class Verify(OwnRaft):
-    def test_a_proposed_wire_can_be_pasted_and_a_busy_thread_is_named(self):
+    def test_a_busy_thread_is_named(self):
         kind = self.transport(wire=None, client=None, environment={"QUIRK": "spins"})
-        self.squall(PASS, "kinds", "--verify", kind, says=r"Thread 2 .*server.py.* spins")
+        with subprocess.Popen([SQUALL, "kinds", "--verify", kind], cwd=self.folder, text=True,
+                              env={**os.environ, "TMPDIR": str(self.folder)},
+                              stdout=subprocess.PIPE) as verify:
+            # The last step would simulate the busy thread for a minute.
+            first_step = " ".join(itertools.takewhile(lambda line: "step 2" not in line,
+                                                      verify.stdout))
+            verify.terminate()
+        self.assertIn("Thread 2 (python3)", first_step)
+
+    def test_a_proposed_wire_can_be_pasted(self):
         plain = self.transport(wire=None, client=None)
         wire = re.search(r"(?ms)^wire:.*?\n\n", self.lines("kinds", "--verify", plain))[0]
         keys = json.loads((self.folder / plain).read_text())

@@ -26,6 +26,8 @@ class Watcher final : public run::RunObserver {
     const auto* expectation = run::get_event<run::Expectation>(event);
     if (expectation && !expectation->met) unmet_line_ = expectation->line;
     if (expectation && expectation->is_beyond_kind) is_beyond_kind_ = true;
+    if (const auto* step = run::get_event<run::StepFired>(event); step && options_.on_step)
+      options_.on_step(step->number);
     if (progress_) show(event);
     if (stacks_) stacks_->on_event(event, since_start);
   }

@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include "node/process/descendants.h"
 #include "orchestrator/text/printable.h"
@@ -30,8 +31,9 @@ std::string command_line_of(pid_t process) {
 
 }  // namespace
 
-BusyThreads::BusyThreads(pid_t host) : since_(proxy::monotonic_now()) {
-  for (const node::TaskStat& process : node::descendants_of(host)) {
+BusyThreads::BusyThreads() : since_(proxy::monotonic_now()) {
+  for (const node::TaskStat& process : node::descendants_of(::getpid())) {
+    if (process.parent == ::getpid()) continue;
     node::TaskIds ids = node::TaskIds::of_threads(process.pid);
     for (unsigned number = 1; const std::optional<pid_t> id = ids.next(); ++number)
       threads_[*id] = {process.pid, number, time_awake(process.pid, *id)};

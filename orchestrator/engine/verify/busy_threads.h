@@ -13,8 +13,8 @@ namespace engine {
 
 class BusyThreads {
  public:
-  // Begins to watch the threads of the processes below this one.
-  explicit BusyThreads(pid_t host);
+  // Begins to watch the threads of all processes that this one's children have started.
+  BusyThreads();
   // A sentence on the first one that has not slept since; empty if there is none.
   std::string describe() const;
 

@@ -11,6 +11,7 @@
 #include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/engine/verify/busy_threads.h"
 #include "orchestrator/engine/verify/verify.h"
 #include "orchestrator/engine/verify/witness.h"
 #include "orchestrator/report/wrap.h"
@@ -44,7 +45,7 @@ struct VerifyStep {
   bool runs_action = false;
 };
 
-// Witness looks for a busy thread between these two.
+// Verification looks for a busy thread between these two.
 constexpr const char* kIdleSteps = "- sleep: 600ms\n- sleep: 200ms";
 
 // A protocol of words or lines may drop a space, or cut a value.
@@ -438,9 +439,19 @@ class Verification {
     scenario::Scenario scenario = scenario_for(verify_step, kind_);
     scenario.cluster.nodes = nodes_;
     report::ConsoleLog silent({.prose = false});
-    FinishedRun run = run_scenario(
-        scenario, {.out = out_, .keep = Keep::failed, .run_again = "", .observer = &witness},
-        silent);
+    std::optional<BusyThreads> threads;
+    std::string busy_thread;
+    const auto watch_threads = [&](int step) {
+      if (verify_step.steps == kIdleSteps && step == 1) threads.emplace();
+      if (threads && step == 2) busy_thread = threads->describe();
+    };
+    FinishedRun run = run_scenario(scenario,
+                                   {.out = out_,
+                                    .keep = Keep::failed,
+                                    .run_again = "",
+                                    .observer = &witness,
+                                    .on_step = watch_threads},
+                                   silent);
     if (run.exit_code > kSignalled) {
       verified_.exit_code = run.exit_code;
       return;
@@ -452,8 +463,7 @@ class Verification {
     if (const std::string advice = witness.advice_on_shared_files();
         !advice.empty() && !std::exchange(has_named_shared_files_, true))
       page_.print(report::indented(advice, kIndent));
-    if (verify_step.steps == kIdleSteps && !witness.busy_thread().empty())
-      page_.print(report::indented(witness.busy_thread(), kIndent));
+    if (!busy_thread.empty()) page_.print(report::indented(busy_thread, kIndent));
     if (is_ok && (verify_step.shows & (can_read(kind_) ? kServes : kForms)) != 0)
       verified_.serves = true;
     if (is_ok && verify_step.word == "wire") list_unjudged(run, page_);

@@ -37,14 +37,8 @@ void Witness::on_node(const evidence::NodeEvent& event) {
 }
 
 void Witness::on_fault(const evidence::FaultEvent& event) {
-  if (const auto* ready = std::get_if<evidence::NodeReady>(&event.detail))
-    hosts_.push_back(static_cast<pid_t>(ready->pid));
-  if (const auto* step = std::get_if<evidence::StepFired>(&event.detail)) {
-    has_begun_steps_ = true;
-    if (step->number == 1) threads_ = std::vector<BusyThreads>(hosts_.begin(), hosts_.end());
-    for (const BusyThreads& one : threads_)
-      if (step->number == 2 && busy_thread_.empty()) busy_thread_ = one.describe();
-  }
+  if (std::holds_alternative<evidence::NodeReady>(event.detail)) ++ready_;
+  if (std::holds_alternative<evidence::StepFired>(event.detail)) has_begun_steps_ = true;
   const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail);
   if (disk == nullptr) return;
   const node::DiskEffect effect = disk->report.effect;

@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/engine/verify/busy_threads.h"
 #include "orchestrator/evidence/events.h"
 
 namespace engine {
@@ -26,12 +25,10 @@ class Witness final : public evidence::Observer {
   // without a sync.
   bool hides_writes() const { return hides_writes_; }
   bool has_begun_steps() const { return has_begun_steps_; }
-  bool were_all_ready(unsigned nodes) const { return hosts_.size() >= nodes; }
+  bool were_all_ready(unsigned nodes) const { return ready_ >= nodes; }
   std::string quotes(std::size_t indent) const;
   // Empty if all writes stayed within the nodes' folders.
   std::string advice_on_shared_files() const;
-  // Empty unless a thread of a node has been busy from the first step to the second.
-  const std::string& busy_thread() const { return busy_thread_; }
 
  private:
   void on_write_outside(const std::filesystem::path& file);
@@ -41,9 +38,7 @@ class Witness final : public evidence::Observer {
   std::vector<std::string> of_drivers_;
   std::map<std::string, std::string> shared_;  // by folder: its first such file
   std::string linked_;  // a file that was written through a link in a private folder
-  std::vector<pid_t> hosts_;
-  std::vector<BusyThreads> threads_;
-  std::string busy_thread_;
+  unsigned ready_ = 0;
   bool hides_writes_ = false;
   bool has_begun_steps_ = false;
 };

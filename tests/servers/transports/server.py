@@ -2,7 +2,7 @@
 """usage: server.py NAME PEER,PEER... FRAMING ENCODING CLIENTS
 
 The Raft of the shipped example, behind other transports. Its peers use port 7001, and its clients
-port 7002. QUIRK=gzip compresses the peers' messages, and with QUIRK=spins a thread never sleeps.
+port 7002. QUIRK is gzip (between the peers), spins, thread_dies or local_reads.
 """
 import asyncio
 import gzip
@@ -186,6 +186,8 @@ def closing(serve):
 
 
 async def perform(method, key, value=""):
+    if QUIRK == "local_reads" and method == "Get":
+        return {"value": raft.store.get(key, "")}
     return await raft.handle(method, {"key": key, "value": value})
 
 
