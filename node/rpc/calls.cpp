@@ -179,10 +179,12 @@ std::vector<Call> CallReader::Connection::close(Side from) {
 std::vector<Call> CallReader::Connection::calls_of(Side from, Frames frames) {
   std::vector<Call> calls;
   for (Frame& frame : frames) {
-    if (!frame.ends_channel) calls.push_back(call_of(from, std::move(frame)));
+    const std::uint64_t channel = frame.channel;
+    const bool ends_channel = frame.ends_channel;
+    if (!ends_channel) calls.push_back(call_of(from, std::move(frame)));
     for (const Side side : {kClient, kServer}) {
-      const auto open = open_.find({frame.channel, side});
-      if (open == open_.end() || !(frame.ends_channel || open->second.empty())) continue;
+      const auto open = open_.find({channel, side});
+      if (open == open_.end() || !(ends_channel || open->second.empty())) continue;
       open_count_ -= open->second.size();
       open_.erase(open);
     }

@@ -60,12 +60,14 @@ void try_as_traffic(fuzz::Input input) {
   const Trial trial = survey(given, traffic);
   const auto whole = decode(trial.spec, traffic, UINT8_MAX);
   const auto in_parts = decode(trial.spec, traffic, 7);
-  fuzz::must(!whole || !in_parts || *whole == *in_parts, "the messages do not depend on the segments");
+  fuzz::must(!whole || !in_parts || *whole == *in_parts,
+             "the messages do not depend on the segments");
 }
 
 void try_as_reply(std::string_view bytes) {
   using Protocol = node::client::Request::Protocol;
-  static const node::client::Description kClient(R"({"read":{"grpc":"Get","leader":"a"}})", kSchema);
+  static const node::client::Description kClient(R"({"read":{"grpc":"Get","leader":"a"}})",
+                                                 kSchema);
   const Tree& read = *kClient.find("read");
   for (const Protocol protocol :
        {Protocol::http, Protocol::grpc, Protocol::redis, Protocol::line, Protocol::frame}) {
@@ -77,7 +79,8 @@ void try_as_reply(std::string_view bytes) {
       if (!reply) reply = exchange->on_close();
       if (!reply) continue;
       const node::client::Outcome outcome = outcome_of(kClient, read, *reply);
-      fuzz::must(outcome.kind != node::client::Outcome::Kind::ok || reply->is_good, "an error is no value");
+      fuzz::must(outcome.kind != node::client::Outcome::Kind::ok || reply->is_good,
+                 "an error is no value");
       status_in(read, *reply);
     } catch (const Undecodable&) {
       continue;

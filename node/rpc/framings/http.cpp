@@ -73,8 +73,9 @@ class Http final : public Framing {
     }
     try {
       std::optional<Tree> value = encodings_.at(from)->take(bytes);
-      if (value) frame.body = *std::move(value);
-      return value.has_value();
+      if (!value) return false;
+      frame.body = *std::move(value);
+      return true;
     } catch (const Undecodable& error) {
       frame.problem = error.what();
       return true;

@@ -75,8 +75,8 @@ ResolvedScenario resolve_kinds(scenario::Scenario scenario, bool simulate) {
   prepare_kinds(written);
   squall::Result<scenario::Scenario> surveyed =
       with_surveyed_kinds(std::move(resolved.scaled), simulate);
-  resolved.scaled = surveyed ? *std::move(surveyed) : written;
   if (!surveyed) resolved.why_not_here = surveyed.error();
+  resolved.scaled = surveyed ? *std::move(surveyed) : written;
   resolved.system = system_of(written);
   resolved.provenance = provenance_of(written, simulate);
   resolved.is_reproducible = reproduces(written, simulate);

@@ -179,9 +179,9 @@ Value request_value(std::string_view name, const ClientDefaults& defaults) {
     f.check(has_status || name == "read" || name == "status" || f.has("ok") || defaults.has_ok,
             {"line", "frame"},
             "this reply has no status, so 'ok' must say what a success looks like");
-    f.check(
-        !has_data_in_script(command), {"command"},
-        R"(a shell would run the key or the value. Pass them as arguments: [sh, -c, 'put "$1"', sh, "{key}"])");
+    f.check(!has_data_in_script(command), {"command"},
+            "a shell would run the key or the value. Pass them as arguments: "
+            R"([sh, -c, 'put "$1"', sh, "{key}"])");
   });
 }
 

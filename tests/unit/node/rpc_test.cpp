@@ -83,20 +83,20 @@ TEST(Rpc, grpc_pairs_by_stream_and_reads_a_reply_that_crosses_a_cancellation) {
   };
   const std::string path = "\x44\x07/R/Vote";  // a literal that enters HPACK's table as 62
   const std::string cancel = http2_frame(3, 0, 1, "\0\0\0\x08"s);
-  EXPECT_THAT(
-      calls_in({.framing = "grpc", .encoding = "json"},
-               {{kClient, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + http2_frame(1, 4, 1, path) +
-                              data(1, R"({"n":1})") + http2_frame(1, 4, 3, "\xbe") +
-                              data(3, R"({"n":2})") + cancel},
-                {kServer, data(3, "{}") + data(1, "{}") + data(3, "zip", 1)}}),
-      ElementsAre(R"(Vote {"n":1})", R"(Vote {"n":2})", "Vote reply {} to 2", "Vote reply {} to 1",
-                  HasSubstr("compressed")));
+  EXPECT_THAT(calls_in({.framing = "grpc", .encoding = "json"},
+                       {{kClient, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + http2_frame(1, 4, 1, path) +
+                                      data(1, R"({"n":1})") + http2_frame(1, 4, 3, "\xbe") +
+                                      data(3, R"({"n":2})") + cancel},
+                        {kServer, data(3, "{}") + data(1, "{}") + data(3, "zip", 1)}}),
+              ElementsAre(R"(Vote {"n":1})", R"(Vote {"n":2})", "Vote reply {} to 2",
+                          "Vote reply {} to 1", HasSubstr("compressed")));
 }
 
 TEST(Rpc, a_prefix_has_a_type_and_a_length_in_any_order) {
   const std::string body = "\x81\xa1n\x05";
   for (const auto& [prefix, counts, head] :
-       {std::tuple<std::vector<std::string>, std::string, std::string>{{"type8", "varint"}, "body", "\7\4"},
+       {std::tuple<std::vector<std::string>, std::string, std::string>{
+            {"type8", "varint"}, "body", "\7\4"},
         {{"length16le", "type8"}, "rest", "\5\0\7"s},
         {{"length32", "skip8", "type16"}, "all", "\0\0\0\x0b?\0\7"s}}) {
     EXPECT_THAT(calls_in({"length_prefix", prefix, counts, "msgpack"}, {{kClient, head + body}}),
@@ -105,7 +105,10 @@ TEST(Rpc, a_prefix_has_a_type_and_a_length_in_any_order) {
 }
 
 TEST(Rpc, a_reply_with_an_id_finds_its_request_out_of_order) {
-  const std::string requests = R"({"method":"vote","id":1,"n":1})" "\n" R"({"method":"vote","id":2,"n":2})" "\n";
+  const std::string requests = R"({"method":"vote","id":1,"n":1})"
+                               "\n"
+                               R"({"method":"vote","id":2,"n":2})"
+                               "\n";
   EXPECT_THAT(calls_in({.framing = "lines", .encoding = "json"},
                        {{kClient, requests}, {kServer, R"({"id":2,"result":{}})"}, {kServer, ""}})
                   .back(),
