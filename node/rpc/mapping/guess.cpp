@@ -310,7 +310,8 @@ std::optional<WireType> Shape::type(std::optional<WireType> request) const {
     // A receipt of the transport is empty, and so is the reply to a failed call.
     const auto is_outcome = [](const Field& one) { return !outcome_in(one).empty(); };
     if (!has_term() && std::ranges::none_of(fields, is_outcome)) return std::nullopt;
-    if (request == WireType::timeout_now) return std::nullopt;
+    if (request && (rpc::is_reply(*request) || request == WireType::timeout_now))
+      return std::nullopt;
     if (is_named_by_request || (request && family == Family::none))
       return request ? std::optional(reply_to(*request)) : std::nullopt;
     return type_of(family != Family::none ? family : family_of_reply(named), true);
