@@ -19,10 +19,14 @@ namespace {
 
 using scenario::NodeKind;
 
-// Gives up on the survey. Returns whether the run has ended by a signal.
+int interrupted_with = 0;
+
+// The run has taken the signal. Raised again, it ends a process that serves none itself.
 bool passes_on_signal(const QuietRun& run) {
-  if (run.exit_code > kSignalled) ::raise(run.exit_code - kSignalled);
-  return run.exit_code > kSignalled;
+  if (run.exit_code <= kSignalled) return false;
+  interrupted_with = run.exit_code;
+  ::raise(run.exit_code - kSignalled);
+  return true;
 }
 
 // The timers of a kind without a time scale may be far longer than the run.
@@ -159,6 +163,10 @@ WireSurvey proposal_for(std::uint16_t port, const node::rpc::Traffic& traffic,
 }
 
 }  // namespace
+
+int exit_code_of_interrupted_survey() {
+  return interrupted_with;
+}
 
 const WireSurvey* known_survey_of(const NodeKind& kind) {
   const auto found = surveys().find(identity_of(kind));

@@ -25,4 +25,7 @@ WireSurvey propose_wire(const scenario::NodeKind& kind, unsigned nodes, bool sim
 // wire: a run would be meaningless, or could accuse a correct server.
 squall::Result<scenario::Scenario> with_surveyed_kinds(scenario::Scenario scenario, bool simulate);
 
+// The exit code for a signal that has ended a survey, or 0. A caller that serves signals must ask.
+int exit_code_of_interrupted_survey();
+
 }  // namespace engine

@@ -360,8 +360,9 @@ class Verification {
       if (verified_.exit_code > kSignalled || verified_.exit_code == kUsage) break;
       if (applies(verify_step, kind_)) try_step(verify_step);
     }
+    const bool lacks_wire = verified_.serves && !kind_.has_wire() && nodes_ > 1;
+    if (lacks_wire && verified_.exit_code < kSignalled) propose();
     if (verified_.exit_code > kSignalled) return {verified_.exit_code};
-    if (verified_.serves && !kind_.has_wire() && nodes_ > 1) propose();
     if (failed_.empty() && !kind_.takes_requests()) {
       page_.print(report::indented(
           "Without a client or a driver, this does not show that the nodes form a cluster or keep "
@@ -383,13 +384,14 @@ class Verification {
     failed_[number_] = ability;
   }
 
-  // A signal during a quiet run takes effect when this returns, and leaves no empty folder.
+  // A signal during a quiet run must leave no empty folder.
   template <class Work>
-  std::invoke_result_t<Work> quietly(const Work& work) const {
+  std::invoke_result_t<Work> quietly(const Work& work) {
     const cluster::Interrupts interrupts;
     auto result = work();
     std::error_code is_not_empty;
     if (cluster::Interrupts::has_come()) std::filesystem::remove(out_, is_not_empty);
+    if (const int exit_code = exit_code_of_interrupted_survey()) verified_.exit_code = exit_code;
     return result;
   }
 
@@ -399,6 +401,7 @@ class Verification {
     scenario::Scenario plain = scenario_for(steps_without_driver().front(), kind_);
     plain.cluster.nodes = nodes_;
     const auto surveyed = quietly([&] { return with_surveyed_kinds(plain, false); });
+    if (verified_.exit_code > kSignalled) return;
     const WireSurvey* found = known_survey_of(kind_);
     const bool is_mapped = found != nullptr && !found->wire.rpc.mapping.empty();
     if (surveyed && !is_mapped) return;  // the next step says why the nodes did not talk

@@ -248,7 +248,7 @@ class Soak {
   int fit_to_time_scale() {
     const scenario::Scenario sample = scenario_of({options_.seed});
     if (const auto surveyed = engine::with_surveyed_kinds(sample, options_.simulate); !surveyed) {
-      if (const std::optional<int> signal = interrupts_.read()) return engine::kSignalled + *signal;
+      if (const int exit_code = engine::exit_code_of_interrupted_survey()) return exit_code;
       console_.warn(surveyed.error());
 
       return engine::kUsage;
