@@ -5,6 +5,7 @@ import json
 import os
 import re
 import shutil
+import signal
 import subprocess
 
 from kit import FAIL, HERE, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces
@@ -12,8 +13,8 @@ from kit import FAIL, HERE, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_name
 EXAMPLE = ROOT / "node/adapters/example"
 PROTO = str(EXAMPLE / "example.proto")
 OLDER_LOG = "guide/longer_log_is_not_newer"
-NETCAT = ("import socket, sys; s = socket.create_connection(('127.0.0.1', 7002)); "
-          "s.sendall(' '.join(sys.argv[1:]).encode() + b'\\n'); print(s.makefile().read(), end='')")
+NETCAT = ["bash", "-c", 'exec 3<>/dev/tcp/127.0.0.1/7002; echo "$*" >&3; IFS= read -r reply <&3 '
+          '&& echo "$reply"', "netcat"]
 AS_LINE = {"value_encoding": "hex", "refused": {"$text": "not the leader"}, "ok": {"$text": "OK *"}}
 CLIENTS = {
     "http": {"read": {"http": "GET /{key}"}, "write": {"http": "PUT /{key}", "body": "{value}"},
@@ -26,11 +27,8 @@ CLIENTS = {
               "write": {"frame": {"command": ["Put", "{key}", "{value}"],
                                   "reply_to": "{reply_port}"}},
               "ok": {"error": None}, "refused": {"error": "not the leader"}},
-    "command": {"read": {"command": ["/usr/bin/python3", "-Sc", NETCAT, "Get", "{key}"],
-                         "value": {"$text": "OK *"}},
-                "write": {"command": ["/usr/bin/python3", "-Sc", NETCAT,
-                                      "Put", "{key}", "{value}"]},
-                **AS_LINE},
+    "command": {"read": {"command": [*NETCAT, "Get", "{key}"], "value": {"$text": "OK *"}},
+                "write": {"command": [*NETCAT, "Put", "{key}", "{value}"]}, **AS_LINE},
 }
 
 
@@ -198,7 +196,7 @@ class BadInput(OwnRaft):
 
 
 class Verify(OwnRaft):
-    def test_a_busy_thread_is_named(self):
+    def test_a_busy_thread_is_named_and_a_signal_ends_the_survey(self):
         kind = self.transport(wire=None, client=None, environment={"QUIRK": "spins"})
         with subprocess.Popen([SQUALL, "kinds", "--verify", kind], cwd=self.folder, text=True,
                               env={**os.environ, "TMPDIR": str(self.folder)},
@@ -208,6 +206,7 @@ class Verify(OwnRaft):
                                                       verify.stdout))
             verify.terminate()
         self.assertIn("Thread 2 (python3)", first_step)
+        self.assertIn(verify.returncode, (128 + signal.SIGTERM, -signal.SIGTERM))
 
     def test_a_proposed_wire_can_be_pasted(self):
         plain = self.transport(wire=None, client=None)
