@@ -39,7 +39,7 @@ class OwnRaft(Case):
         usual = {
             "speaks": "ip", "ready": {"port": 7002}, "time_scale": 2, "inherits": [],
             "command": ["/usr/bin/python3", "-B", str(HERE.parent / "servers/transports/server.py"),
-                        "{name}", "{peers:{name}}", framing, encoding,
+                        "{address}", "{peers:{address}}", framing, encoding,
                         clients.replace("command", "line")],
             "wire": {"port": 7001, **({"proto": PROTO} if encoding == "protobuf" else {})},
             "client": {"port": 7002, **CLIENTS[clients]}, "promises": {"clocks": ["rate"]}}

@@ -1,6 +1,6 @@
 name: example
 speaks: ip
-command: [/usr/bin/python3, -B, "{here}/example_server.py", "{name}", "{peers:{name}}"]
+command: [/usr/bin/python3, -B, "{here}/example_server.py", "{address}", "{peers:{address}}"]
 ready: {port: 7000}
 wire: {port: 7000, proto: example.proto}
 client:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""usage: example_server.py NAME PEER,PEER...
+"""usage: example_server.py ADDRESS PEER,PEER...
 
 Serves example_raft.py to its peers and clients with gRPC, on port 7000.
 """

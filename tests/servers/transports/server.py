@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""usage: server.py NAME PEER,PEER... FRAMING ENCODING CLIENTS
+"""usage: server.py ADDRESS PEER,PEER... FRAMING ENCODING CLIENTS
 
 The Raft of the shipped example, behind other transports. Its peers use port 7001, and its clients
 port 7002. QUIRK is gzip (between the peers), spins, thread_dies or local_reads.
