@@ -33,7 +33,7 @@ class WithoutDriver(FirstKindCase):
 
     def test_the_default_soak_injects_faults(self):
         self.squall(PASS, "soak", "--simulate", "--kind", self.counter(), "--seeds", 2,
-                    says=r"2 passed.* [1-9]\d* faults.*Without a driver")
+                    says=r"2 passed.* [1-9]\d* faults.*does not check for lost writes")
 
 
 @needs_namespaces

@@ -54,7 +54,7 @@ class TestCommandCase(CounterCase):
 class Verdicts(TestCommandCase):
     def test_a_lost_write_fails_with_the_last_lines_and_a_correct_server_passes(self):
         test = self.script("my count.sh", COUNTS)
-        self.run_test(PASS, test, says="Without a driver, squall itself does not check")
+        self.run_test(PASS, test, says="squall itself does not check")
         self.run_test(FAIL, test, "--junit", "r.xml", forgets=True,
                       says=r"tests.exit_code.*my count.sh failed.*acknowledged \d+, counted")
         failure = ElementTree.parse(self.folder / "r.xml").findtext(".//failure")
