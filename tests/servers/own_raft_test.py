@@ -121,6 +121,11 @@ class WithoutClient(OwnRaft):
         scenario = self.scenario(self.transport(), "wait_for: {leader: one}", "", "nodes: 1")
         self.squall(USAGE, "validate", scenario, says="single voter")
 
+    def test_only_steps_that_look_for_a_resignation_need_a_status(self):
+        kind = self.transport(client=None, promises={"leader_resigns": True})
+        for exit_code, steps in (PASS, "sleep: 1s"), (USAGE, "wait_for: {leader: none}"):
+            self.squall(exit_code, "validate", self.scenario(kind, steps, "needs: [check_quorum]"))
+
     def test_a_thread_that_died_is_quoted(self):
         kind = self.transport(environment={"QUIRK": "thread_dies"})
         steps = "{fault: partition, isolate: all}, put: {key: k, value: v, timeout: 100ms}"

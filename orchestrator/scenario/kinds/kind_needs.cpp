@@ -384,7 +384,7 @@ bool reports_acceptance(const NodeKind& kind) {
 }
 
 // Empty if the kind meets the need. Any kind can have a time scale: squall measures it.
-std::string_view lack_for(std::string_view need, const NodeKind& kind) {
+std::string_view lack_for(std::string_view need, const NodeKind& kind, bool needs_wire) {
   if (need == "time_scale") return "";
   const bool is_server = kind.speaks.is_binary();
   if (need == "first_election")
@@ -396,7 +396,7 @@ std::string_view lack_for(std::string_view need, const NodeKind& kind) {
   if (need == "squall_files")
     return is_server ? "has its own files and its own way to recover them" : "";
   if (need == "noop_on_election" && kind.has_wire()) return "";
-  if (need == "check_quorum" && is_server && !lists(kind.evidence, "leader"))
+  if (need == "check_quorum" && needs_wire)
     return "does not report its leader, and a leader resigns without a message";
   if (need == "check_quorum" && is_server && !understands(kind, need))
     return kind.server().promises.leader_resigns ? "" : "lacks `promises: {leader_resigns: true}`";
@@ -409,9 +409,10 @@ std::string_view lack_for(std::string_view need, const NodeKind& kind) {
   return understands(kind, need) ? "" : "does not list it in its settings";
 }
 
-void refuse_stated_needs(const YamlNode& needs, const NodeKind& kind, Reading& reading) {
+void refuse_stated_needs(const YamlNode& needs, const NodeKind& kind, bool needs_wire,
+                         Reading& reading) {
   for (const YamlNode& need : needs.children) {
-    const std::string_view lack = lack_for(need.text, kind);
+    const std::string_view lack = lack_for(need.text, kind, needs_wire);
     if (lack.empty()) continue;
     reading.fail_for_kind(need.at, fmt::format("'needs: {}'", need.text), kind, lack);
   }
@@ -640,7 +641,8 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
     }
     if (kind->has_wire() && !lists(kind->evidence, "leader"))
       note_need_of_wire(file, guess, *kind, scenario, reading);
-    if (const YamlNode* needs = file.find("needs")) refuse_stated_needs(*needs, *kind, reading);
+    if (const YamlNode* needs = file.find("needs"))
+      refuse_stated_needs(*needs, *kind, scenario.needs_wire, reading);
     if (!scenario.workload) continue;
     if (scenario.workload->through_proxy && !kind->sessions)
       refuse_copies_for_clients(file, *kind, reading);
