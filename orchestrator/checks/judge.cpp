@@ -8,6 +8,7 @@
 #include "orchestrator/checks/check.h"
 #include "orchestrator/checks/consistency/comparison.h"
 #include "orchestrator/checks/disk/files.h"
+#include "orchestrator/checks/points/reached_points.h"
 #include "orchestrator/checks/run_facts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
@@ -50,21 +51,25 @@ class Judge::Impl final : public evidence::Observer {
   }
   void on_operation(const evidence::Operation& event) override {
     replay_.on_operation(event);
+    points_.on_operation(event);
     notify_checks(&evidence::Observer::on_operation, event);
   }
   void on_network(const evidence::NetworkEvent& event) override {
     facts_.on_network(event);
     replay_.on_network(event);
+    points_.on_network(event);
     notify_checks(&evidence::Observer::on_network, event);
   }
   void on_node(const evidence::NodeEvent& event) override {
     facts_.on_node(event);
     replay_.on_node(event);
+    points_.on_node(event);
     notify_checks(&evidence::Observer::on_node, event);
   }
 
   void on_caught_up() override {
     if (guest_) guest_->on_caught_up();
+    points_.on_caught_up();
     const auto horizon = replay_.next_horizon();
     if (!horizon) return;
     if (!only_check_.empty()) return replay_.forget(*horizon);
@@ -123,6 +128,12 @@ class Judge::Impl final : public evidence::Observer {
     }
     const std::string saw = fmt::format("{} read", evidence::count(damage.lines, "line"));
     if (!problem.empty()) add(result, {"evidence", Verdict::unknown, saw, problem, {}});
+    result.points = points_.finish();
+    // After any other verdict, the points that the run has missed would only distract.
+    if (result.verdict == Verdict::pass && facts_.started()) {
+      if (auto points = points_.result_for(facts_.started()->points))
+        add(result, *std::move(points));
+    }
     facts_.fill(result);
     result.operations = operations_of(replay_);
     return result;
@@ -220,6 +231,7 @@ class Judge::Impl final : public evidence::Observer {
   evidence::RunReader reader_;
   RunFacts facts_;
   replay::Replay replay_;
+  ReachedPoints points_{replay_};
   std::vector<NamedCheck> checks_;
   std::vector<NamedCheck> mandatory_ = make_mandatory_checks(replay_);
   std::vector<std::unique_ptr<Comparison>> of_harness_;

@@ -14,6 +14,7 @@
 #include "orchestrator/checks/growth.h"
 #include "orchestrator/checks/operations.h"
 #include "orchestrator/evidence/events.h"
+#include "orchestrator/policy/points.h"
 #include "orchestrator/policy/verdict.h"
 #include "orchestrator/replay/horizon.h"
 
@@ -52,6 +53,8 @@ struct Result {
   std::vector<Growth> growth{};  // notes, on which the verdict does not depend
   Operations operations{};
   std::vector<node::TestCase> tests{};  // of the user's suites, by name
+  PointCounts points{};
+  std::string system{};  // for people: "etcd 3.4.23"; empty for squall-node
 };
 
 enum class Depth : std::uint8_t {

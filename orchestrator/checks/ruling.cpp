@@ -128,30 +128,40 @@ void cite_causes(CheckResult& result, const Violation& violation, const replay::
   }
 }
 
-void describe_failure(CheckResult& result, const std::vector<Cases>& all,
-                      const replay::Replay& run) {
-  const Cases& gravest = *std::ranges::find_if(all, &Cases::fails);
-  const Violation& first = *gravest.violations.front();
+void describe_cases(CheckResult& result, const Cases& cases, const replay::Replay& run) {
+  const Violation& first = *cases.violations.front();
   result.verdict = Verdict::fail;
-  result.message = message_of(gravest, run.incidents());
+  result.message = message_of(cases, run.incidents());
   result.lines = first.lines;
   result.involved = first.nodes;
+  result.broken = {{std::string(first.broken.rule->id), first.broken.detail}};
+}
+
+void describe_failure(CheckResult& result, const std::vector<Cases>& all,
+                      const replay::Replay& run) {
+  constexpr std::size_t kMaxDetails = 10;  // a suite of tests may have thousands
+  const Cases& gravest = *std::ranges::find_if(all, &Cases::fails);
+  describe_cases(result, gravest, run);
   for (const Cases& cases : all) {
-    if (!cases.fails()) continue;
+    if (!cases.fails() || &cases == &gravest) continue;
     const Offence& offence = cases.violations.front()->broken;
     const BrokenRule broken{std::string(offence.rule->id), offence.detail};
-    if (std::ranges::count(result.broken, broken) == 0) result.broken.push_back(broken);
-    if (&cases == &gravest) continue;
-    result.message +=
-        !cases.has_statement()
-            ? fmt::format(" Also found: {}.",
-                          broken.rule == result.broken.front().rule && !broken.detail.empty()
-                              ? broken.detail
-                              : broken.rule)
-            : fmt::format(" Also {}.", text_of(amount_of(cases, run.incidents())));
+    const bool is_new_rule = std::ranges::count(result.broken, broken.rule, &BrokenRule::rule) == 0;
+    if (cases.has_statement()) {
+      result.message += fmt::format(" Also {}.", text_of(amount_of(cases, run.incidents())));
+    } else if (!is_new_rule && !broken.detail.empty()) {
+      result.message += fmt::format(" Also found: {}.", broken.detail);
+    }
+    if (std::ranges::count(result.broken, broken) > 0) continue;
+    result.broken.push_back(broken);
+    if (!is_new_rule && result.further.size() >= kMaxDetails) continue;
+    CheckResult further{result.name, Verdict::fail, {}, {}, {}};
+    describe_cases(further, cases, run);
+    result.further.push_back(std::move(further));
   }
   // Lost progress has no line at which an earlier harm could have struck.
-  if (!first.late) cite_causes(result, first, run);
+  if (const Violation& first = *gravest.violations.front(); !first.late)
+    cite_causes(result, first, run);
 }
 
 }  // namespace

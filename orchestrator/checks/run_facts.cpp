@@ -107,6 +107,7 @@ void RunFacts::fill(Result& result) const {
   result.cluster = started_->cluster;
   result.run_again = started_->run_again;
   result.commit = started_->commit;
+  result.system = started_->system;
 }
 
 }  // namespace checks

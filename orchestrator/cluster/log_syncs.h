@@ -11,7 +11,7 @@ namespace cluster {
 // kind, so it watches the log files of all kinds.
 inline supervisor::SyncWatch log_syncs_of(const scenario::Scenario& scenario,
                                           const evidence::RunFolder& folder, raft::NodeId node) {
-  if (!scenario::offers(scenario, "wire") || node == node::kClientHost) return {};
+  if (!scenario::offers(scenario, scenario::can::kWire) || node == node::kClientHost) return {};
   supervisor::SyncWatch watch{folder.node_syncs(node)};
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     const std::vector<std::string>& own = kind->server().spec.wire.log_files;

@@ -517,7 +517,7 @@ void ProcessCluster::reject(std::string_view peer, std::string_view detail, std:
 void ProcessCluster::supervise(bool steps_may_follow) {
   scenario::DiskNeeds needs = scenario::disk_needs_of(scenario_);
   if (steps_may_follow && supervisor::why_no_supervisor().empty()) needs = {true, true};
-  if (scenario::offers(scenario_, "wire") && supervisor::why_no_supervisor().empty())
+  if (scenario::offers(scenario_, scenario::can::kWire) && supervisor::why_no_supervisor().empty())
     needs.changes = true;
   for (Node& node : nodes_) {
     node.has_own_clock = scenario::has_scheduled_kind(scenario_) &&

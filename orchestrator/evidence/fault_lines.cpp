@@ -177,6 +177,8 @@ void write(JsonLine& line, const RunStarted& e) {
   if (!e.workload.empty()) line.field("workload", e.workload);
   if (e.promises != node::Promises{}) write_promises(line, e.promises);
   if (!e.takes_requests) line.field("takes_requests", false);
+  if (!e.points.empty())
+    write_array(line, "points", e.points, [](const std::string& id) { return id; });
 }
 void read(Fields& f, RunStarted& e) {
   e.scenario = f.text("scenario");
@@ -192,6 +194,7 @@ void read(Fields& f, RunStarted& e) {
   if (f.has("workload")) e.workload = f.text("workload");
   if (f.has("promises")) e.promises = read_promises(f.nested("promises"));
   if (f.has("takes_requests")) e.takes_requests = f.flag("takes_requests");
+  if (f.has("points")) e.points = f.texts("points");
 }
 
 template <class Event>

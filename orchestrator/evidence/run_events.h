@@ -62,6 +62,7 @@ struct RunStarted {
   node::Promises promises{};  // by which the run is judged
   std::string system{};       // for people: "etcd 3.4.23"; empty for squall-node
   bool takes_requests = true;
+  std::vector<std::string> points{};  // that a pass must reach
 
   bool is_squall_node() const { return kind == "squall-node"; }
   unsigned offers() const;

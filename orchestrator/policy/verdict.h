@@ -76,6 +76,8 @@ struct CheckResult {
   std::vector<BrokenRule> broken{};  // fail: never empty; `message` is about the first one
   std::vector<Excused> excused{};
   std::vector<LedgerEntry> ledger{};
+  // fail: the evidence for the others of `broken`, each as if it had failed alone.
+  std::vector<CheckResult> further{};
 };
 
 // `fail` if a check failed; otherwise `unknown` if a check is unknown or none passed.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include <fmt/format.h>
@@ -40,6 +41,7 @@ std::vector<const CheckResult*> with_verdict(const checks::Result& result, Verdi
 struct Problem {
   const CheckResult* check = nullptr;
   std::optional<raft::Duration> at{};  // the time of its first wrong line
+  bool is_further = false;             // another rule of a check that is listed before it
 
   std::string where() const {
     if (check->lines.empty()) return {};
@@ -66,10 +68,17 @@ std::ptrdiff_t rank_of_unknown(const CheckResult* check) {
 // The failures in the order of their first wrong lines, then the unknown verdicts.
 std::vector<Problem> problems(const checks::Result& result, const std::filesystem::path& folder) {
   std::vector<Problem> found;
-  std::vector<evidence::Where> lines;
   for (const CheckResult* check : with_verdict(result, Verdict::fail)) {
     found.push_back({check});
-    if (!check->lines.empty()) lines.push_back(check->lines.front());
+    std::set<std::string_view> rules;
+    if (!check->broken.empty()) rules.insert(check->broken.front().rule);
+    for (const CheckResult& further : check->further) {
+      if (rules.insert(further.broken.front().rule).second) found.push_back({&further, {}, true});
+    }
+  }
+  std::vector<evidence::Where> lines;
+  for (const Problem& problem : found) {
+    if (!problem.check->lines.empty()) lines.push_back(problem.check->lines.front());
   }
   if (!folder.empty()) {
     const auto times = evidence::times_of(folder, lines);
@@ -80,6 +89,7 @@ std::vector<Problem> problems(const checks::Result& result, const std::filesyste
     }
   }
   std::stable_sort(found.begin(), found.end(), [](const Problem& a, const Problem& b) {
+    if (a.is_further != b.is_further) return b.is_further;
     if (!a.at || !b.at) return a.at.has_value() && !b.at;
     return std::pair(*a.at, a.check->lines.front()) < std::pair(*b.at, b.check->lines.front());
   });
@@ -93,12 +103,12 @@ std::vector<Problem> problems(const checks::Result& result, const std::filesyste
 }
 
 // At most `most` lines of `text`; the last one is "..." if some are missing.
-std::string capped(const std::string& text, std::size_t most) {
+std::string capped(const std::string& text, std::size_t most, std::size_t indent = kNameColumn) {
   if (lines_in(text) <= most) return text;
   std::size_t end = 0;
   for (std::size_t line = 1; line < most; ++line)
     end = text.find('\n', end) + 1;
-  return text.substr(0, end) + std::string(kNameColumn, ' ') + "...\n";
+  return text.substr(0, end) + std::string(indent, ' ') + "...\n";
 }
 
 // The offsets at which a sentence or a line of the message ends. A quotation stays whole.
@@ -119,14 +129,15 @@ std::vector<std::size_t> sentence_ends(std::string_view message) {
 
 // A message begins with its rule and ends with the node's deed, so a long one loses the sentences
 // in between. The first and the last one may take `spare` lines more.
-std::string abridged(const std::string& message, std::size_t most, std::size_t spare) {
-  std::string text = indented(message, kNameColumn);
+std::string abridged(const std::string& message, std::size_t most, std::size_t spare,
+                     std::size_t indent = kNameColumn) {
+  std::string text = indented(message, indent);
   const std::vector<std::size_t> ends = sentence_ends(message);
   for (std::size_t i = 1; i + 1 < ends.size() && lines_in(text) > most; ++i) {
     if (message.size() - ends[i] > most * kPageWidth && i + 2 < ends.size()) continue;
-    text = indented(message.substr(0, ends[0]) + " [...]" + message.substr(ends[i]), kNameColumn);
+    text = indented(message.substr(0, ends[0]) + " [...]" + message.substr(ends[i]), indent);
   }
-  return capped(text, most + spare);
+  return capped(text, most + spare, indent);
 }
 
 // The first line of the message if it is short, or else its first sentence.
@@ -211,6 +222,8 @@ std::string account_of_pass(const checks::Result& result, bool colour) {
   const auto tests = std::ranges::find(passed, "tests", &CheckResult::name);
   const auto not_applicable = with_verdict(result, Verdict::not_applicable);
   if (tests != passed.end()) out += row(Verdict::pass, "tests: " + (*tests)->saw, colour);
+  const auto points = std::ranges::find(passed, "points", &CheckResult::name);
+  if (points != passed.end()) out += row(Verdict::pass, "reached " + (*points)->saw, colour);
   // If tests stand in for a driver, the caller says in plain words what that leaves unchecked.
   if (!not_applicable.empty() && (tests == passed.end() || result.operations.longest_outage)) {
     out += row(Verdict::not_applicable, names_on_one_line(not_applicable), colour);
@@ -228,7 +241,8 @@ std::string consequences(const std::vector<Problem>& found, bool colour) {
     if (check.verdict == Verdict::unknown) {
       unknown.push_back(&check);
     } else if (++failures <= kMostConsequences) {
-      if (failures == 1) out += "  Later, perhaps as a consequence:\n";
+      if (found[i].is_further && !found[i - 1].is_further) out += "  Also violated:\n";
+      if (failures == 1 && !found[i].is_further) out += "  Later, perhaps as a consequence:\n";
       out += row(Verdict::fail, found[i].heading(), colour);
       // No other line tells the cause of this crash.
       if (check.name == "no_crash" && !check.broken.empty() && !check.broken.front().detail.empty())
@@ -288,11 +302,13 @@ std::string full_account(const checks::Result& result, const std::filesystem::pa
     const CheckResult& check = *problem.check;
     out += '\n' + row(check.verdict, problem.heading(), colour);
     if (!check.message.empty()) out += indented(check.message, kNameColumn);
-    for (std::size_t i = 1; check.verdict == Verdict::fail && i < check.broken.size(); ++i)
-      out += indented("It also broke " + check.broken[i].rule + '.', kNameColumn);
     if (excerpts) out += excerpts->text_for(check);
   }
   return out;
+}
+
+std::string abridged_message(const std::string& message, std::size_t most, std::size_t indent) {
+  return abridged(message, most, 1, indent);
 }
 
 Reason reason_for(const checks::Result& result, const std::filesystem::path& folder) {

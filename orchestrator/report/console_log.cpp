@@ -89,7 +89,7 @@ ConsoleStyle console_style(bool no_color, bool json) {
 void ConsoleLog::begin(const scenario::Scenario& scenario, std::string_view cluster) {
   steps_.clear();
   add_steps(scenario.steps);
-  shows_terms_ = !scenario::offers(scenario, "leader");
+  shows_terms_ = !scenario::offers(scenario, scenario::can::kLeader);
   std::string head =
       fmt::format("{}: {}", scenario.name, evidence::count(scenario.cluster.nodes, "node"));
   if (scenario.workload) head += ", " + evidence::count(scenario.workload->clients, "client");

@@ -63,6 +63,12 @@ void add_check(proxy::JsonLine& line, const CheckResult& check) {
   add_broken(line, check.broken);
   add_documented(line, check.documented);
   add_excused(line, check.excused);
+  if (!check.further.empty()) {
+    line.begin_array("further");
+    for (const CheckResult& further : check.further)
+      add_check(line, further);
+    line.end_array();
+  }
   line.end_object();
 }
 
@@ -208,6 +214,13 @@ void add_growth(proxy::JsonLine& line, const std::vector<checks::Growth>& growth
   line.end_array();
 }
 
+void add_points(proxy::JsonLine& line, const checks::PointCounts& points) {
+  line.begin_object("points");
+  for (const checks::Situation& situation : checks::all_situations())
+    if (points[situation.point] > 0) line.field(situation.id, points[situation.point]);
+  line.end_object();
+}
+
 std::string result_json(const checks::Result& result) {
   std::string out;
   proxy::JsonLine line(out);
@@ -228,6 +241,7 @@ std::string result_json(const checks::Result& result) {
       .field("run_again", result.run_again)
       .field("commit", result.commit);
   add_ledger(line, checks::ledger_of(result.checks));
+  add_points(line, result.points);
   add_growth(line, result.growth);
   add_test_cases(line, result.tests);
   if (const auto& outage = result.operations.longest_outage) {

@@ -61,7 +61,8 @@ Output Interpreter::start(raft::Time now) {
     started.workload = scenario::name_of(scenario_.workload->type);
   started.promises = scenario::promises_of(scenario_);
   started.system = origin_.system;
-  started.takes_requests = scenario::offers(scenario_, "requests");
+  started.points = scenario_.points;
+  started.takes_requests = scenario::offers(scenario_, scenario::can::kRequests);
   context_.record(std::move(started));
   for (raft::NodeId node : context_.view().all()) {
     context_.start(node);
@@ -211,13 +212,19 @@ void Interpreter::on_wire_message(const cluster::NodeMessage& event, const node:
   if (!seen.is_sent && static_cast<node::WireType>(seen.type) == node::WireType::install_snapshot)
     context_.view().on_snapshot_chunk(event.node, context_.now());
   if (context_.wire() == nullptr) return;
-  context_.wire()->on_message(event.node, seen);
+  for (node::Accepted accepted : context_.wire()->on_message(event.node, seen)) {
+    context_.submissions().on_accepted(accepted);
+    if (const Clerk* clerk = context_.clerks().find(accepted.client))
+      accepted.request = clerk->client.request();
+    context_.clerks().on_accepted(accepted);
+  }
   node::Status status;
   status.node = event.node;
   status.incarnation = event.incarnation;
   status.configuration =
       known.status ? known.status->configuration : context_.view().configuration();
   on_status(context_.wire()->completed(std::move(status)));
+  frozen_voters_.on_message(event.node, seen, context_);
 }
 
 // `go` arms the node's timers. At the beginning all nodes get it at the same time, once all are
@@ -243,6 +250,7 @@ void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& re
     return context_.probe()->on_reply(node, reply, false);
   const auto* error = std::get_if<node::ClientError>(&reply.outcome);
   if (error != nullptr) context_.view().on_error_reply(*error);
+  if (context_.wire() != nullptr) context_.wire()->on_reply(node, reply);
   // A read that may be stale needs no quorum, so it shows none.
   const bool counts_reads =
       context_.known_writes() == nullptr || scenario::promises_of(scenario_).fresh_reads;
@@ -317,6 +325,7 @@ void Interpreter::advance() {
   context_.turns_left = kTurnsAtOnce;
   while (advance_phase()) {
   }
+  frozen_voters_.update(context_);
   if (context_.turns_left == 0) next_steps_at_ = context_.now() + kBreather;
 }
 
@@ -381,7 +390,7 @@ bool Interpreter::advance_boot() {
   }
   if (forming_limit_) {
     phase_ = Phase::forming;
-    running_ = scenario::offers(scenario_, "requests")
+    running_ = scenario::offers(scenario_, scenario::can::kRequests)
                    ? begin_forming(started_at_, *forming_limit_, context_)
                    : begin_quiet_start(*forming_limit_, context_);
   } else {
@@ -401,7 +410,7 @@ bool Interpreter::advance_forming() {
   const bool has_mapped_entries =
       mapping.contains("append_entries") && mapping.at("append_entries").contains("entries");
   if (phase_ != Phase::over && context_.wire() && !has_mapped_entries &&
-      scenario::offers(scenario_, "requests") &&
+      scenario::offers(scenario_, scenario::can::kRequests) &&
       context_.view().configuration().voters.size() > 1 &&
       context_.wire()->last_index_of_leader() == raft::Index{})
     conclude(impossible("the steps can follow Raft on the wire", "no entry was decoded"));

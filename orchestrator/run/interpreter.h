@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "orchestrator/cluster/cluster.h"
+#include "orchestrator/run/faults/frozen_voters.h"
 #include "orchestrator/run/interpreter_output.h"
 #include "orchestrator/run/polled_roles.h"
 #include "orchestrator/run/resource_sampler.h"
@@ -102,6 +103,7 @@ class Interpreter {
   const scenario::Scenario& scenario_;
   Origin origin_;
   RunContext context_;
+  FrozenVoters frozen_voters_;
   ResourceSampler resources_;
   std::optional<PolledRoles> polled_roles_;  // of servers
   raft::Time started_at_{};

@@ -31,16 +31,16 @@ RunContext::RunContext(const scenario::Scenario& scenario)
   if (scenario.workload) {
     workload_.emplace(*scenario.workload, scenario.cluster.nodes,
                       seed_of(Stream::clients, scenario.seed),
-                      scenario::offers(scenario, "sessions"), scenario::numbers_attempts(scenario),
-                      scenario::has_clerks(scenario));
+                      scenario::offers(scenario, scenario::can::kSessions),
+                      scenario::numbers_attempts(scenario), scenario::has_clerks(scenario));
   }
-  if (!scenario::offers(scenario, "causes")) probe_.emplace(*this);
-  if (watch_ && watch_->wire) wire_.emplace(scenario::offers(scenario, "terms"));
+  if (!scenario::offers(scenario, scenario::can::kCauses)) probe_.emplace(*this);
+  if (watch_ && watch_->wire) wire_.emplace(scenario::offers(scenario, scenario::can::kTerms));
   if (scenario.tests) tests_.emplace(*this, *scenario.tests, scenario.seed);
   if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
   const bool checks_agreement =
       scenario.checks.empty() || std::ranges::count(scenario.checks, "state_machine_safety") > 0;
-  if (checks_agreement && scenario::offers(scenario, "replicas"))
+  if (checks_agreement && scenario::offers(scenario, scenario::can::kReplicas))
     sampler_.emplace(scenario.cluster.settings.raft.election_timeout_max);
   if (!scenario::knows_leader(scenario)) {
     if (scenario.cluster.nodes > 1)
@@ -105,23 +105,17 @@ void RunContext::append(ClientOutput out) {
       continue;
     }
     if (refuse_for_absent_node(request)) continue;
-    if (wire_) presume_acceptance(request);
+    if (wire_) note_write(request);
     out_.actions.push_back(
         SendToNode{request.to, std::move(request.request), request.through_proxy});
   }
 }
 
-// A server does not say when it has appended a command, but a leader does so at once.
-void RunContext::presume_acceptance(const Request& request) {
-  if (request.request.operation.kind != node::OpKind::put ||
-      (workload_ && workload_->has_client(request.request.client)))
-    return;
-  std::optional<node::Accepted> accepted = wire_.value().on_write(request.to, request.request);
-  if (!accepted) return;
-  submissions_.on_accepted(*accepted);
-  if (const Clerk* clerk = clerks_.find(accepted->client))
-    accepted->request = clerk->client.request();
-  clerks_.on_accepted(*accepted);
+// A server does not say when it has appended a command, so the wire must show it.
+void RunContext::note_write(const Request& request) {
+  const bool is_of_workload = workload_ && workload_->has_client(request.request.client);
+  if (request.request.operation.kind == node::OpKind::put && !is_of_workload)
+    wire_.value().on_write(request.to, request.request);
 }
 
 // A clerk without sessions waits long for an answer, and cannot tell a lost write from a slow one.
@@ -176,7 +170,8 @@ void RunContext::kill(raft::NodeId node, std::optional<raft::Duration> restart_a
 
 // If the nodes report no entries, the next put of a key would hide that its last write is lost.
 void RunContext::look_for_lost_writes() {
-  if (workload_ && !scenario::offers(scenario_, "applied")) workload_->read_before_next_puts();
+  if (workload_ && !scenario::offers(scenario_, scenario::can::kApplied))
+    workload_->read_before_next_puts();
 }
 
 void RunContext::order_disk(raft::NodeId node, const node::DiskOrder& order, bool may_not_match) {

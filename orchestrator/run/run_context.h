@@ -192,7 +192,7 @@ class RunContext {
  private:
   void append(ClientOutput out);
   bool refuse_for_absent_node(const Request& request);
-  void presume_acceptance(const Request& request);
+  void note_write(const Request& request);
   void look_for_lost_writes();
   const scenario::NodeSettings* settings_for_start(raft::NodeId node);
   void sample_replicas();

@@ -16,8 +16,8 @@ constexpr int kRoundsPerPeriod = 4;  // once a probe has failed
 
 // The checks would take a probe in a log that they see for an entry that nobody asked for.
 bool can_be_probed(const scenario::Scenario& scenario) {
-  return scenario::offers(scenario, "requests") && !scenario::offers(scenario, "applied") &&
-         !scenario::has_clerks(scenario) &&
+  return scenario::offers(scenario, scenario::can::kRequests) &&
+         !scenario::offers(scenario, scenario::can::kApplied) && !scenario::has_clerks(scenario) &&
          (scenario.checks.empty() || std::ranges::count(scenario.checks, "liveness") > 0);
 }
 
@@ -39,7 +39,7 @@ node::Operation probe_like(node::OpKind kind, bool reads, raft::NodeId node, std
 
 ServiceProbe::ServiceProbe(RunContext& run)
     : run_(run),
-      can_read_(scenario::offers(run.scenario(), "read")),
+      can_read_(scenario::offers(run.scenario(), scenario::can::kRead)),
       can_probe_(can_be_probed(run.scenario())),
       period_(scenario::promises_of(run.scenario())
                   .service_grace(run.scenario().cluster.settings.raft.election_timeout_max) /

@@ -22,6 +22,8 @@ void clerk_fields(Form& f, OperationStep& step) {
   f.optional("may_fail", as_criterion(flag(step.may_fail)));
   f.check(step.wait || step.times == 1, {"times"},
           "a clerk has one open operation: 'times' needs 'wait: true'");
+  f.check(step.wait || !step.past_snapshot, {"wait"},
+          "a clerk has one open operation: 'past_snapshot' needs 'wait: true'");
   const bool expects = step.swapped || (step.kind == node::OpKind::get && step.value);
   f.check(step.wait || !expects, {"wait"},
           "the step cannot judge a result that it does not wait for: use the condition 'operation' "
@@ -42,6 +44,8 @@ void operation_fields(Form& f, OperationStep& step) {
           inside.optional("value_size", nonzero_number(step.value_bytes, 1, node::kMaxValue));
           inside.check(!step.value || step.value_bytes == 0, {"value_size"},
                        "a put has either 'value' or 'value_size'");
+          if (step.past_snapshot || !inside.writing())
+            inside.optional("past_snapshot", as_criterion(flag(step.past_snapshot)));
         }
         inside.shared("clerks", [&step](Form& common) { clerk_fields(common, step); });
       })));

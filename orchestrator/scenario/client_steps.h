@@ -27,7 +27,8 @@ struct OperationStep {
   unsigned times = 1;
   Duration timeout{10'000'000};  // then the clerk gives up
   bool may_fail = false;
-  unsigned value_bytes = 0;  // put: a unique value is padded to this size
+  unsigned value_bytes = 0;    // put: a unique value is padded to this size
+  bool past_snapshot = false;  // put: repeat it until the nodes have compacted all earlier entries
   friend bool operator==(const OperationStep&, const OperationStep&) = default;
 };
 

@@ -301,9 +301,13 @@ void Reading::fail(Position at, std::string message) {
 }
 
 void Reading::fail_for_kind(Position at, std::string_view what, const NodeKind& kind,
-                            std::string_view lack) {
-  fail(at, fmt::format("{} does not apply: the kind {} {}", what, kind.name, lack));
+                            std::string_view lack, std::string_view key) {
+  if (!kind.speaks.is_binary()) key = {};
+  const std::string remedy =
+      key.empty() ? "" : fmt::format("; it takes {} in the kind's file", key);
+  fail(at, fmt::format("{} does not apply: the kind {} {}{}", what, kind.name, lack, remedy));
   errors.back().is_about_kind = true;
+  errors.back().key = key;
 }
 
 void Reading::refuse(const YamlNode& node, std::string_view expected, std::string_view hint) {

@@ -57,7 +57,7 @@ struct Reading {
   void fail(Position at, std::string message);
   // Reports "'append' does not apply: the kind etcd has no append".
   void fail_for_kind(Position at, std::string_view what, const NodeKind& kind,
-                     std::string_view lack);
+                     std::string_view lack, std::string_view key = {});
   // Reports "expected a duration, found 'soon'", followed by the hint.
   void refuse(const YamlNode& node, std::string_view expected, std::string_view hint = {});
 };

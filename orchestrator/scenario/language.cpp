@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/policy/points.h"
 #include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/start_date.h"
@@ -170,9 +171,15 @@ Value check_name(std::string& field) {
 Value needed_setting(std::string& field) {
   static const std::vector<std::string> kSettings = kind_settings();
   std::vector<std::string_view> words(kSettings.begin(), kSettings.end());
-  words.insert(words.end(), {"accepted", "speed", "many_voters", "time_scale", "first_election",
-                             "reordering", "figure2", "squall_files", "beyond_raft"});
+  std::ranges::copy(needs_beyond_settings(), std::back_inserter(words));
   return word(field, words);
+}
+
+Value point_id(std::string& field) {
+  std::vector<std::string_view> ids;
+  for (const checks::Situation& situation : checks::all_situations())
+    ids.push_back(situation.id);
+  return word(field, ids);
 }
 
 // `all`, which leaves the list empty, or a list of names.
@@ -218,6 +225,7 @@ Value scenario_value(Scenario& s) {
     f.optional("tags", list<std::string>(s.tags, "texts",
                                          [](std::string& tag) { return text(tag, kLongestName); }));
     f.optional("needs", as_criterion(list<std::string>(s.needs, "settings", needed_setting)));
+    f.optional("points", as_criterion(list<std::string>(s.points, "coverage points", point_id)));
     f.optional("include", expanded("a path", R"({"type": "string"})"));
     f.optional("variables", expanded("a map from names to values", R"({"type": "object"})"));
     f.optional("seed", as_criterion(number(s.seed, 0, std::numeric_limits<std::uint64_t>::max())));

@@ -93,7 +93,8 @@ bool ForEachStep::operator==(const ForEachStep&) const = default;
 bool operator==(const Step& a, const Step& b) {
   return a.action == b.action && a.name == b.name && a.when == b.when && a.chance == b.chance &&
          a.only_if == b.only_if && a.unless == b.unless && a.weight == b.weight &&
-         a.random_offset == b.random_offset && a.is_premise == b.is_premise;
+         a.random_offset == b.random_offset && a.is_premise == b.is_premise &&
+         a.skips_if_unmet == b.skips_if_unmet && a.if_supported == b.if_supported;
 }
 
 const std::vector<Step>* inner_steps(const Step& step) {

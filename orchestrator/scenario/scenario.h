@@ -340,6 +340,9 @@ struct Step {
   std::optional<unsigned> random_offset{};
   // The step only sets up the situation that the scenario tests, so its failure accuses nobody.
   bool is_premise = false;
+  // A premise that some correct servers can never meet. A suite then skips the scenario.
+  bool skips_if_unmet = false;
+  bool if_supported = false;  // a kind that lacks what the step needs leaves the step out
 };
 // Ignores the line.
 bool operator==(const Step& a, const Step& b);
@@ -373,6 +376,7 @@ struct Scenario {
   std::vector<std::string> tags{};
   // Settings that the kinds must understand, not only ignore, or `time_scale`.
   std::vector<std::string> needs{};
+  std::vector<std::string> points{};  // that a pass must reach, see policy/points.h
   std::uint64_t seed = 1;
   ClusterSpec cluster{};
   std::optional<WorkloadSpec> workload{};

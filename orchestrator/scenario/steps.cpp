@@ -293,6 +293,15 @@ std::vector<Alternative> step_actions(Step& step) {
   return all;
 }
 
+// Removes the errors from this one on that name something that the kind lacks.
+bool forgive_kind(Errors& errors, std::ptrdiff_t first) {
+  const auto forgiven =
+      std::ranges::remove_if(errors.begin() + first, errors.end(), &Error::is_about_kind);
+  const bool has_any = !forgiven.empty();
+  errors.erase(forgiven.begin(), forgiven.end());
+  return has_any;
+}
+
 }  // namespace
 
 Value condition_value(const std::string& name, Condition& field) {
@@ -326,6 +335,12 @@ Value step_value(Step& step) {
                  return condition_value("unless", c);
                })));
     if (step.is_premise || !f.writing()) f.optional("premise", as_criterion(flag(step.is_premise)));
+    if (step.skips_if_unmet || !f.writing())
+      f.optional("skip_if_unmet", as_criterion(flag(step.skips_if_unmet)));
+    f.check(step.is_premise || !step.skips_if_unmet, {"skip_if_unmet"},
+            "'skip_if_unmet' needs 'premise: true'");
+    if (step.if_supported || !f.writing())
+      f.optional("if_supported", as_criterion(flag(step.if_supported)));
     f.optional("when", maybe<WaitForStep>(step.when, when_value));
     f.one_key_of("step actions", step_actions(step));
   });
@@ -337,7 +352,12 @@ Value steps_value(std::vector<Step>& field) {
   return list<Step>(field, "steps", [](Step& step) {
     Value value = step_value(step);
     value.read = [&step, read = value.read](const YamlNode& node, Reading& reading) {
+      const auto earlier_errors = std::ssize(reading.errors);
       read(node, reading);
+      if (step.if_supported && forgive_kind(reading.errors, earlier_errors))
+        step = {.action = SleepStep{},
+                .name = "left out, because the kind does not support it",
+                .line = step.line};
       if (step.weight)
         reading.fail(node.find("weight")->key_at, "only the steps of 'choose' have a weight");
     };

@@ -12,9 +12,7 @@ namespace {
 // A kind that ignores `election_timeout` has its own, whatever the scenario assumes. The scenario
 // is stretched until the two agree.
 unsigned factor_for(const Scenario& scenario, unsigned time_scale) {
-  const auto takes_timeout = [](const NodeKind* kind) {
-    return understands(*kind, "election_timeout");
-  };
+  const auto takes_timeout = [](const NodeKind* kind) { return has(*kind, can::kElectionTimeout); };
   if (time_scale == 1 || std::ranges::all_of(kinds_of(scenario), takes_timeout)) return time_scale;
   const Duration assumed = scenario.cluster.settings.raft.election_timeout_max;
   const Duration real = kUsualElectionTimeout * time_scale;
@@ -38,7 +36,7 @@ void divide_bandwidths(std::vector<Step>& steps, unsigned factor) {
 std::vector<const NodeKind*> kinds_of_unknown_time_scale(const Scenario& scenario) {
   std::vector<const NodeKind*> kinds = kinds_of(scenario);
   std::erase_if(kinds, [&](const NodeKind* kind) {
-    return scenario.scaled_by || kind->time_scale || understands(*kind, "election_timeout");
+    return scenario.scaled_by || kind->time_scale || has(*kind, can::kElectionTimeout);
   });
   return kinds;
 }

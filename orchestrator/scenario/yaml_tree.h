@@ -28,6 +28,7 @@ struct Error {
   Position at;
   std::string message;         // one line
   bool is_about_kind = false;  // the file is valid, but needs something that its kind lacks
+  std::string key{};           // of a server's file, which would provide that
 
   std::string text() const;  // "scenarios/x.yaml:7:5: message"
   friend bool operator<(const Error& a, const Error& b) {

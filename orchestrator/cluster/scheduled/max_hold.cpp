@@ -33,7 +33,7 @@ raft::Duration max_hold_in(const scenario::Scenario& scenario, raft::Duration el
   // A time scale may come from a slow recovery, and says nothing about the server's shortest timer.
   const bool takes_timeout = std::ranges::all_of(
       scenario::kinds_of(scenario),
-      [](const auto* kind) { return scenario::understands(*kind, "election_timeout"); });
+      [](const auto* kind) { return scenario::has(*kind, scenario::can::kElectionTimeout); });
   raft::Duration max = takes_timeout ? election_timeout / 2 : scenario::kUsualElectionTimeout / 4;
   for (const scenario::Step* step : scenario::all_steps(scenario.steps))
     max = std::min(max, max_hold_for(*step));

@@ -62,7 +62,7 @@ int verify_repetition(const scenario::NodeKind& kind, unsigned nodes, Page& page
   auto twice = std::get<scenario::Scenario>(scenario::read_scenario(kTwinScenario, "twice"));
   twice.cluster.settings.kind = kind;
   twice.cluster.nodes = nodes;
-  if (!scenario::offers(twice, "read")) twice.workload.reset();
+  if (!scenario::offers(twice, scenario::can::kRead)) twice.workload.reset();
   if (scenario::is_scheduled(kind)) {
     std::get<scenario::RepeatStep>(twice.steps.front().action).times = 1;
     twice = scenario::fitted_to_time_scale(twice, kind.time_scale.value_or(1));

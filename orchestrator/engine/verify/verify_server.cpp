@@ -157,7 +157,7 @@ std::vector<VerifyStep> steps_without_driver() {
 }
 
 bool can_read(const scenario::NodeKind& kind) {
-  return std::ranges::count(kind.operations, "read") > 0;
+  return has(kind, scenario::can::kRead);
 }
 
 std::string_view client_advice_for(const VerifyStep& step) {

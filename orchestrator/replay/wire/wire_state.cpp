@@ -4,38 +4,8 @@
 #include "raft/assert.h"
 
 namespace replay::wire {
-namespace {
 
 using node::WireType;
-
-void raise_to(std::uint64_t& bound, std::uint64_t value) {
-  bound = std::max(bound, value);
-}
-
-// Null if the term is so old that it may have been forgotten.
-Candidacy* candidacy_in(Server& server, const Step& step) {
-  constexpr std::size_t kKeptTerms = 16;
-  auto& all = server.candidacies;
-  const std::uint64_t term = step.message.term;
-  if (all.size() == kKeptTerms && term < all.begin()->first) return nullptr;
-  const auto [found, is_new] = all.try_emplace(term);
-  if (is_new) {
-    found->second.votes = {step.event.node};
-    found->second.may_inherit = server.may_be_committed;
-    if (server.newest_leader_term < term) found->second.committed_before = server.commit_index;
-  }
-  if (all.size() > kKeptTerms) all.erase(all.begin());
-  return &found->second;
-}
-
-void note_leader(Server& server, const node::WireMessage& message) {
-  raise_to(server.newest_leader_term, message.term);
-  const auto committed = message.is_append() ? message.commit_index : message.log_index;
-  raise_to(server.commit_index, committed.value_or(0));
-  raise_to(server.may_be_committed, server.commit_index);
-}
-
-}  // namespace
 
 void WireState::on_fault(const evidence::FaultEvent& event) {
   if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
@@ -69,9 +39,9 @@ void WireState::on_node(const evidence::NodeEvent& event) {
   group.membership.on_message(sender, message);
   note_voter_ids(group, sender, message);
   Server& member = message.group.empty() ? server : member_of(group, event.node, server);
-  Step& step = step_.emplace(Step{event, *wire, message, group, member});
-  wire->is_sent ? on_sent(group, member, step) : on_received(group, member, step);
-  if (message.replicates()) note_leader(member, message);
+  step_.emplace(Step{member.on_message(event.node, *wire, event.where), event, *wire, message,
+                     group, member});
+  note_in_cluster(group, *step_);
 }
 
 Cluster& WireState::group_of(raft::Time founded, const node::WireMessage& message) {
@@ -135,6 +105,11 @@ void WireState::on_started(const evidence::NodeEvent& event, const evidence::Sta
   if (const Incidents::Fault* recovery = incidents_.recovery_before(event.at))
     cluster_of_[event.node] = recovery->from;
   Server& server = clusters_[cluster_of_[event.node]].servers[event.node];
+  server.on_restart();
+  for (auto& [key, group] : groups_) {
+    if (group.servers.contains(event.node)) group.servers.at(event.node).on_restart();
+  }
+  if (started.wiped) server.shown = {};
   if (server.memory == 0) server.sees_syncs = true;
   if (server.memory == 0 || started.wiped ||
       disks_.reason_to_stop(event.node, node::DiskExcuse::damage, event.at))
@@ -162,59 +137,26 @@ void WireState::on_totals(Server& server, const evidence::WireTotals& totals) {
   note_problem("could not decode a connection: " + totals.problem);
 }
 
-void WireState::on_sent(Cluster& cluster, Server& server, Step& step) const {
+void WireState::note_in_cluster(Cluster& cluster, const Step& step) const {
   const node::WireMessage& message = step.message;
-  const bool asks = message.type == WireType::request_vote;
-  const bool leads = message.replicates() ||
-                     (message.type == WireType::read_index_reply && message.success != false);
-  Candidacy* const own = asks || leads ? candidacy_in(server, step) : nullptr;
-  if (own == nullptr) return;
-  if (asks) {
-    own->last_entry = position_in(message);
+  const bool is_of_own_term = step.server.candidacies.contains(message.term);
+  if (!step.wire.is_sent) {
+    cluster.has_votes = cluster.has_votes || (is_of_own_term && message.grants_vote());
+    cluster.has_acknowledgements =
+        cluster.has_acknowledgements || (is_of_own_term && message.acknowledges());
+    return;
+  }
+  if (is_of_own_term && message.type == WireType::request_vote) {
     cluster.founding_index =
         std::min(cluster.founding_index, message.log_index.value_or(UINT64_MAX));
   }
-  // A thread of a deposed leader may still send in the old term, from the log of the new one.
-  if (asks || message.term < server.newest_leader_term) return;
-  step.leading = own;
-  step.takes_office = !std::exchange(own->leads, true);
-  step.commit_before = own->commit_index;
-  if (step.takes_office && own->last_entry) {
-    own->log.add(*own->last_entry);
-    own->log.add(Position{message.term, own->last_entry->index + 1});
-  }
-  if (message.replicates()) own->log.add(message);
-  raise_to(own->commit_index, message.commit_index.value_or(0));
-  cluster.membership.on_committed(own->log, own->commit_index);
+  if (step.leading == nullptr) return;
+  cluster.membership.on_committed(step.leading->log, step.leading->commit_index);
   // A sole voter commits changes without a message, and may then compact them.
   if (message.type == WireType::install_snapshot && message.voters.empty() &&
       message.voter_ids.empty() &&
       share_of({step.event.node}, configurations(step)) == Share::majority)
     cluster.membership.on_unseen_changes(position_in(message).value_or(Position{}));
-}
-
-void WireState::on_received(Cluster& cluster, Server& server, const Step& step) {
-  const node::WireMessage& message = step.message;
-  if (message.type == WireType::read_index_reply)
-    raise_to(server.may_be_committed, message.log_index.value_or(0));
-  // A leader may be deposed before it announces what a reply has let it commit.
-  if (message.acknowledges()) raise_to(server.may_be_committed, *message.log_index);
-  const auto found = server.candidacies.find(message.term);
-  if (found == server.candidacies.end()) return;
-  Candidacy& own = found->second;
-  if (message.type == WireType::request_vote_reply && message.success != false)
-    own.votes.insert(step.wire.peer);
-  cluster.has_votes = cluster.has_votes || message.grants_vote();
-  if (!message.answers_leader()) return;
-  Candidacy::Follower& follower = own.followers[step.wire.peer];
-  follower.answered = step.event.where;
-  if (message.type != WireType::heartbeat_reply && message.success != false &&
-      (!message.success || !message.log_index))
-    own.lacks_match_index = true;
-  if (!message.acknowledges() || *message.log_index <= follower.match_index) return;
-  follower.match_index = *message.log_index;
-  follower.acknowledged = step.event.where;
-  cluster.has_acknowledgements = true;
 }
 
 Configurations WireState::configurations(const Step& step) const {

@@ -36,40 +36,9 @@
 #include "orchestrator/replay/incidents.h"
 #include "orchestrator/replay/wire/membership.h"
 #include "orchestrator/replay/wire/milestones.h"
+#include "orchestrator/replay/wire/server.h"
 
 namespace replay::wire {
-
-// One term of a server as its candidate or leader.
-struct Candidacy {
-  struct Follower {
-    std::uint64_t match_index = 0;
-    evidence::Where acknowledged{};  // the line of that
-    evidence::Where answered{};      // the line of its last reply
-  };
-
-  std::optional<Position> last_entry;  // of its RequestVote
-  NodeSet votes;                       // its own too
-  std::map<raft::NodeId, Follower> followers;
-  bool lacks_match_index = false;  // in a reply
-  bool leads = false;
-  KnownLog log;
-  std::uint64_t commit_index = 0;      // the highest that it has announced
-  std::uint64_t committed_before = 0;  // earlier leaders have committed at least so much
-  std::uint64_t may_inherit = 0;       // it may have begun with a commit index up to this
-};
-
-struct Server {
-  std::map<std::uint64_t, Candidacy> candidacies;  // the latest ones, by term
-  std::uint64_t newest_leader_term = 0;            // of which it has a message, or has sent one
-  std::uint64_t commit_index = 0;                  // the highest in these messages
-  std::uint64_t may_be_committed = 0;              // for all that it can know
-  std::uint64_t syncs = 0;
-  bool sees_syncs = false;
-  bool is_blind = false;  // bytes that were not decoded may have told it anything
-  // Unique in the run. It changes when a fault may have made the server forget its promises.
-  std::uint64_t memory = 0;
-  std::uint64_t memory_of_node = 0;  // at its last message in a named group
-};
 
 // A recovery founds a new cluster, whose terms and indexes have nothing to do with the old ones. So
 // does each group.
@@ -85,16 +54,12 @@ struct Cluster {
 };
 
 // A message, with the state after it.
-struct Step {
+struct Step : Server::Effect {
   const evidence::NodeEvent& event;
   const evidence::OnWire& wire;
   const node::WireMessage& message;
   const Cluster& cluster;
   const Server& server;
-  // Set if the server has sent the message as the leader of its term, and knows of no later one.
-  const Candidacy* leading = nullptr;
-  bool takes_office = false;  // it is the first such message
-  std::uint64_t commit_before = 0;
 };
 
 struct Totals {
@@ -129,6 +94,7 @@ class WireState {
   // Where the server's calls have the fields of each type of message. Empty for other decoders.
   const auto& mapping() const { return mapping_; }
   const Milestones& milestones() const { return milestones_; }
+  const NodeSet& first_voters() const { return first_voters_; }
   const Totals& totals() const { return totals_; }
 
  private:
@@ -138,8 +104,7 @@ class WireState {
   void note_voter_ids(Cluster& cluster, raft::NodeId sender, const node::WireMessage& message);
   void look_for_end_of_forming(raft::NodeId sender, raft::Time at);
   void on_totals(Server& server, const evidence::WireTotals& totals);
-  void on_sent(Cluster& cluster, Server& server, Step& step) const;
-  static void on_received(Cluster& cluster, Server& server, const Step& step);
+  void note_in_cluster(Cluster& cluster, const Step& step) const;
   void forget_promises(Server& server);
   void note_problem(std::string problem);
 

@@ -39,7 +39,7 @@ std::string members_not_following(raft::NodeId leader, const Facts& facts) {
 std::string leadership_text(const node::Status& status, const Facts& facts) {
   const RunContext* run = facts.bound.run;
   const bool is_polled =
-      run != nullptr && !run->wire() && scenario::offers(run->scenario(), "leader");
+      run != nullptr && !run->wire() && scenario::offers(run->scenario(), scenario::can::kLeader);
   if (is_polled || status.term == raft::Term{}) return node::node_name(status.node) + " leads";
   return fmt::format("{} leads term {}", node::node_name(status.node), status.term.value);
 }

@@ -54,7 +54,8 @@ proxy::Match match_of(const scenario::LinkSelector& link,
 
 void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration) {
   heal(fault.id);
-  if (run_.wire() && fault.machine && std::holds_alternative<node::FreezeTimers>(*fault.machine)) {
+  const bool freezes = fault.machine && std::holds_alternative<node::FreezeTimers>(*fault.machine);
+  if (run_.wire() && freezes) {
     // A server does all its work by its clock, so that cannot stand still.
     fault.fault = node::SetClock::kName;
     fault.machine = node::SetClock{squall::Rate{100'000}};
@@ -65,8 +66,10 @@ void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Durat
     isolated = fault.targets;
   }
   if (fault.rule || fault.machine) {
-    active_[fault.id] = {
-        .of_network = fault.rule.has_value(), .duration = duration, .fault = fault};
+    active_[fault.id] = {.of_network = fault.rule.has_value(),
+                         .duration = duration,
+                         .fault = fault,
+                         .freezes = freezes};
   }
   if (fault.rule) return add_rule(std::move(fault), std::move(isolated));
   Change change{fault.id, fault, {}};
@@ -171,6 +174,12 @@ void Faults::abandon() {
       update_machine(node, nobody_waits);
   }
   changes_.clear();
+}
+
+bool Faults::freezes(raft::NodeId node) const {
+  return std::ranges::any_of(active_, [node](const auto& active) {
+    return active.second.freezes && contains(active.second.fault.targets, node);
+  });
 }
 
 bool Faults::loses_everything() const {

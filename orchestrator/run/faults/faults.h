@@ -57,6 +57,7 @@ class Faults {
   bool lacks_process(raft::NodeId node) const;
   bool is_starting_process(raft::NodeId node) const;
   bool is_active(const std::string& id) const { return active_.contains(id); }
+  bool freezes(raft::NodeId node) const;  // its timers
   // A fault drops every message on every link.
   bool loses_everything() const;
   // A fault may affect messages between the two nodes.
@@ -88,6 +89,7 @@ class Faults {
     std::function<void(RunContext&)> change{};
     FaultStarted fault{};  // its current phase
     Nodes isolated{};      // by a partition
+    bool freezes = false;
   };
   struct Confirmation {
     std::uint64_t id = 0;  // 0: only the exit of `node` confirms

@@ -49,7 +49,7 @@ bool is_about_leaders(const scenario::FaultStep& step) {
 void spare_clients(proxy::Match& match, const RunContext& context) {
   const scenario::Scenario& scenario = context.scenario();
   if (!scenario.workload || !scenario.workload->through_proxy ||
-      scenario::offers(scenario, "sessions"))
+      scenario::offers(scenario, scenario::can::kSessions))
     return;
   for (std::vector<proxy::Address>* end : {&match.src, &match.dst}) {
     if (!end->empty()) continue;

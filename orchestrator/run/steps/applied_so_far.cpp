@@ -12,7 +12,7 @@
 namespace run {
 
 std::string applied_so_far(RunContext& context) {
-  if (!scenario::offers(context.scenario(), "applied")) return {};
+  if (!scenario::offers(context.scenario(), scenario::can::kApplied)) return {};
   const ClusterView& view = context.view();
   std::map<raft::Index, std::vector<raft::NodeId>, std::greater<>> by_index;
   std::vector<raft::NodeId> absent;

@@ -12,10 +12,10 @@ Caller::Caller(const char* name, const RunContext& context)
                    context.scenario().workload.value_or(scenario::WorkloadSpec{}).request_timeout,
                .give_up_after = context.finish_timeout(),
                .seed = context.scenario().seed,
-               .sessions = scenario::offers(context.scenario(), "sessions"),
+               .sessions = scenario::offers(context.scenario(), scenario::can::kSessions),
                .numbers_attempts = scenario::numbers_attempts(context.scenario()),
                .has_clerk = scenario::has_clerks(context.scenario())}),
-      sessions_(scenario::offers(context.scenario(), "sessions")) {}
+      sessions_(scenario::offers(context.scenario(), scenario::can::kSessions)) {}
 
 template <class Act>
 void Caller::act(RunContext& context, const Act& action) {

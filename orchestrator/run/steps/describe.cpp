@@ -289,7 +289,8 @@ std::string describe(const node::MachineFault& fault) {
 }
 
 bool hides_reason(node::ClientError error, const scenario::Scenario& scenario) {
-  return error == node::ClientError::not_leader && !scenario::offers(scenario, "store");
+  return error == node::ClientError::not_leader &&
+         !scenario::offers(scenario, scenario::can::kStore);
 }
 
 std::string describe(const scenario::OperationStep& step, const Vocabulary& v) {
@@ -317,6 +318,7 @@ std::string describe(const scenario::OperationStep& step, const Vocabulary& v) {
       break;
   }
   if (step.at) text += " at " + v.nodes(*step.at);
+  if (step.past_snapshot) return text + ", until the logs are compacted";
   return step.times > 1 ? fmt::format("{}, {} times", text, step.times) : text;
 }
 

@@ -78,8 +78,7 @@ class ServerElection final : public RunningStep {
   // It breaks no connection. Without a fault, it moves no entry that would not have moved anyway.
   bool may_transfer(const RunContext& context) const {
     const std::optional<raft::NodeId> leader = context.view().leader();
-    const auto& serves = scenario::kind_of(context.scenario().cluster.settings).serves;
-    return leader && std::ranges::count(serves, "transfer") > 0 &&
+    return leader && scenario::offers(context.scenario(), scenario::can::kTransfer) &&
            !context.faults().disturbs(*leader, node_);
   }
 

@@ -91,7 +91,7 @@ class FinalInspection final : public RunningStep {
 
   static bool name_same_members(const std::vector<raft::NodeId>& members,
                                 const RunContext& context) {
-    if (!scenario::offers(context.scenario(), "leader")) return true;
+    if (!scenario::offers(context.scenario(), scenario::can::kLeader)) return true;
     const raft::Configuration& latest = context.view().configuration();
     return std::ranges::all_of(members, [&](raft::NodeId node) {
       const std::optional<node::Status>& status = context.view().at(node).status;

@@ -43,7 +43,7 @@ std::vector<std::string> final_keys(RunContext& context, bool sees_store) {
 
 std::vector<node::Operation> final_reads(RunContext& context, bool sees_store, bool may_be_stale) {
   // A broker has nothing to read, but each of its nodes must still serve.
-  if (!scenario::offers(context.scenario(), "read"))
+  if (!scenario::offers(context.scenario(), scenario::can::kRead))
     return {{node::OpKind::put, "probe", "final", {}}};
   std::vector<node::Operation> reads;
   if (context.workload() != nullptr && context.workload()->usage() != nullptr)
@@ -83,7 +83,7 @@ std::string state_in(const evidence::Operation& answer) {
 
 FinalReads::FinalReads(Caller& reader, RunContext& context)
     : reader_(reader),
-      sees_store_(scenario::offers(context.scenario(), "store")),
+      sees_store_(scenario::offers(context.scenario(), scenario::can::kStore)),
       may_be_stale_(!sees_store_ && scenario::promises_of(context.scenario()).may_lag()),
       reads_(final_reads(context, sees_store_, may_be_stale_)),
       nodes_(sees_store_ || scenario::has_clerks(context.scenario()) ? 1 : context.view().size()) {

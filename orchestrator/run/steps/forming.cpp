@@ -111,7 +111,7 @@ class RunningFormation final : public RunningStep {
     member.ask_at = context.now() + member.patience;
     member.patience *= 2;
     node::Operation operation{node::OpKind::get, kFormingKey, {}, {}};
-    if (!written_at_ || !scenario::offers(context.scenario(), "read"))
+    if (!written_at_ || !scenario::offers(context.scenario(), scenario::can::kRead))
       operation = {node::OpKind::put, kFormingKey, std::to_string(requests_), {}};
     context.send(node, node::ClientRequest{kFormingClient, requests_, std::move(operation), {}});
   }

@@ -11,7 +11,7 @@ bool MemberPatience::is_exhausted(raft::NodeId node, raft::Duration waited, raft
   constexpr int kLimitsPerTransfer = 5;
   // The node first reports its earlier messages. At the limit, those are too old to count.
   if (waited >= limit / 2 && context.view().at(node).ready && reporting_.insert(node).second &&
-      scenario::offers(context.scenario(), "wire")) {
+      scenario::offers(context.scenario(), scenario::can::kWire)) {
     node::Watch watch = watched_by(context.scenario()).value_or(node::Watch{});
     watch.wire = true;
     context.send(node, std::move(watch));

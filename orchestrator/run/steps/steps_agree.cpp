@@ -105,7 +105,8 @@ class RunningAgree final : public RunningStep {
 
   Progress check_submission(RunContext& context) {
     const Submission& submission = context.submissions().at(client_);
-    if (!accepted_ && (submission.accepted || submission.applied_at)) {
+    // On a server, only a leader gets the command.
+    if (!accepted_ && (submission.accepted || submission.applied_at || context.wire())) {
       accepted_ = true;
       attempt_deadline_ = context.now() + context.scaled(kApplyTimeout);
     }
@@ -245,7 +246,7 @@ class RunningStart final : public RunningStep {
         std::erase_if(nodes_, [&](raft::NodeId node) { return would_forward(node, context); }) > 0;
     if (has_follower && step_.accepted == true)
       outcome = impossible(expected(), "it does not lead");
-    // Nothing shows when a leader that is cut off has appended them.
+    // A leader that is cut off may send none of them, so the step cannot wait for that.
     appended_at_ = context.now() + kTimeToAppend + kTimeToAppend / 100 * step_.count;
   }
 
@@ -274,17 +275,21 @@ class RunningStart final : public RunningStep {
     for (std::size_t i = 0; i < clients_.size(); ++i) {
       const Submission& submission = context.submissions().at(clients_[i]);
       const auto index = index_of(submission);
+      const bool is_accepted = was_accepted(submission, context);
       if (i < 3) {
         const std::string answer = index ? fmt::format("accepted it at index {}", index->value)
+                                   : is_accepted ? "has taken it, but sent no entry yet"
                                    : submission.is_answered() ? "refused it"
                                                               : "did not answer";
         outcome->observed +=
             fmt::format("{}{} {}", i == 0 ? "" : ", ", node::node_name(submission.to), answer);
       }
-      if (step_.accepted && (!submission.is_answered() || index.has_value() != *step_.accepted)) {
+      const bool is_answered = is_accepted || submission.is_answered();
+      if (step_.accepted && (!is_answered || is_accepted != *step_.accepted)) {
         outcome->met = false;
         const bool ended = !submission.is_answered() && !answers(submission.to, context);
-        if (ended) outcome->about = Expectation::About::scenario;
+        // A server may refuse clients for a moment after its election.
+        if (ended || context.wire()) outcome->about = Expectation::About::scenario;
       }
       const bool is_first = i % step_.count == 0;
       if (is_first && index && !step_.log_index.empty()) {
@@ -299,12 +304,18 @@ class RunningStart final : public RunningStep {
     std::vector<std::string> accepted;
     for (const std::string& client : clients_) {
       const Submission& submission = context.submissions().at(client);
-      if (!index_of(submission)) continue;
+      if (!was_accepted(submission, context)) continue;
       accepted.push_back(client);
       if (context.view().is_connected(submission.to)) last = {submission.to};
     }
     context.remember(step_.as, last);
     context.mark(step_.as).commands = std::move(accepted);
+  }
+
+  // Only a server that leads gets a command. It says nothing unless it commits or refuses it.
+  static bool was_accepted(const Submission& submission, const RunContext& context) {
+    if (context.wire() == nullptr) return index_of(submission).has_value();
+    return submission.accepted || !submission.error || !node::is_certain(*submission.error);
   }
 
   static std::optional<raft::Index> index_of(const Submission& submission) {

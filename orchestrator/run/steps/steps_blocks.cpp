@@ -81,6 +81,11 @@ class Turn final : public Chain {
 
   Running next(const Ended& last, RunContext& context) override {
     const int number = context.number_of(&step_);
+    if (stage_ == Stage::chance && step_.if_supported &&
+        !scenario::supports(context.scenario(), step_)) {
+      context.record(evidence::Decided{number, "skipped: the kind does not support it"});
+      return nullptr;
+    }
     if (stage_ == Stage::chance) context.begin_draws(step_);
     if (stage_ == Stage::chance && !is_drawn(number, context)) return nullptr;
     if (stage_ == Stage::only_if || stage_ == Stage::unless) {
@@ -146,6 +151,7 @@ class Turn final : public Chain {
     if (!result.met && step_.is_premise && result.about != Expectation::About::safety &&
         !std::exchange(result.is_premise, true)) {
       result.observed += "; the run did not reach this premise";
+      result.is_unsupported = result.is_unsupported || step_.skips_if_unmet;
       result.about = Expectation::About::scenario;
     }
     if (result.met) {

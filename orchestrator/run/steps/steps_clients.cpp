@@ -23,6 +23,14 @@ raft::Duration time_until_copy(raft::Duration timeout, const RunContext& context
                     std::max(kLongestUsual, context.scaled(std::chrono::seconds(1))));
 }
 
+// A server may keep as many entries behind its snapshot as there are between two snapshots.
+std::uint64_t times_of(const scenario::OperationStep& step, const RunContext& context) {
+  constexpr std::uint64_t kMargin = 5;
+  if (!step.past_snapshot) return step.times;
+  return std::max<std::uint64_t>(step.times,
+                                 2 * scenario::snapshot_threshold_of(context.scenario()) + kMargin);
+}
+
 // Without a fault, the clerk stays with the node that has answered last.
 raft::NodeId any_connected(const ClusterView& view) {
   const Nodes connected = view.connected();
@@ -48,7 +56,10 @@ Running without_receiver(const scenario::Target& at) {
 class RunningOperation final : public RunningStep {
  public:
   RunningOperation(const scenario::OperationStep& step, Nodes at, RunContext& context)
-      : step_(step), at_(std::move(at)), clerk_(context.clerks().named(step.client)) {}
+      : step_(step),
+        times_(times_of(step, context)),
+        at_(std::move(at)),
+        clerk_(context.clerks().named(step.client)) {}
 
   bool advance(RunContext& context) override {
     if (!clerk_.client.idle()) {
@@ -56,7 +67,7 @@ class RunningOperation final : public RunningStep {
       outcome = impossible(step_.client + " has no open operation", "an earlier one is open");
       return true;
     }
-    if (invoked_ > 0 && (!is_as_expected() || invoked_ == step_.times)) {
+    if (invoked_ > 0 && (!is_as_expected() || invoked_ == times_)) {
       outcome = StepResult{is_as_expected(), describe(step_), state_of(clerk_, context),
                            Expectation::About::time, !clerk_.succeeded()};
       if (!outcome->met && !clerk_.succeeded() && asks_in_vain(context.view())) {
@@ -130,6 +141,7 @@ class RunningOperation final : public RunningStep {
   }
 
   const scenario::OperationStep& step_;
+  std::uint64_t times_;
   Nodes at_;
   Clerk& clerk_;
   unsigned invoked_ = 0;

@@ -37,7 +37,7 @@ class RunningFinish final : public RunningStep {
   explicit RunningFinish(RunContext& context)
       : probe_("probe", context),
         final_("final", context),
-        sees_entries_(scenario::offers(context.scenario(), "applied")) {
+        sees_entries_(scenario::offers(context.scenario(), scenario::can::kApplied)) {
     const scenario::Finish& finish = context.scenario().finish;
     context.record(Finishing{finish.converge});
     if (context.workload()) context.workload()->pause();
@@ -153,7 +153,7 @@ class RunningFinish final : public RunningStep {
         if (context.workload() && !context.workload()->idle() && context.now() < clients_until_)
           return;
         context.give_up_clients();
-        if (!scenario::offers(context.scenario(), "requests")) {
+        if (!scenario::offers(context.scenario(), scenario::can::kRequests)) {
           inspection_ = begin_quiet_finish(context);
           phase_ = Phase::settling;
           return;
@@ -272,7 +272,7 @@ class RunningFinish final : public RunningStep {
   // A foreign node may stay up after an error of its disk, and refuse writes until an operator
   // restarts it. Returns true if there was such a node.
   static bool restart_after_disk_errors(RunContext& context) {
-    if (scenario::offers(context.scenario(), "store")) return false;
+    if (scenario::offers(context.scenario(), scenario::can::kStore)) return false;
     bool found = false;
     for (const raft::NodeId node : context.view().all()) {
       if (!context.view().is_running(node) || !context.view().at(node).met_disk_error) continue;

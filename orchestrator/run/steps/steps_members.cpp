@@ -299,7 +299,7 @@ class RunningTransfer final : public LeaderRequest {
                       step.may_fail, context),
         step_(step),
         number_(number),
-        knows_terms_(!scenario::offers(context.scenario(), "leader")) {
+        knows_terms_(!scenario::offers(context.scenario(), scenario::can::kLeader)) {
     if (needs_leader(step.to)) require_leader();
   }
 

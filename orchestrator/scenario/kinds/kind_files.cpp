@@ -335,6 +335,21 @@ std::string missing_program(const NodeKind& kind) {
   return {};
 }
 
+void fixed_settings_field(Form& f, NodeKind& k) {
+  FixedSettings& fixed = k.as_server().fixed;
+  f.optional("fixed", map("fixed", [&fixed](Form& inside) {
+               inside.optional("snapshot_threshold",
+                               nonzero_number(fixed.snapshot_threshold, 1,
+                                              FixedSettings::kMaxSnapshotThreshold));
+               inside.optional("pre_vote", flag(fixed.pre_vote));
+             }));
+  for (const auto& [key, is_fixed] : {std::pair("snapshot_threshold", fixed.snapshot_threshold > 0),
+                                      {"pre_vote", fixed.pre_vote}}) {
+    f.check(!is_fixed || !can::lists(k.settings, key), {"fixed"},
+            fmt::format("'{}' is fixed, so 'settings' cannot list it", key));
+  }
+}
+
 }  // namespace
 
 Value one_or_more_texts(NodeKind::Words& field) {
@@ -358,6 +373,7 @@ void kind_fields(Form& f, NodeKind& k) {
   std::vector<std::string_view> settings(keys.begin(), keys.end());
   settings.emplace_back("all");
   f.optional("settings", some_of(k.settings, settings));
+  if (k.speaks.is_binary()) fixed_settings_field(f, k);
   // Nobody who writes a first, minimal kind has squall's own Raft settings in mind.
   if (!k.takes_requests() || k.server().has_client) k.ignores = {"all"};
   f.optional("ignores", some_of(k.ignores, settings));

@@ -13,31 +13,22 @@
 namespace scenario {
 namespace {
 
+using can::lists;
 using squall::FaultNeed;
-
-bool lists(const NodeKind::Words& words, std::string_view one) {
-  return std::any_of(words.begin(), words.end(),
-                     [&](const std::string& w) { return w == one || w == "all"; });
-}
 
 // Something that some kinds lack, and the words of steps and workloads that need it. A word is a
 // key, "key.key" for a key inside another, "key=value", or "=value" under any key.
 struct KindNeed {
-  bool (*met)(const NodeKind&);
-  std::string_view lack;  // completes "the kind libraft ..."
+  Capability capability;
   std::vector<std::string_view> words;
   bool guess_suffices = false;           // where the word aims a fault
   std::optional<FaultNeed> of_faults{};  // the faults whose traits state this need it, too
-  std::string_view key{};                // of a server's file, which would meet the need
 };
 
-constexpr std::string_view kWireKey = "`wire`";
-constexpr std::string_view kClockKeys = "`wire` and `promises: {clocks: [rate]}`";
-
 // From 2025 on the lab's service has a conditional put in place of the append, and so have its
-// tests.
+// tests. Many a server has only that, too.
 bool swaps_for_appends(const NodeKind& kind) {
-  return kind.has_clerks() && !lists(kind.operations, "append") && lists(kind.operations, "cas");
+  return (kind.has_clerks() || kind.has_wire()) && !has(kind, can::kAppend) && has(kind, can::kCas);
 }
 
 void replace_appends_by_swaps(WorkloadSpec& workload) {
@@ -60,204 +51,140 @@ bool can_repeat_first_start(const NodeKind& kind) {
 }
 
 const std::vector<KindNeed>& kind_needs() {
+  using namespace can;
+  constexpr std::string_view kNoRoles = "reports no roles";
+  constexpr std::string_view kNoLabels = "does not label its messages";
+  constexpr std::string_view kOwnIndexes = "numbers its entries in its own way";
+  constexpr std::string_view kOwnClock = "is a program with its own clock";
+  constexpr std::string_view kUnseen = "is a server, whose terms and messages squall does not see";
   static const std::vector<KindNeed> all = {
-      {[](const NodeKind& k) { return k.takes_requests(); },
-       "has no driver",
+      {kRequests,
        {"get", "put", "cas", "append", "acknowledged", "operation", "availability_gap",
         "throughput", "thresholds.latency"}},
-      {can_show_roles, "reports no roles", {"=leader", "=follower", "=followers"}, true},
-      {can_show_roles,
-       "reports no roles",
+      {{can_show_roles, kNoRoles, "`wire`, or `evidence: [leader]`"},
+       {"=leader", "=follower", "=followers"},
+       true},
+      {{can_show_roles, kNoRoles, "`wire`, or `evidence: [leader]`"},
        {"=old_leader", "shape=primaries", "leader", "terms", "role", "term_changed",
-        "term_unchanged", "election_duration", "transfer"},
-       false,
-       {},
-       "`wire`, or `evidence: [leader]`"},
-      {can_repeat_first_start,
-       "forms its cluster by commands that run only once",
+        "term_unchanged", "election_duration", "transfer"}},
+      {{can_repeat_first_start, "forms its cluster by commands that run only once"},
        {"while_starting"}},
-      {[](const NodeKind& k) { return k.persists; },
-       "persists nothing",
-       {},
-       false,
-       FaultNeed::persistence},
-      {[](const NodeKind& k) {
-         return lists(k.evidence, "applied") || (k.has_wire() && k.takes_requests());
-       },
-       "reports no applied entries",
+      {{[](Kind k) { return k.persists; }, "persists nothing"}, {}, false, FaultNeed::persistence},
+      {{[](Kind k) { return has(k, kApplied) || (k.has_wire() && k.takes_requests()); },
+        kApplied.lack, "`wire`, and `client` or `driver`"},
        {"agree", "start", "submit", "applied", "applied_index", "commit_index", "only_if.accepted",
-        "unless.accepted"},
-       false,
-       {},
-       "`wire`, and `client` or `driver`"},
-      {[](const NodeKind& k) { return lists(k.evidence, "applied"); },
-       "reports no applied entries",
+        "unless.accepted"}},
+      {kApplied,
        {"converged", "is=accepted", "expect.accepted", "wait_for.accepted", "when.accepted",
         "until.accepted"}},
-      {[](const NodeKind& k) { return !k.has_clerks(); },
-       "has clerks of its own, which choose the node and retry",
+      {{[](Kind k) { return !k.has_clerks(); },
+        "has clerks of its own, which choose the node and retry"},
        {"agree", "start", "submit", "is=accepted", "retry=false", "session=false", "reads_from=any",
         "log_index"}},
-      {[](const NodeKind& k) { return k.has_store() || k.has_wire(); },
-       "keeps its log and its store to itself",
-       {"entry", "vote", "last_index", "last_term"},
-       false,
-       {},
-       kWireKey},
-      {[](const NodeKind& k) { return k.has_store(); },
-       "keeps its log and its store to itself",
+      {{[](Kind k) { return k.has_store() || k.has_wire(); }, kKeepsLog, kWireKey},
+       {"entry", "vote", "last_index", "last_term"}},
+      {kStore,
        {"log_entries", "state_bytes", "value.key", "errors", "event", "=longest_log",
         "=shortest_log", "=oldest_log"}},
-      {[](const NodeKind& k) { return k.has_store() || lists(k.evidence, "sizes"); },
-       "keeps its log and its store to itself",
+      {{[](Kind k) { return k.has_store() || lists(k.evidence, "sizes"); }, kKeepsLog},
        {"snapshot", "log_bytes", "snapshot_bytes"}},
-      {[](const NodeKind& k) { return k.program().has_disk; },
-       "has no disk of its own",
+      {{[](Kind k) { return k.program().has_disk; }, "has no disk of its own"},
        {},
        false,
        FaultNeed::own_disk},
-      {[](const NodeKind& k) { return lists(k.evidence, "causes"); },
-       "does not report every event",
+      {kCauses,
        {"type=timed_out", "type=vote_denied", "type=append_rejected", "type=progress_changed",
         "type=transfer", "type=refused", "entries"}},
-      {[](const NodeKind& k) { return k.speaks.takes_time || has_timers_in_clock(k); },
-       "is a program with its own clock",
+      {{[](Kind k) { return k.speaks.takes_time || has_timers_in_clock(k); }, kOwnClock,
+        kClockKeys},
        {},
        false,
-       FaultNeed::time_from_squall,
-       kClockKeys},
-      {[](const NodeKind& k) { return k.speaks.takes_time || is_scheduled(k); },
-       "is a program with its own clock",
+       FaultNeed::time_from_squall},
+      {{[](Kind k) { return k.speaks.takes_time || is_scheduled(k); }, kOwnClock},
        {},
        false,
        FaultNeed::clock_from_squall},
-      {[](const NodeKind& k) {
-         return (k.speaks.takes_time && lists(k.serves, "elect")) || has_timers_in_clock(k);
-       },
-       "may not vote while its timers are frozen",
-       {"elect"},
-       false,
-       {},
-       kClockKeys},
-      {[](const NodeKind& k) { return k.speaks.has_texts || k.speaks.has_driver; },
-       "speaks lin-kv, whose values are integers",
+      {{[](Kind k) {
+          return (k.speaks.takes_time && lists(k.serves, "elect")) || has_timers_in_clock(k);
+        },
+        "may not vote while its timers are frozen", kClockKeys},
+       {"elect"}},
+      {{[](Kind k) { return k.speaks.has_texts || k.speaks.has_driver; },
+        "speaks lin-kv, whose values are integers"},
        {"value_size"}},
-      {[](const NodeKind& k) {
-         return k.sessions || k.speaks.sends_packets || lists(k.serves, "duplicates");
-       },
-       "has no sessions, so it would execute a forwarded request twice",
+      {{[](Kind k) {
+          return k.sessions || k.speaks.sends_packets || lists(k.serves, "duplicates");
+        },
+        "has no sessions, so it would execute a forwarded request twice"},
        {},
        false,
        FaultNeed::duplicate_detection},
-      {[](const NodeKind& k) { return k.speaks.has_texts; },
-       "speaks lin-kv, where a failed cas returns no value",
+      {{[](Kind k) { return k.speaks.has_texts; },
+        "speaks lin-kv, where a failed cas returns no value"},
        {"swapped=false", "type=counter", "type=bank", "type=unique_ids"}},
-      {[](const NodeKind& k) { return lists(k.serves, "members"); },
-       "does not change its members",
-       {"add", "promote", "demote", "remove"},
-       false,
-       {},
-       "`serves: [members]`"},
-      {[](const NodeKind& k) { return !k.server().has_client; },
-       "has no request for learners",
-       {"promote", "demote", "=learner"},
-       false,
-       {},
-       "a `driver`"},
-      {[](const NodeKind& k) { return lists(k.serves, "transfer"); },
-       "does not transfer leadership",
-       {"transfer"},
-       false,
-       {},
-       "`serves: [transfer]`"},
-      {[](const NodeKind& k) { return lists(k.serves, "message_types") || k.has_wire(); },
-       "does not label its messages",
-       {"messages"},
-       false,
-       {},
-       kWireKey},
-      {[](const NodeKind& k) { return lists(k.serves, "message_types"); },
-       "does not label its messages",
-       {"bytes.type"}},
-      {[](const NodeKind& k) { return !k.has_wire(); },
-       "numbers its entries in its own way",
+      {kMembers, {"add", "promote", "demote", "remove"}},
+      {{[](Kind k) { return !k.server().has_client; }, "has no request for learners", "a `driver`"},
+       {"promote", "demote", "=learner"}},
+      {kTransfer, {"transfer"}},
+      {{[](Kind k) { return lists(k.serves, "message_types") || k.has_wire(); }, kNoLabels,
+        kWireKey},
+       {"messages"}},
+      {{[](Kind k) { return lists(k.serves, "message_types"); }, kNoLabels}, {"bytes.type"}},
+      {{[](Kind k) { return !k.has_wire(); }, kOwnIndexes},
        {"agree.log_index", "start.log_index", "operation.log_index"}},
-      {[](const NodeKind& k) { return lists(k.serves, "log_indexes") || k.has_wire(); },
-       "numbers its entries in its own way",
+      {{[](Kind k) { return lists(k.serves, "log_indexes") || k.has_wire(); }, kOwnIndexes,
+        kWireKey},
        {"log_index", "applied_index", "commit_index", "last_index"}},
-      {[](const NodeKind& k) { return lists(k.serves, "terms") || k.has_wire(); },
-       "numbers its terms in its own way",
+      {{[](Kind k) { return lists(k.serves, "terms") || k.has_wire(); },
+        "numbers its terms in its own way", kWireKey},
        {"term", "term_at_most", "current_term", "last_term"}},
-      {[](const NodeKind& k) { return lists(k.settings, "pre_vote"); },
-       "has no PreVote",
-       {"=pre_vote"}},
-      {[](const NodeKind& k) { return lists(k.settings, "reads") || !k.has_store(); },
-       "reads through the log",
+      {kPreVote, {"=pre_vote"}},
+      {{[](Kind k) { return lists(k.settings, "reads") || !k.has_store(); },
+        "reads through the log"},
        {"reads_from=any", "=read_index", "=unconfirmed", "=read_served"}},
-      {[](const NodeKind& k) { return k.sessions; },
-       "has no sessions, so it would execute a repeated request twice",
-       {"resend", "append"}},
-      {[](const NodeKind& k) { return k.sessions || k.speaks.gets_requests_once; },
-       "has no sessions, so it would execute a repeated request twice",
+      {kSessions, {"resend", "append"}},
+      {{[](Kind k) { return k.sessions || k.speaks.gets_requests_once; }, kNoSessions},
        {"through_proxy=true"}},
-      {[](const NodeKind& k) { return lists(k.operations, "read") || !k.takes_requests(); },
-       "has no read",
-       {"get"}},
-      {[](const NodeKind& k) { return lists(k.operations, "delete"); },
-       "has no delete",
+      {{[](Kind k) { return has(k, kRead) || !k.takes_requests(); }, "has no read"}, {"get"}},
+      {{[](Kind k) { return lists(k.operations, "delete"); }, "has no delete",
+        "`operations: [delete]`"},
        {"deletes"}},
-      {[](const NodeKind& k) { return lists(k.server().watches, "any_revision"); },
-       "does not list any_revision in its watches",
+      {{[](Kind k) { return lists(k.server().watches, "any_revision"); },
+        "does not list any_revision in its watches", "`watches`"},
        {"jumps"}},
-      {[](const NodeKind& k) { return lists(k.server().watches, "progress"); },
-       "does not list progress in its watches",
+      {{[](Kind k) { return lists(k.server().watches, "progress"); },
+        "does not list progress in its watches", "`watches`"},
        {"progress_requests"}},
-      {[](const NodeKind& k) { return lists(k.server().watches, "slow_reads"); },
-       "does not list slow_reads in its watches",
+      {{[](Kind k) { return lists(k.server().watches, "slow_reads"); },
+        "does not list slow_reads in its watches", "`watches`"},
        {"slow_reads"}},
-      {[](const NodeKind& k) { return lists(k.server().administration, "trim"); },
-       "does not list trim in its administration",
+      {{[](Kind k) { return lists(k.server().administration, "trim"); },
+        "does not list trim in its administration", "`administration`"},
        {"administration.trim"}},
-      {[](const NodeKind& k) { return lists(k.server().administration, "purge"); },
-       "does not list purge in its administration",
+      {{[](Kind k) { return lists(k.server().administration, "purge"); },
+        "does not list purge in its administration", "`administration`"},
        {"administration.purge"}},
-      {[](const NodeKind& k) { return lists(k.server().administration, "delete"); },
-       "does not list delete in its administration",
+      {{[](Kind k) { return lists(k.server().administration, "delete"); },
+        "does not list delete in its administration", "`administration`"},
        {"administration.delete"}},
-      {[](const NodeKind& k) { return lists(k.server().administration, "scale"); },
-       "does not list scale in its administration",
+      {{[](Kind k) { return lists(k.server().administration, "scale"); },
+        "does not list scale in its administration", "`administration`"},
        {"administration.scale"}},
-      {[](const NodeKind& k) { return lists(k.server().administration, "remove_peer"); },
-       "does not list remove_peer in its administration",
+      {{[](Kind k) { return lists(k.server().administration, "remove_peer"); },
+        "does not list remove_peer in its administration", "`administration`"},
        {"administration.remove_peer"}},
-      {[](const NodeKind& k) { return k.sessions || k.speaks.gets_requests_once; },
-       "has no sessions, so it would execute a repeated request twice",
+      {{[](Kind k) { return k.sessions || k.speaks.gets_requests_once; }, kNoSessions},
        {"put", "cas"}},
-      {[](const NodeKind& k) { return !k.speaks.is_polled || k.has_wire(); },
-       "is a server, whose terms and messages squall does not see",
-       {"terms", "term_changed", "term_unchanged", "leader=two", "role", "election_duration"},
-       false,
-       {},
-       kWireKey},
-      {[](const NodeKind& k) { return !k.speaks.sends_packets || k.has_wire(); },
-       "is a server, whose terms and messages squall does not see",
+      {{[](Kind k) { return !k.speaks.is_polled || k.has_wire(); }, kUnseen, kWireKey},
+       {"terms", "term_changed", "term_unchanged", "leader=two", "role", "election_duration"}},
+      {{[](Kind k) { return !k.speaks.sends_packets || k.has_wire(); }, kUnseen, kWireKey},
        {"kind=request", "kind=reply"}},
-      {[](const NodeKind& k) { return lists(k.operations, "append"); },
-       "has no append",
-       {"append"}},
-      {[](const NodeKind& k) { return lists(k.operations, "append") || swaps_for_appends(k); },
-       "has no append",
+      {kAppend, {"append"}},
+      {{[](Kind k) { return has(k, kAppend) || swaps_for_appends(k); }, kAppend.lack, kAppend.key},
        {"mix.append", "type=append", "type=list_append"}},
-      {[](const NodeKind& k) { return lists(k.operations, "cas"); },
-       "has no cas",
-       {"cas", "mix.cas", "type=cas", "type=counter", "type=bank", "type=unique_ids"}},
+      {kCas, {"cas", "mix.cas", "type=cas", "type=counter", "type=bank", "type=unique_ids"}},
   };
   return all;
-}
-
-std::string with_remedy(std::string_view lack, std::string_view key, const NodeKind& kind) {
-  if (key.empty() || !kind.speaks.is_binary()) return std::string(lack);
-  return fmt::format("{}; it takes {} in the kind's file", lack, key);
 }
 
 // A soak compares millions of words, so this builds no string.
@@ -338,13 +265,15 @@ enum class Guess : std::uint8_t { nowhere, in_aims, here };
 
 void refuse_needs(const YamlNode& node, const std::string& above, Guess guess, const NodeKind& kind,
                   Reading& reading) {
+  if (const YamlNode* flag = node.find("if_supported"); flag != nullptr && flag->text == "true")
+    return;
   for (const KindNeed& need : kind_needs()) {
-    if (need.met(kind) || (guess == Guess::here && need.guess_suffices)) continue;
+    if (has(kind, need.capability) || (guess == Guess::here && need.guess_suffices)) continue;
     const std::optional<std::string> shown = words_that_need(need, node, above);
     if (!shown) continue;
     return reading.fail_for_kind(node.key.empty() ? node.at : node.key_at,
-                                 fmt::format("'{}'", *shown), kind,
-                                 with_remedy(need.lack, need.key, kind));
+                                 fmt::format("'{}'", *shown), kind, need.capability.lack,
+                                 need.capability.key);
   }
   for (const YamlNode& child : node.children) {
     if (kind.has_wire() && selects_by_content(node, child)) {
@@ -380,41 +309,54 @@ YamlNode to_refuse_of(YamlNode workload, const Scenario& scenario) {
 // The C header has no such call for a kind that answers clients itself.
 bool reports_acceptance(const NodeKind& kind) {
   return kind.has_store() || kind.has_wire() ||
-         (!kind.speaks.is_library() && lists(kind.evidence, "applied"));
+         (!kind.speaks.is_library() && has(kind, can::kApplied));
 }
 
-// Empty if the kind meets the need. Any kind can have a time scale: squall measures it.
-std::string_view lack_for(std::string_view need, const NodeKind& kind, bool needs_wire) {
-  if (need == "time_scale") return "";
-  const bool is_server = kind.speaks.is_binary();
-  if (need == "first_election")
-    return is_server ? "has elected a leader before the first step" : "";
-  if (need == "reordering") return is_server ? "uses TCP, which keeps its messages in order" : "";
-  if (need == "figure2")
-    return is_server ? "may have extensions, such as CheckQuorum, that squall cannot turn off" : "";
-  if (need == "beyond_raft") return is_server ? "is held only to what Raft demands" : "";
-  if (need == "squall_files")
-    return is_server ? "has its own files and its own way to recover them" : "";
-  if (need == "noop_on_election" && kind.has_wire()) return "";
-  if (need == "check_quorum" && needs_wire)
-    return "does not report its leader, and a leader resigns without a message";
-  if (need == "check_quorum" && is_server && !understands(kind, need))
-    return kind.server().promises.leader_resigns ? "" : "lacks `promises: {leader_resigns: true}`";
-  if (need == "many_voters")
-    return lists(kind.serves, "few_voters") ? "has at most five voters" : "";
-  if (need == "speed")
-    return lists(kind.serves, "slowly") ? "may hold entries until its next heartbeat" : "";
-  if (need == "accepted")
-    return reports_acceptance(kind) ? "" : "does not say when it accepts a command";
-  return understands(kind, need) ? "" : "does not list it in its settings";
+bool is_no_server(const NodeKind& kind) {
+  return !kind.speaks.is_binary();
 }
+
+// The words of `needs`. Any other one is a setting that the kind must list.
+constexpr std::pair<std::string_view, Capability> kStatedNeeds[] = {
+    {"accepted", {reports_acceptance, "does not say when it accepts a command", can::kWireKey}},
+    {"speed",
+     {[](can::Kind k) { return !lists(k.serves, "slowly"); },
+      "may hold entries until its next heartbeat"}},
+    {"many_voters",
+     {[](can::Kind k) { return !lists(k.serves, "few_voters"); }, "has at most five voters"}},
+    {"time_scale", {[](can::Kind) { return true; }}},  // squall measures it
+    {"first_election", {is_no_server, "has elected a leader before the first step"}},
+    {"reordering", {is_no_server, "uses TCP, which keeps its messages in order"}},
+    {"figure2",
+     {is_no_server, "may have extensions, such as CheckQuorum, that squall cannot turn off"}},
+    {"squall_files", {is_no_server, "has its own files and its own way to recover them"}},
+    {"beyond_raft", {is_no_server, "is held only to what Raft demands"}},
+    {"retries", {is_no_server, "gets no request twice from squall's clients"}},
+    {"no_pre_vote", can::kNoPreVote},
+    {"no_check_quorum", can::kNoCheckQuorum},
+    {"pre_vote", can::kPreVote},
+    {"check_quorum", can::kCheckQuorum},
+    {"snapshot_threshold", can::kSnapshots},
+    {"noop_on_election",
+     {[](can::Kind k) { return k.has_wire() || lists(k.settings, "noop_on_election"); },
+      "does not list it in its settings", can::kWireKey}}};
 
 void refuse_stated_needs(const YamlNode& needs, const NodeKind& kind, bool needs_wire,
                          Reading& reading) {
   for (const YamlNode& need : needs.children) {
-    const std::string_view lack = lack_for(need.text, kind, needs_wire);
-    if (lack.empty()) continue;
-    reading.fail_for_kind(need.at, fmt::format("'needs: {}'", need.text), kind, lack);
+    const auto refuse = [&](std::string_view lack, std::string_view key) {
+      reading.fail_for_kind(need.at, fmt::format("'needs: {}'", need.text), kind, lack, key);
+    };
+    const auto* known =
+        std::ranges::find(kStatedNeeds, need.text, [](const auto& one) { return one.first; });
+    if (known == std::end(kStatedNeeds)) {
+      if (!lists(kind.settings, need.text)) refuse("does not list it in its settings", {});
+    } else if (need.text == "check_quorum" && needs_wire) {
+      refuse("does not report its leader, and a leader resigns without a message",
+             "`evidence: [leader]`");
+    } else if (!has(kind, known->second)) {
+      refuse(known->second.lack, known->second.key);
+    }
   }
 }
 
@@ -423,14 +365,16 @@ void refuse_workload(const YamlNode& file, const Scenario& scenario, const NodeK
   const YamlNode* workload = file.find("workload");
   if (workload == nullptr || !scenario.workload) return;
   if (!kind.takes_requests())
-    return reading.fail_for_kind(workload->key_at, "'workload'", kind, "has no driver");
-  if (scenario.workload->is_of_registers() && lists(kind.operations, "read")) return;
+    return reading.fail_for_kind(workload->key_at, "'workload'", kind, can::kRequests.lack,
+                                 can::kRequests.key);
+  if (scenario.workload->is_of_registers() && has(kind, can::kRead)) return;
   const std::string_view type = name_of(scenario.workload->type);
   if (lists(kind.server().workloads, type)) return;
   const YamlNode* given = workload->find("type");
   reading.fail_for_kind(
       given != nullptr ? given->key_at : workload->key_at, fmt::format("'type: {}'", type), kind,
-      kind.speaks.has_driver ? "does not list it in its workloads" : "is no server with a driver");
+      kind.speaks.has_driver ? "does not list it in its workloads" : "is no server with a driver",
+      "`workloads`");
 }
 
 // A scenario that can do without the wire still runs if that cannot be decoded.
@@ -446,9 +390,19 @@ void note_need_of_wire(const YamlNode& file, Guess guess, NodeKind kind, Scenari
                           "does not report its leader, and a single voter sends no message");
 }
 
-bool has_placeholder(std::string_view setting) {
-  return lists({"election_timeout", "heartbeat_interval", "pre_vote", "snapshot_threshold"},
-               setting);
+// Of a server's file, which would let a scenario have the setting.
+std::string_view key_for_setting(std::string_view setting) {
+  if (setting == "snapshot_threshold") return can::kSnapshots.key;
+  if (setting == "voters") return can::kMembers.key;
+  return lists({"election_timeout", "heartbeat_interval", "pre_vote"}, setting) ? "`settings`" : "";
+}
+
+// A scenario with a fixed threshold writes more instead (`past_snapshot`). What it needs of the
+// other two, its points say.
+bool is_fixed_setting(const NodeKind& kind, const YamlNode& setting) {
+  if (setting.key == "pre_vote") return kind.server().fixed.pre_vote && setting.text == "true";
+  return kind.has_wire() && has(kind, can::kSnapshots) &&
+         lists({"snapshot_threshold", "trailing_entries", "snapshot_chunk_bytes"}, setting.key);
 }
 
 // A kind without a feature behaves as if it were off.
@@ -458,12 +412,11 @@ bool turns_feature_off(const YamlNode& setting) {
 }
 
 bool is_refused_setting(const NodeKind& kind, const YamlNode& setting) {
-  if (turns_feature_off(setting)) return false;
+  if (turns_feature_off(setting) || is_fixed_setting(kind, setting)) return false;
   const std::string& key = setting.key;
   static const std::vector<std::string> settings = kind_settings();
   // A server that can join needs no setting to stay out at first: its host does not start it.
-  if (key == "voters" && kind.speaks.starts_once_added && lists(kind.serves, "members"))
-    return false;
+  if (key == "voters" && kind.speaks.starts_once_added && has(kind, can::kMembers)) return false;
   // It only keeps the indexes predictable, and no server is held to those.
   if (key == "noop_on_election" && kind.has_wire()) return false;
   // Without its first members, the cluster would be another one.
@@ -518,17 +471,24 @@ std::vector<const NodeKind*> kinds_of(const Scenario& scenario) {
   return kinds;
 }
 
-bool offers(const Scenario& scenario, std::string_view word) {
-  const std::vector<const NodeKind*> kinds = kinds_of(scenario);
-  return std::all_of(kinds.begin(), kinds.end(), [&](const NodeKind* k) {
-    return word == "store"      ? k->has_store()
-           : word == "sessions" ? k->sessions
-           : word == "wire"     ? k->has_wire()
-           : word == "read"     ? lists(k->operations, "read")
-           : word == "creates"  ? k->speaks.has_driver
-           : word == "requests" ? k->takes_requests()
-                                : lists(k->evidence, word);
-  });
+bool offers(const Scenario& scenario, const Capability& capability) {
+  return std::ranges::all_of(kinds_of(scenario),
+                             [&](const NodeKind* kind) { return has(*kind, capability); });
+}
+
+bool supports(const Scenario& scenario, const Step& step) {
+  std::vector<Step> steps{step};
+  steps.front().if_supported = false;
+  const YamlNode written = *steps_value(steps).write();
+  Reading reading;
+  for (const NodeKind* kind : kinds_of(scenario))
+    refuse_needs(written, "", Guess::nowhere, *kind, reading);
+  return reading.errors.empty();
+}
+
+std::uint64_t snapshot_threshold_of(const Scenario& scenario) {
+  const unsigned fixed = kind_of(scenario.cluster.settings).server().fixed.snapshot_threshold;
+  return fixed > 0 ? fixed : scenario.cluster.settings.snapshot_threshold;
 }
 
 bool may_get_wrong_clock(const Scenario& scenario, raft::NodeId node) {
@@ -549,23 +509,19 @@ bool has_scheduled_kind(const Scenario& scenario) {
 }
 
 bool reports_roles(const NodeKind& kind) {
-  return lists(kind.evidence, "roles") || lists(kind.evidence, "leader") ||
-         kind.server().spec.wire.uses_rpc();
+  return has(kind, can::kRoles) || has(kind, can::kLeader) || kind.server().spec.wire.uses_rpc();
 }
 
 bool finds_leader_on_wire(const Scenario& scenario) {
   const NodeKind& kind = kind_of(scenario.cluster.settings);
-  return kind.has_wire() && offers(scenario, "wire") && !offers(scenario, "leader") &&
+  return kind.has_wire() && offers(scenario, can::kWire) && !offers(scenario, can::kLeader) &&
          (scenario.needs_wire || reports_roles(kind)) &&
          first_configuration(scenario.cluster).voters.size() > 1;
 }
 
 bool knows_leader(const Scenario& scenario) {
-  return offers(scenario, "roles") || offers(scenario, "leader") || finds_leader_on_wire(scenario);
-}
-
-bool understands(const NodeKind& kind, std::string_view setting) {
-  return lists(kind.settings, setting);
+  return offers(scenario, can::kRoles) || offers(scenario, can::kLeader) ||
+         finds_leader_on_wire(scenario);
 }
 
 bool numbers_attempts(const Scenario& scenario) {
@@ -575,9 +531,14 @@ bool numbers_attempts(const Scenario& scenario) {
 }
 
 std::vector<std::string> offered_by(const Scenario& scenario) {
-  std::vector<std::string> words{"roles",  "applied", "commits",  "causes", "store", "sessions",
-                                 "leader", "creates", "replicas", "terms",  "wire"};
-  std::erase_if(words, [&](const std::string& word) { return !offers(scenario, word); });
+  constexpr std::pair<const char*, Capability> kEvidence[] = {
+      {"roles", can::kRoles},   {"applied", can::kApplied}, {"commits", can::kCommits},
+      {"causes", can::kCauses}, {"store", can::kStore},     {"sessions", can::kSessions},
+      {"leader", can::kLeader}, {"creates", can::kCreates}, {"replicas", can::kReplicas},
+      {"terms", can::kTerms},   {"wire", can::kWire}};
+  std::vector<std::string> words;
+  for (const auto& [word, capability] : kEvidence)
+    if (offers(scenario, capability)) words.emplace_back(word);
   return words;
 }
 
@@ -619,10 +580,8 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
   for_settings(file, scenario, [&](const YamlNode& settings, const NodeKind& kind) {
     for (const YamlNode& entry : settings.children) {
       if (!is_refused_setting(kind, entry)) continue;
-      reading.fail_for_kind(
-          entry.key_at, fmt::format("'{}'", entry.key), kind,
-          with_remedy("has no such setting",
-                      has_placeholder(entry.key) ? "that word under `settings`" : "", kind));
+      reading.fail_for_kind(entry.key_at, fmt::format("'{}'", entry.key), kind,
+                            "has no such setting", key_for_setting(entry.key));
     }
   });
   const Guess guess = expects_something(file) ? Guess::nowhere : Guess::in_aims;
@@ -639,7 +598,7 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
     for (const char* key : {"steps", "thresholds"}) {
       if (const YamlNode* part = file.find(key)) refuse_needs(*part, "", guess, *kind, reading);
     }
-    if (kind->has_wire() && !lists(kind->evidence, "leader"))
+    if (kind->has_wire() && !has(*kind, can::kLeader))
       note_need_of_wire(file, guess, *kind, scenario, reading);
     if (const YamlNode* needs = file.find("needs"))
       refuse_stated_needs(*needs, *kind, scenario.needs_wire, reading);
@@ -648,9 +607,17 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
       refuse_copies_for_clients(file, *kind, reading);
     if (swaps_for_appends(*kind)) replace_appends_by_swaps(*scenario.workload);
     Mix& mix = scenario.workload->mix;
-    if (!lists(kind->operations, "append")) mix.put += std::exchange(mix.append, 0);
-    if (!lists(kind->operations, "cas")) mix.put += std::exchange(mix.cas, 0);
+    if (!has(*kind, can::kAppend)) mix.put += std::exchange(mix.append, 0);
+    if (!has(*kind, can::kCas)) mix.put += std::exchange(mix.cas, 0);
   }
+}
+
+std::vector<std::string_view> needs_beyond_settings() {
+  const std::vector<std::string> settings = kind_settings();
+  std::vector<std::string_view> words;
+  for (const auto& [word, capability] : kStatedNeeds)
+    if (std::ranges::count(settings, word) == 0) words.push_back(word);
+  return words;
 }
 
 std::vector<std::string_view> words_with_needs() {

@@ -78,6 +78,16 @@ struct KindThreshold {
   friend bool operator==(const KindThreshold&, const KindThreshold&) = default;
 };
 
+// What a server does that no scenario can change.
+struct FixedSettings {
+  static constexpr unsigned kMaxSnapshotThreshold = 2000;  // a scenario writes twice as much
+
+  unsigned snapshot_threshold = 0;  // 0: not stated
+  bool pre_vote = false;
+
+  friend bool operator==(const FixedSettings&, const FixedSettings&) = default;
+};
+
 // `speaks: ip`: an unmodified server.
 struct ServerKind {
   using Words = std::vector<std::string>;
@@ -89,6 +99,7 @@ struct ServerKind {
 
   Words options{};  // such as SYNC=always, for which the file has other keys
   std::map<std::string, KindThreshold> thresholds{};
+  FixedSettings fixed{};
   Words chosen{};  // the flags and variables after its colon
 
   Words workloads{};       // beyond registers

@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "orchestrator/scenario/form.h"
-#include "orchestrator/scenario/kinds/kind.h"
+#include "orchestrator/scenario/kinds/capabilities.h"
 
 namespace scenario {
 
@@ -44,7 +44,8 @@ std::vector<std::string> kind_settings();
 
 // The evidence that all kinds of the scenario offer, with "store" and "sessions" if all have them.
 std::vector<std::string> offered_by(const Scenario& scenario);
-bool offers(const Scenario& scenario, std::string_view word);
+// Whether all of its kinds have the capability.
+bool offers(const Scenario& scenario, const Capability& capability);
 // Whether its nodes log their roles, its driver names the leader, or it has passed a survey of its
 // wire.
 bool reports_roles(const NodeKind& kind);
@@ -58,8 +59,10 @@ bool has_scheduled_kind(const Scenario& scenario);
 bool may_get_wrong_clock(const Scenario& scenario, raft::NodeId node);
 // Whether squall learns who leads: by the kinds' reports, from their drivers, or on the wire.
 bool knows_leader(const Scenario& scenario);
-// Whether this key of `cluster` has an effect on the kind.
-bool understands(const NodeKind& kind, std::string_view setting);
+// The entries after which its nodes take a snapshot; 0: never.
+std::uint64_t snapshot_threshold_of(const Scenario& scenario);
+// Whether the kinds have all that a step with `if_supported` needs.
+bool supports(const Scenario& scenario, const Step& step);
 // Whether each attempt of a client needs a number of its own. With sessions, a retry must keep it.
 bool numbers_attempts(const Scenario& scenario);
 // The settings that the scenario's kinds ignore and that differ from the profile's.
@@ -68,6 +71,8 @@ std::vector<std::string> ignored_settings(const Scenario& scenario);
 // Reports each setting, operation and step of `file` that a kind lacks. In a workload without a
 // `mix`, puts replace the writes that a kind lacks.
 void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading);
+// The words of `needs` that are no settings.
+std::vector<std::string_view> needs_beyond_settings();
 // The words that fit_to_kinds() looks for, apart from faults: "key", "key.key" or "key=value".
 std::vector<std::string_view> words_with_needs();
 // Whether all errors name something that a kind lacks, so that the file is right for other kinds.

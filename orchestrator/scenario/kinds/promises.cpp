@@ -11,7 +11,7 @@ namespace {
 
 // A server that is told only one end of the range spreads its timeouts by itself.
 bool draws_own_timeouts(const NodeKind* kind) {
-  return !understands(*kind, "election_timeout") ||
+  return !has(*kind, can::kElectionTimeout) ||
          (kind->speaks.is_binary() &&
           node::encode_server_spec(kind->server().spec).find("{election_timeout_max_ms}") ==
               std::string::npos);
@@ -20,7 +20,7 @@ bool draws_own_timeouts(const NodeKind* kind) {
 Duration own_election_timeout_of(const std::vector<const NodeKind*>& kinds) {
   Duration longest{};
   for (const NodeKind* kind : kinds) {
-    if (!kind->speaks.is_binary() || !kind->time_scale || understands(*kind, "election_timeout"))
+    if (!kind->speaks.is_binary() || !kind->time_scale || has(*kind, can::kElectionTimeout))
       return {};
     longest = std::max<Duration>(longest, kUsualElectionTimeout * *kind->time_scale);
   }
@@ -42,7 +42,7 @@ node::Promises promises_of(const Scenario& scenario) {
       weakest.*time = std::max(weakest.*time, kind->server().promises.*time);
   }
   // A kind that logs every step has a check of liveness that needs neither.
-  if (!offers(scenario, "causes")) {
+  if (!offers(scenario, can::kCauses)) {
     weakest.majority_serves = std::ranges::all_of(kinds, [&](const NodeKind* kind) {
       return kind->server().available.empty() ? reports_roles(*kind) || scenario.fails_over
                                               : kind->server().available == "majority";

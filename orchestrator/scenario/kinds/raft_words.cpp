@@ -43,13 +43,13 @@ bool controls_timers(const Step& step) {
 }
 
 bool is_steered_by_wire(const Scenario& scenario) {
-  return kind_of(scenario.cluster.settings).has_wire() && offers(scenario, "wire") &&
+  return kind_of(scenario.cluster.settings).has_wire() && offers(scenario, can::kWire) &&
          (!scenario.thresholds.election_duration.empty() ||
           std::ranges::any_of(all_steps(scenario.steps), speaks_of_raft));
 }
 
 bool has_premise(const Scenario& scenario) {
-  return is_steered_by_wire(scenario) ||
+  return is_steered_by_wire(scenario) || !scenario.points.empty() ||
          std::ranges::any_of(all_steps(scenario.steps), &Step::is_premise);
 }
 

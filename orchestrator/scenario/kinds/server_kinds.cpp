@@ -252,13 +252,13 @@ std::vector<std::string> caveats_for(const Scenario& scenario,
 }
 
 std::string unchecked_without_driver(const Scenario& scenario) {
-  if (offers(scenario, "requests")) return {};
+  if (offers(scenario, can::kRequests)) return {};
   return fmt::format(
       "Without a `client` or a `driver`, squall {}does not check for lost writes, stale reads, "
       "outages or "
       "diverging replicas{}.",
       scenario.tests ? "itself " : "",
-      offers(scenario, "wire") ? "" : "; without `wire`, not the Raft messages either");
+      offers(scenario, can::kWire) ? "" : "; without `wire`, not the Raft messages either");
 }
 
 void check_own_network(Form& f, std::string_view key, std::string_view shown) {

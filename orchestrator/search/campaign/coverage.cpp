@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/line_pattern.h"
+#include "orchestrator/policy/points.h"
 #include "raft/random.h"
 
 namespace search {
@@ -98,6 +99,8 @@ const std::vector<std::string>& expected_points() {
       for (const std::string_view end : ends)
         points.push_back(fmt::format("{} {}", start, end));
     };
+    for (const checks::Situation& situation : checks::all_situations())
+      add("rule:", {situation.id});
     add("transition:",
         {"timed_out", "term_advanced", "log_truncated", "config_changed", "read_served",
          "snapshot_taken", "snapshot_installed", "restored", "discarded"});

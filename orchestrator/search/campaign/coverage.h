@@ -2,6 +2,7 @@
 // Measures which situations a run reached, from its evidence. A point of coverage is a text that
 // begins with its family:
 //
+//   rule: log.longer_but_older                          a point of policy/points.h
 //   transition: vote_denied log_behind                  a rule of Figure 2 or of an extension
 //   situation: log_truncated, follower, after pause     the same, by role and fault in force
 //   crash: before a truncation is durable               the moment of a kill
@@ -25,10 +26,10 @@
 
 namespace search {
 
-inline constexpr std::array<std::string_view, 8> kFamilies = {
-    "transition", "crash", "network", "situation", "messages", "output", "disk", "packets"};
+inline constexpr std::array<std::string_view, 9> kFamilies = {
+    "rule", "transition", "crash", "network", "situation", "messages", "output", "disk", "packets"};
 
-// The points of the first three families that a correct cluster can reach. The others are
+// The points of the first four families that a correct cluster can reach. The others are
 // products, in which many combinations are impossible, or depend on the kind.
 const std::vector<std::string>& expected_points();
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "orchestrator/scenario/kinds/capabilities.h"
 #include "raft/assert.h"
 
 namespace search {
@@ -11,14 +12,12 @@ namespace {
 
 // Empty if the kind has all that the event needs.
 std::string missing_for(ServerEvent event, const scenario::NodeKind& kind) {
-  const auto has = [](const scenario::NodeKind::Words& words, const char* word) {
-    return std::ranges::count(words, word) > 0;
-  };
+  namespace can = scenario::can;
   const bool varies_snapshots =
-      has(kind.settings, "snapshot_threshold") || !kind.server().thresholds.empty();
+      has(kind, can::kSnapshotThreshold) || !kind.server().thresholds.empty();
   switch (event) {
     case ServerEvent::election:
-      return kind.has_wire() || has(kind.evidence, "leader")
+      return kind.has_wire() || has(kind, can::kLeader)
                  ? ""
                  : "not visible without `evidence: [leader]` or `wire`";
     case ServerEvent::truncation:
@@ -28,9 +27,9 @@ std::string missing_for(ServerEvent event, const scenario::NodeKind& kind) {
       if (!kind.has_wire()) return "not visible without `wire`";
       return varies_snapshots ? "" : "`thresholds` can lower the number of retained entries";
     case ServerEvent::membership_change:
-      return has(kind.serves, "members") ? "" : "needs `serves: [members]`";
+      return has(kind, can::kMembers) ? "" : "needs `serves: [members]`";
     case ServerEvent::learner:
-      return has(kind.serves, "learners") ? "" : "needs `serves: [members, learners]`";
+      return has(kind, can::kLearners) ? "" : "needs `serves: [members, learners]`";
     case ServerEvent::action:
       return kind.server().actions.empty() ? "needs `actions`" : "";
     case ServerEvent::lost_write:
@@ -55,7 +54,13 @@ void ServerEvents::on_node(const evidence::NodeEvent& event) {
     const std::pair key(event.node, wire->message.group);
     if (servers_.size() >= kMaxCounted && !servers_.contains(key)) return;
     Server& server = servers_[key];
-    return wire->is_sent ? on_sent(server, wire->message) : on_received(server, *wire);
+    const replay::wire::Server::Effect effect = server.state.on_message(event.node, *wire);
+    server.has_led = server.has_led || effect.takes_office;
+    leaders_on_wire_ += effect.takes_office ? 1U : 0U;
+    truncations_ += effect.replaces_entries ? 1U : 0U;
+    snapshots_begun_ += effect.begins_snapshot ? 1U : 0U;
+    snapshots_installed_ += effect.installed ? 1U : 0U;
+    return;
   }
   if (const auto* members = std::get_if<evidence::NamedMembers>(&detail))
     on_members(servers_[{event.node, ""}], *members);
@@ -65,61 +70,8 @@ void ServerEvents::on_node(const evidence::NodeEvent& event) {
   const auto* noticed = std::get_if<evidence::Noticed>(&detail);
   if ((started && started->wiped) || (noticed && noticed->what == node::Notice::emptied_disk)) {
     for (auto& [key, server] : servers_)
-      if (key.first == event.node) server.last = {};
+      if (key.first == event.node) server.state = {};
   }
-}
-
-void ServerEvents::on_received(Server& server, const evidence::OnWire& wire) {
-  const node::WireMessage& message = wire.message;
-  if (!message.replicates()) return;
-  if (message.term > server.offered_term) {
-    server.offered_term = message.term;
-    server.offered = {};
-  }
-  if (message.term < server.offered_term) return;
-  server.offered.add(message);
-  if (server.snapshot && !message.entries.empty() && message.log_index < server.snapshot->index)
-    server.snapshot.reset();  // the leader sends the entries after all
-  if (message.type != node::WireType::install_snapshot) return;
-  const replay::wire::Position last{message.log_term.value_or(0), message.log_index.value_or(0)};
-  if (message.log_index && last <= server.last) return;  // the server ignores it
-  // A snapshot may come in several messages, but a new connection begins it again.
-  if (std::exchange(server.connection, wire.connection) != wire.connection ||
-      server.snapshot != last)
-    ++snapshots_begun_;
-  server.snapshot = last;
-}
-
-void ServerEvents::on_sent(Server& server, const node::WireMessage& message) {
-  if (message.replicates() && message.term > server.led_term) {
-    server.led_term = message.term;
-    ++leaders_on_wire_;
-  }
-  if (message.is_append() && message.log_index && !message.entries.empty()) {
-    server.last = std::max<replay::wire::Position>(
-        server.last, {message.entries.back().term, *message.log_index + message.entries.size()});
-  }
-  if (!message.answers_leader() || message.success != true || message.term != server.offered_term)
-    return;
-  // Some servers answer a snapshot like an append, and some only the appends after it.
-  const bool has_installed =
-      server.snapshot &&
-      (message.log_index >= server.snapshot->index ||
-       (message.type == node::WireType::install_snapshot_reply && !message.log_index));
-  if (has_installed) {
-    ++snapshots_installed_;
-    server.last = *std::exchange(server.snapshot, std::nullopt);
-    return;
-  }
-  if (!message.acknowledges()) return;
-  const auto conflict = server.offered.conflict_with(server.last);
-  const replay::wire::Position held = server.offered.last_up_to(*message.log_index);
-  if (conflict && conflict->index <= *message.log_index && server.last.index > 0) {
-    ++truncations_;
-    server.last = held;
-  }
-  server.last = std::max(server.last, held);
-  if (server.snapshot && *server.snapshot < server.last) server.snapshot.reset();
 }
 
 // A server that is down or has left names nobody, which is no change of the members.
@@ -151,7 +103,7 @@ EventCounts ServerEvents::counts(const scenario::NodeKind& kind) const {
   std::uint64_t learners = 0;
   std::set<std::string> led_groups;
   for (const auto& [key, server] : servers_) {
-    if (server.led_term > 0) led_groups.insert(key.second);
+    if (server.has_led) led_groups.insert(key.second);
     changes = std::max(changes, server.changes);
     learners = std::max(learners, server.learners);
   }

@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "orchestrator/evidence/events.h"
-#include "orchestrator/replay/wire/known_log.h"
+#include "orchestrator/replay/wire/server.h"
 #include "orchestrator/scenario/kinds/kind.h"
 
 namespace search {
@@ -50,19 +50,13 @@ class ServerEvents {
 
  private:
   struct Server {
-    replay::wire::Position last;  // the last entry that it has acknowledged, or sent as a leader
-    std::uint64_t offered_term = 0;
-    replay::wire::KnownLog offered;                  // by the leader of that term
-    std::optional<replay::wire::Position> snapshot;  // that it needs, and has begun to receive
-    std::uint32_t connection = 0;                    // of that snapshot
-    std::uint64_t led_term = 0;
+    replay::wire::Server state;
+    bool has_led = false;
     evidence::NamedMembers members;
     std::uint64_t changes = 0;   // of `members`
     std::uint64_t learners = 0;  // that these have added
   };
 
-  void on_received(Server& server, const evidence::OnWire& wire);
-  void on_sent(Server& server, const node::WireMessage& message);
   static void on_members(Server& server, const evidence::NamedMembers& members);
 
   std::map<std::pair<raft::NodeId, std::string>, Server> servers_;  // with the group

@@ -99,7 +99,7 @@ const Grammar& grammar_for(const Limits& limits) {
   const auto found = scenario::find_kind(limits.kind.empty() ? "squall-node" : limits.kind);
   const auto* kind = std::get_if<scenario::NodeKind>(&found);
   if (kind == nullptr || kind->has_store()) return default_grammar();
-  const bool has_roles = std::ranges::count(kind->evidence, "roles") > 0;
+  const bool has_roles = has(*kind, scenario::can::kRoles);
   const Grammar& fitting = built_in_grammar(kind->speaks.has_own_network ? "servers"
                                             : kind->has_clerks()         ? "services"
                                             : has_roles                  ? "programs"

@@ -132,29 +132,48 @@ bool is_new_failure(const Group& group) {
   return group.verdict == TrialVerdict::fail && !group.is_known;
 }
 
-std::string coverage_table(const Campaign& campaign) {
+// The points of the family that no seed has reached, as a short list.
+std::string missed_points(const Campaign& campaign, std::string_view family) {
   constexpr std::size_t kShown = 6;
+  std::vector<std::string> never;
+  for (const std::string& point : campaign.never_reached()) {
+    if (point.starts_with(family)) never.push_back(point.substr(family.size() + 2));
+  }
+  if (never.size() > kShown) {
+    never[kShown - 1] = fmt::format("and {} more", never.size() - kShown + 1);
+    never.resize(kShown);
+  }
+  return fmt::format("{}", fmt::join(never, ", "));
+}
+
+std::ptrdiff_t reached_points(const Campaign& campaign, std::string_view family) {
+  return std::ranges::count_if(
+      campaign.coverage, [family](const auto& point) { return point.first.starts_with(family); });
+}
+
+// Of a server. Empty if its messages are not decoded.
+std::string rules_line(const Campaign& campaign) {
+  const std::ptrdiff_t reached = reached_points(campaign, "rule");
+  if (reached == 0) return {};
+  const std::string missed = missed_points(campaign, "rule");
+  return report::indented(
+      fmt::format("{} of the {} coverage points of Raft's rules were reached{}", reached,
+                  checks::kPointCount, missed.empty() ? "" : "; never: " + missed),
+      2);
+}
+
+std::string coverage_table(const Campaign& campaign) {
   // Every cluster times out. If no seed shows that, the kind does not report all transitions.
   const bool reports_all = campaign.coverage.contains("transition: timed_out");
   std::string text = fmt::format("\ncoverage      reached  never reached{}\n",
                                  reports_all ? "" : ", or not reported by the kind");
   for (const std::string_view family : kFamilies) {
-    const auto reached =
-        std::count_if(campaign.coverage.begin(), campaign.coverage.end(),
-                      [&](const auto& point) { return point.first.starts_with(family); });
+    const std::ptrdiff_t reached = reached_points(campaign, family);
     // A server reports no transition, and squall's node prints nothing.
     if (reached == 0 && (!reports_all || family == "output")) continue;
-    std::vector<std::string> never;
-    for (const std::string& point : campaign.never_reached()) {
-      if (point.starts_with(family)) never.push_back(point.substr(family.size() + 2));
-    }
-    if (never.size() > kShown) {
-      never[kShown - 1] = fmt::format("and {} more", never.size() - kShown + 1);
-      never.resize(kShown);
-    }
     text += fmt::format("  {:<12}{:>7}", family, reached);
-    if (!never.empty())
-      text += "  " + report::hanging(fmt::format("{}", fmt::join(never, ", ")), 23);
+    if (const std::string never = missed_points(campaign, family); !never.empty())
+      text += "  " + report::hanging(never, 23);
     text += '\n';
   }
   return text;
@@ -164,7 +183,7 @@ std::string facts_and_reach(const Campaign& campaign) {
   std::string text;
   for (const std::string& fact : facts_of(campaign))
     text += report::indented(fact, 2);
-  if (!campaign.events.empty()) return text + '\n' + events_table(campaign);
+  if (!campaign.events.empty()) return text + rules_line(campaign) + '\n' + events_table(campaign);
   return campaign.coverage.empty() ? text : text + coverage_table(campaign);
 }
 

@@ -198,8 +198,8 @@ Trial run_trial(const TrialRequest& request, Coverage* coverage) {
   options.reads_ahead = !options.simulate;  // other trials use the other CPUs
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
   const raft::Time began = proxy::monotonic_now();
-  Trial trial = trial_of(engine::run_scenario(request.scenario, options, silent),
-                         request.known ? *request.known : engine::KnownFailures{});
+  const engine::FinishedRun run = engine::run_scenario(request.scenario, options, silent);
+  Trial trial = trial_of(run, request.known ? *request.known : engine::KnownFailures{});
   trial.wall_seconds = std::chrono::duration<double>(proxy::monotonic_now() - began).count();
   trial.workload = workload_of(request.scenario);
   if (const auto& kind = scenario::kind_of(request.scenario.cluster.settings);
@@ -218,6 +218,10 @@ Trial run_trial(const TrialRequest& request, Coverage* coverage) {
       static_cast<std::uint64_t>(1000 * trial.recoveries.longest.seconds);
   trial.events = observers.events().counts(scenario::kind_of(request.scenario.cluster.settings));
   trial.points.assign(coverage->points().begin(), coverage->points().end());
+  for (const checks::Situation& situation : checks::all_situations()) {
+    if (run.result.points[situation.point] > 0)
+      trial.points.push_back(fmt::format("rule: {}", situation.id));
+  }
   return trial;
 }
 

@@ -18,6 +18,8 @@ void forgive(Tree& tree) {
   if (!is_map(tree)) return;
   if (tree.find("agree")) tree = opening_from("serial: [put: {key: agree}, sleep: 100ms]");
   drop(tree, "premise");
+  drop(tree, "skip_if_unmet");
+  drop(tree, "past_snapshot");  // a soak may draw a threshold of many thousands
   if (const Tree* node = tree.find("elect"); node != nullptr && !is_map(*node))
     put(tree, "elect", opening_from("node: " + node->text));
   if (tree.key == "start") drop(tree, "accepted");

@@ -27,12 +27,12 @@ KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
                                                 read->server().tolerated_clocks.empty(),
                         .needs_fault_free_start = !read->server().promises.survives_power_loss ||
                                                   !read->server().promises.survives_failover,
-                        .changes_members = std::ranges::count(read->serves, "members") > 0,
-                        .has_learners = std::ranges::count(read->serves, "learners") > 0,
+                        .changes_members = has(*read, scenario::can::kMembers),
+                        .has_learners = has(*read, scenario::can::kLearners),
                         .survives_posix = read->server().survives_posix,
                         .source = kind,
                         .takes_requests = read->takes_requests()};
-  features.is_broker = features.takes_requests && std::ranges::count(read->operations, "read") == 0;
+  features.is_broker = features.takes_requests && !has(*read, scenario::can::kRead);
   features.can_be_steered = features.takes_requests && scenario::has_timers_in_clock(*read);
   const bool needs_version = std::ranges::any_of(read->server().thresholds, [](const auto& one) {
     return !one.second.since.empty() || !one.second.before.empty();

@@ -84,6 +84,7 @@ Shrinker::Shrinker(const scenario::Scenario& failing, FindFailure find)
   // The words of the large scenario would be wrong for the small one.
   drop(tree_, "description");
   drop(tree_, "tags");
+  drop(tree_, "points");
   walk(entry(tree_, "steps"), [](Tree& tree) {
     drop(tree, "name");
     if (text_at(tree, "id").starts_with("fault-")) drop(tree, "id");  // it depends on the position

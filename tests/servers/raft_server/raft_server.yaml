@@ -23,6 +23,8 @@ files:
       "max_in_flight_bytes": {IN_FLIGHT_BYTES},
       "max_sessions": {SESSIONS}
     }
+  all.json: '{"pre_vote": true}'
+  none.json: '{"pre_vote": false, "check_quorum": false, "leader_stickiness": false}'
 # The log does not name the first voters, so the founders leave that list for those who join.
 # They do so at the same time, which makes `cp` fail.
 setup: [[sh, -c, 'cat "$0" > "$1"', "{config}/founders.json", "{config}/../../founders.json"]]
@@ -39,6 +41,17 @@ promises: {clocks: [jump, rate], disk_model: posix, leader_resigns: true}
 wire: {decoder: [/usr/bin/python3, -SB, "{here}/decoder.py"], port: 7000, log_files: [wal]}
 options:
   WIRE=off: {wire: []}
+  # With and without PreVote and CheckQuorum, whatever the scenario says.
+  EXTENSIONS=all:
+    command: [raft_server, found, "{name}", "{address}", "{state}", "{config}/founders.json", "{config}/settings.json", "{config}/all.json"]
+    join: [raft_server, join, "{name}", "{address}", "{state}", "{config}/../../founders.json", "{config}/settings.json", "{config}/all.json"]
+    settings: [election_timeout, heartbeat_interval, snapshot_threshold, voters]
+    fixed: {pre_vote: true}
+  EXTENSIONS=none:
+    command: [raft_server, found, "{name}", "{address}", "{state}", "{config}/founders.json", "{config}/settings.json", "{config}/none.json"]
+    join: [raft_server, join, "{name}", "{address}", "{state}", "{config}/../../founders.json", "{config}/settings.json", "{config}/none.json"]
+    settings: [election_timeout, heartbeat_interval, snapshot_threshold, voters]
+    promises: {clocks: [jump, rate], disk_model: posix}
   # A lease relies on the rate of the clocks. With WIRE=off, name this option first.
   READS=lease:
     promises: {clocks: [jump], disk_model: posix, leader_resigns: true}

@@ -240,7 +240,7 @@ std::string plain_steps(const scenario::Scenario& scenario) {
   if (scenario.finish.converge)
     list.add_sentence(fmt::format(
         "If nothing has failed yet: end all faults, start any node that is down, and {}.",
-        scenario::offers(scenario, "requests") ? "read all data" : "wait"));
+        scenario::offers(scenario, scenario::can::kRequests) ? "read all data" : "wait"));
   if (scenario.time_scale == 1) return list.text();
   return fmt::format("{}\nMultiply each time by {}, and divide each rate by it.\n", list.text(),
                      scenario.time_scale);

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/points/reached_points.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "orchestrator/checks/points/leader_points.h"
+#include "orchestrator/evidence/describe.h"
+
+namespace checks {
+
+void ReachedPoints::on_node(const evidence::NodeEvent& event) {
+  if (const replay::wire::Step* step = run_.wire().step()) return on_step(*step);
+  if (run_.offers(evidence::offer::kCauses))
+    return transitions_.on_node(event, run_, groups_[nullptr].roles, reached_);
+  if (!std::holds_alternative<evidence::Started>(event.detail)) return;
+  for (auto& [cluster, group] : groups_)
+    group.roles.note(event.node, {event.at, group.roles.latest(event.node).term});
+}
+
+void ReachedPoints::on_step(const replay::wire::Step& step) {
+  Group& group = groups_[&step.cluster];
+  const raft::NodeId node = step.event.node;
+  group.voters[node].on_step(step, reached_);
+  group.followers[node].on_step(step, reached_);
+  count_leader_points(step, run_.wire(), reached_);
+
+  // A leader announces a commit late, so the first acknowledgement in its term stands for that.
+  const replay::wire::Shown& shown = step.server.shown;
+  const RoleHistory::State latest = group.roles.latest(node);
+  const auto own = step.server.candidacies.find(shown.term);
+  const bool acknowledges_own_entry =
+      !step.wire.is_sent && step.message.acknowledges() && own != step.server.candidacies.end() &&
+      own->second.log.last_up_to(*step.message.log_index).term == shown.term;
+  const bool has_committed =
+      acknowledges_own_entry || (latest.term == shown.term && latest.has_committed);
+  group.roles.note(node, {step.event.at, shown.term, shown.role, has_committed});
+}
+
+void ReachedPoints::on_operation(const evidence::Operation& operation) {
+  if (operation.phase != evidence::Operation::Phase::invoke || operation.op != node::OpKind::get)
+    return;
+  for (auto& [cluster, group] : groups_)
+    group.roles.on_read(operation.node, operation.at);
+}
+
+void ReachedPoints::on_network(const evidence::NetworkEvent& event) {
+  const auto* message = std::get_if<evidence::MessageEvent>(&event.detail);
+  if (message != nullptr && run_.offers(evidence::offer::kCauses))
+    transitions_.on_message(*message, event.at, groups_[nullptr].roles, reached_);
+}
+
+void ReachedPoints::settle(raft::Time until) {
+  for (auto& [cluster, group] : groups_)
+    group.roles.settle(until, reached_);
+}
+
+const PointCounts& ReachedPoints::finish() {
+  settle(raft::Time::max());
+  return reached_;
+}
+
+std::optional<CheckResult> ReachedPoints::result_for(const std::vector<std::string>& named) const {
+  const bool can_show =
+      run_.offers(evidence::offer::kCauses) || run_.offers(evidence::offer::kWire);
+  if (named.empty() || !can_show) return std::nullopt;
+  std::vector<std::string> counts;
+  std::vector<std::string> missed;
+  for (const std::string& id : named) {
+    const std::optional<Point> point = find_point(id);
+    if (!point) {
+      missed.push_back(fmt::format("{}, which this version of squall does not know", id));
+    } else if (reached_[*point] == 0) {
+      const Situation& situation = all_situations()[static_cast<std::size_t>(*point)];
+      missed.push_back(fmt::format("{} ({})", id, situation.text));
+    } else {
+      counts.push_back(fmt::format("{} {}", id, evidence::count(reached_[*point], "time")));
+    }
+  }
+  CheckResult result{"points", Verdict::pass, fmt::format("{}", fmt::join(counts, ", ")), {}, {}};
+  if (missed.empty()) return result;
+  result.verdict = Verdict::unknown;
+  result.message = fmt::format("The run did not reach {}.", fmt::join(missed, ", nor "));
+  return result;
+}
+
+}  // namespace checks

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/points/role_history.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace checks {
+namespace {
+
+// A read is logged when it leaves its client. The node must keep its state for as long as the read
+// may take to arrive.
+constexpr std::chrono::milliseconds kTimeToArrive{10};
+
+}  // namespace
+
+void RoleHistory::note(raft::NodeId node, State state) {
+  constexpr std::size_t kKeptStates = 256;
+  std::deque<State>& states = states_[node];
+  const auto without_time = [](const State& one) {
+    return std::tie(one.term, one.role, one.has_committed);
+  };
+  if (!states.empty() && without_time(states.back()) == without_time(state)) return;
+  if (states.size() == kKeptStates) states.pop_front();
+  states.push_back(state);
+}
+
+RoleHistory::State RoleHistory::state_at(raft::NodeId node, raft::Time at) const {
+  const auto found = states_.find(node);
+  if (found == states_.end()) return {};
+  const auto next = std::ranges::upper_bound(found->second, at, {}, &State::since);
+  return next == found->second.begin() ? State{} : *std::prev(next);
+}
+
+void RoleHistory::judge_read(const Span& read, PointCounts& reached) const {
+  const State asked = state_at(read.node, read.from);
+  if (asked.role != raft::Role::leader) return;
+  if (state_at(read.node, read.from + kTimeToArrive).since != asked.since) return;
+  if (!asked.has_committed) ++reached[Point::read_new_leader];
+  const bool has_successor = std::ranges::any_of(states_, [&](const auto& other) {
+    const State state = state_at(other.first, read.from);
+    return state.role == raft::Role::leader && state.term > asked.term;
+  });
+  if (has_successor) ++reached[Point::read_deposed_leader];
+}
+
+void RoleHistory::settle(raft::Time known, PointCounts& reached) {
+  const auto is_known = [known](const Span& span) { return span.until + kTimeToArrive <= known; };
+  for (const Span& read : reads_)
+    if (is_known(read)) judge_read(read, reached);
+  for (const Span& vote : votes_) {
+    const State receiver = state_at(vote.node, vote.until);
+    if (!is_known(vote) || receiver.term <= state_at(vote.node, vote.from).term) continue;
+    if (receiver.role == raft::Role::candidate) ++reached[Point::election_late_vote];
+    if (receiver.role == raft::Role::follower) ++reached[Point::election_vote_after_defeat];
+  }
+  std::erase_if(reads_, is_known);
+  std::erase_if(votes_, is_known);
+}
+
+}  // namespace checks

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// The coverage points that relate a line of the clients or of the network to the role that a node
+// had at that time. The files are read in any order, so such a line waits until the nodes' have
+// caught up.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <vector>
+
+#include "orchestrator/policy/points.h"
+#include "raft/types.h"
+
+namespace checks {
+
+class RoleHistory {
+ public:
+  struct State {
+    raft::Time since{};
+    std::uint64_t term = 0;
+    raft::Role role = raft::Role::follower;
+    bool has_committed = false;  // as the leader of this term
+  };
+
+  void note(raft::NodeId node, State state);
+  State latest(raft::NodeId node) const { return state_at(node, raft::Time::max()); }
+
+  void on_read(raft::NodeId node, raft::Time at) { reads_.push_back({node, at, at}); }
+  // The network has kept a vote for this candidate from one time until the other.
+  void on_late_vote(raft::NodeId node, raft::Time from, raft::Time until) {
+    votes_.push_back({node, from, until});
+  }
+  // The nodes' lines are known up to this time.
+  void settle(raft::Time known, PointCounts& reached);
+
+ private:
+  struct Span {
+    raft::NodeId node;
+    raft::Time from{};
+    raft::Time until{};
+  };
+
+  State state_at(raft::NodeId node, raft::Time at) const;
+  void judge_read(const Span& read, PointCounts& reached) const;
+
+  std::map<raft::NodeId, std::deque<State>> states_;
+  std::vector<Span> reads_;
+  std::vector<Span> votes_;
+};
+
+}  // namespace checks

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// The coverage points of elections, from the messages of one server.
+//
+// A denial does not say why. It counts for a rule only if no other rule explains it: the voter
+// holds no lease, and either is free to vote, or has a log that is no better than the candidate's.
+#pragma once
+
+#include <map>
+#include <set>
+#include <vector>
+
+#include "orchestrator/policy/points.h"
+#include "orchestrator/replay/wire/wire_state.h"
+
+namespace checks {
+
+class VoterPoints {
+ public:
+  void on_step(const replay::wire::Step& step, PointCounts& reached);
+
+ private:
+  struct Vote {
+    std::uint64_t term = 0;
+    raft::NodeId candidate;
+    std::uint32_t incarnation = 0;
+  };
+  // The latest one of a candidate, until it is answered.
+  struct Request {
+    std::uint64_t term = 0;
+    std::vector<Point> if_denied{};
+    bool may_be_ignored = false;  // for a lease, unless the denial has the request's term
+    bool is_stale = false;
+    bool is_at_candidate = false;
+  };
+  // Lost in a restart.
+  struct Memory {
+    std::uint32_t incarnation = 0;
+    bool may_hold_lease = false;
+    bool got_timeout_now = false;
+    std::uint64_t led_term = 0;
+    std::set<raft::NodeId> asked;  // in its current round of requests
+    std::map<raft::NodeId, Request> requests;
+    std::set<Point> if_it_times_out;
+    bool has_pre_vote_beside_leader = false;
+  };
+
+  void on_received(const replay::wire::Step& step, PointCounts& reached);
+  void on_request(const replay::wire::Step& step, PointCounts& reached);
+  void on_answer(const replay::wire::Step& step, PointCounts& reached);
+  void on_campaign(const replay::wire::Step& step, PointCounts& reached);
+
+  Vote vote_;
+  replay::wire::Position offered_;  // the log that it has at best
+  Memory memory_;
+};
+
+}  // namespace checks

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/replay/wire/server.h"
+
+#include <utility>
+
+namespace replay::wire {
+
+using node::WireType;
+
+std::optional<Position> end_of(const node::WireMessage& message) {
+  if (!message.log_index) return std::nullopt;
+  return Position{
+      message.entries.empty() ? message.log_term.value_or(0) : message.entries.back().term,
+      *message.log_index + message.entries.size()};
+}
+
+void Shown::enter(std::uint64_t newer_term) {
+  if (newer_term <= term) return;
+  term = newer_term;
+  voted_for = {};
+  matched = 0;
+  resign();
+}
+
+void Shown::resign() {
+  role = raft::Role::follower;
+  leader = {};
+}
+
+Server::Effect Server::on_message(raft::NodeId self, const evidence::OnWire& wire,
+                                  evidence::Where where) {
+  const node::WireMessage& message = wire.message;
+  Effect effect;
+  effect.before = shown;
+  if (wire.is_sent) {
+    show_sent(self, wire, effect);
+    bound_by_sent(self, message, effect);
+  } else {
+    show_received(wire, effect);
+    bound_by_received(wire, where);
+  }
+  if (message.replicates()) {
+    newest_leader_term = std::max(newest_leader_term, message.term);
+    const auto committed = message.is_append() ? message.commit_index : message.log_index;
+    commit_index = std::max(commit_index, committed.value_or(0));
+    may_be_committed = std::max(may_be_committed, commit_index);
+  }
+  shown.commit_index = std::max(shown.commit_index, std::min(commit_index, shown.matched));
+  return effect;
+}
+
+void Server::on_restart() {
+  shown.resign();
+  shown.matched = 0;
+}
+
+void Server::show_sent(raft::NodeId self, const evidence::OnWire& wire, Effect& effect) {
+  const node::WireMessage& message = wire.message;
+  // A pre-vote names a term that nobody has entered.
+  if (message.type == WireType::pre_vote_reply) return;
+  const bool is_pre_vote = message.type == WireType::pre_vote;
+  if (!is_pre_vote) {
+    shown.enter(message.term);
+    shown.sent_term = std::max(shown.sent_term, message.term);
+  }
+  if (message.term < shown.term) return;
+  if (is_pre_vote || message.type == WireType::request_vote) {
+    // A request may leave after its election is over, if its connection was stalled.
+    if (shown.leader != raft::NodeId{} && message.term == shown.term) return;
+    shown.role = is_pre_vote ? raft::Role::pre_candidate : raft::Role::candidate;
+    if (!is_pre_vote) shown.voted_for = self;
+    shown.leader = {};
+    shown.last = end_of(message).value_or(shown.last);
+  } else if (message.replicates()) {
+    shown.role = raft::Role::leader;
+    shown.leader = self;
+    const Position end = end_of(message).value_or(Position{});
+    shown.last = {std::max(shown.last.term, end.term), std::max(shown.last.index, end.index)};
+    shown.commit_index = std::max(shown.commit_index, message.commit_index.value_or(0));
+  } else if (message.answers_leader() && message.success == true) {
+    show_acknowledged(message, effect);
+  } else if (message.grants_vote()) {
+    shown.voted_for = wire.peer;
+  }
+}
+
+void Server::show_acknowledged(const node::WireMessage& reply, Effect& effect) {
+  if (reply.term != offer_.term) return;
+  // A reply without an index most likely answers the latest message of its type.
+  const std::uint64_t latest = reply.type == WireType::heartbeat_reply ? 0 : offer_.end.index;
+  const bool answers_snapshot = reply.type == WireType::install_snapshot_reply && snapshot_;
+  const std::uint64_t index =
+      reply.log_index.value_or(answers_snapshot ? snapshot_->index : latest);
+  // Some servers answer a snapshot like an append, and some only the appends after it.
+  if (snapshot_ && index >= snapshot_->index && (index > 0 || answers_snapshot)) {
+    effect.installed = std::exchange(snapshot_, std::nullopt);
+    shown.last = *effect.installed;
+  }
+  if (index == 0) return;
+  const Position held =
+      index == offer_.end.index ? offer_.end : Position{offer_.log.last_up_to(index).term, index};
+  const std::optional<Position> conflict = offer_.log.conflict_with(shown.last);
+  effect.replaces_entries = conflict && conflict->index <= index && shown.last.index > 0;
+  if (effect.replaces_entries || held > shown.last) {
+    shown.last = held;
+  } else if (index > shown.last.index) {
+    shown.last.index = index;  // no message has shown the term of that entry
+  }
+  shown.matched = std::max(shown.matched, index);
+  if (snapshot_ && *snapshot_ < shown.last) snapshot_.reset();
+}
+
+// A request for a vote changes nothing until it is answered, since a server may ignore it.
+void Server::show_received(const evidence::OnWire& wire, Effect& effect) {
+  const node::WireMessage& message = wire.message;
+  const bool is_denial = message.type == WireType::request_vote_reply && message.success != true;
+  if (message.replicates() || message.answers_leader() || is_denial) shown.enter(message.term);
+  if (!message.replicates() || message.term < shown.term) return;
+  shown.role = raft::Role::follower;
+  shown.leader = wire.peer;
+  if (message.term > offer_.term) offer_ = {message.term, {}, {}};
+  offer_.log.add(message);
+  if (const auto end = end_of(message); end && end->index > 0) offer_.end = *end;
+  if (snapshot_ && !message.entries.empty() && message.log_index < snapshot_->index)
+    snapshot_.reset();  // the leader sends the entries after all
+  if (message.type == WireType::install_snapshot) show_snapshot(wire, effect);
+}
+
+// A snapshot may come in several messages, but a new connection begins it again.
+void Server::show_snapshot(const evidence::OnWire& wire, Effect& effect) {
+  const Position end = end_of(wire.message).value_or(Position{});
+  if (wire.message.log_index && end <= shown.last) return;  // the server ignores it
+  effect.begins_snapshot = snapshot_connection_ != wire.connection || snapshot_ != end;
+  snapshot_connection_ = wire.connection;
+  snapshot_ = end;
+}
+
+// Null if the term is so old that it may have been forgotten.
+Candidacy* Server::candidacy_in(std::uint64_t term, raft::NodeId self) {
+  constexpr std::size_t kKeptTerms = 16;
+  if (candidacies.size() == kKeptTerms && term < candidacies.begin()->first) return nullptr;
+  const auto [found, is_new] = candidacies.try_emplace(term);
+  if (is_new) {
+    found->second.votes = {self};
+    found->second.may_inherit = may_be_committed;
+    if (newest_leader_term < term) found->second.committed_before = commit_index;
+  }
+  if (candidacies.size() > kKeptTerms) candidacies.erase(candidacies.begin());
+  return &found->second;
+}
+
+void Server::bound_by_sent(raft::NodeId self, const node::WireMessage& message, Effect& effect) {
+  const bool asks = message.type == WireType::request_vote;
+  const bool leads = message.replicates() ||
+                     (message.type == WireType::read_index_reply && message.success != false);
+  Candidacy* const own = asks || leads ? candidacy_in(message.term, self) : nullptr;
+  if (own == nullptr) return;
+  if (asks) own->last_entry = position_in(message);
+  // A thread of a deposed leader may still send in the old term, from the log of the new one.
+  if (asks || message.term < newest_leader_term) return;
+  effect.leading = own;
+  effect.takes_office = !std::exchange(own->leads, true);
+  effect.commit_before = own->commit_index;
+  if (effect.takes_office && own->last_entry) {
+    own->log.add(*own->last_entry);
+    own->log.add(Position{message.term, own->last_entry->index + 1});
+  }
+  if (message.replicates()) own->log.add(message);
+  own->commit_index = std::max(own->commit_index, message.commit_index.value_or(0));
+}
+
+void Server::bound_by_received(const evidence::OnWire& wire, evidence::Where where) {
+  const node::WireMessage& message = wire.message;
+  // A leader may be deposed before it announces what an acknowledgement has let it commit.
+  if (message.type == WireType::read_index_reply || message.acknowledges())
+    may_be_committed = std::max(may_be_committed, message.log_index.value_or(0));
+  const auto found = candidacies.find(message.term);
+  if (found == candidacies.end()) return;
+  Candidacy& own = found->second;
+  if (message.type == WireType::request_vote_reply && message.success != false)
+    own.votes.insert(wire.peer);
+  if (!message.answers_leader()) return;
+  Candidacy::Follower& follower = own.followers[wire.peer];
+  follower.answered = where;
+  if (message.type != WireType::heartbeat_reply && message.success != false &&
+      (!message.success || !message.log_index))
+    own.lacks_match_index = true;
+  if (!message.acknowledges() || *message.log_index <= follower.match_index) return;
+  follower.match_index = *message.log_index;
+  follower.acknowledged = where;
+}
+
+}  // namespace replay::wire

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/run/faults/frozen_voters.h"
+
+#include "node/protocol/wire_message.h"
+#include "orchestrator/run/run_context.h"
+
+namespace run {
+namespace {
+
+// A scenario cannot give an id with a dot.
+std::string thaw_of(raft::NodeId node) {
+  return "freeze.thaw." + node::node_name(node);
+}
+std::string mute_of(raft::NodeId node) {
+  return "freeze.mute." + node::node_name(node);
+}
+
+void mute(raft::NodeId node, Faults& faults) {
+  if (faults.is_active(mute_of(node))) return;
+  scenario::LinkSelector requests{.src = scenario::Target{}};
+  requests.selection.messages = {proxy::MessageName::pre_vote, proxy::MessageName::request_vote};
+  const proxy::Rule rule{mute_of(node), match_of(requests, {{node}}), proxy::Loss{100}};
+  faults.begin({rule.id, std::string(proxy::Loss::kName), {}, rule, true}, {}, {});
+}
+
+void let_lease_expire(raft::NodeId node, Faults& faults) {
+  mute(node, faults);
+  if (faults.is_active(thaw_of(node))) return;
+  faults.begin(
+      {thaw_of(node), std::string(node::SetClock::kName), {node}, {}, true, node::SetClock{}}, {},
+      {});
+}
+
+}  // namespace
+
+void FrozenVoters::on_message(raft::NodeId node, const node::WireSeen& seen, RunContext& context) {
+  using enum node::WireType;
+  const node::WireMessage message{static_cast<node::WireType>(seen.type)};
+  const node::Status& status = context.view().at(node).status.value();
+  Voter& voter = voters_[node];
+  const bool is_request = message.type == pre_vote || message.type == request_vote;
+  const bool is_answer = message.type == pre_vote_reply || message.type == request_vote_reply;
+  if (!seen.is_sent && message.replicates() && seen.term == status.term) {
+    if (voter.is_muted) {
+      context.faults().heal(thaw_of(node));
+      context.faults().heal(mute_of(node));
+    }
+    voter = {};
+  } else if (seen.is_sent && (is_request || (is_answer && seen.success))) {
+    voter = {.may_hold_lease = false, .is_muted = voter.is_muted};
+    if (voter.is_muted) context.faults().heal(thaw_of(node));
+  } else if (seen.is_sent && message.type == request_vote_reply &&
+             status.leader == raft::NodeId{}) {
+    voter.requests = 0;  // it has entered the candidate's term
+    if (voter.is_muted) context.faults().heal(thaw_of(node));
+  } else if (!seen.is_sent && is_request && voter.may_hold_lease) {
+    const bool has_ignored_one = ++voter.requests > 1;
+    if (!has_ignored_one || status.role != raft::Role::follower || !context.faults().freezes(node))
+      return;
+    voter.is_muted = true;
+    let_lease_expire(node, context.faults());
+  }
+}
+
+void FrozenVoters::update(RunContext& context) {
+  for (auto& [node, voter] : voters_) {
+    const NodeView& view = context.view().at(node);
+    if (!view.up) voter.may_hold_lease = true;  // a server may begin with one
+    const bool is_frozen = context.faults().freezes(node);
+    const bool awaits_leader =
+        !view.up || (view.status && view.status->role == raft::Role::follower &&
+                     view.status->leader == raft::NodeId{});
+    if (is_frozen && awaits_leader) {
+      voter.is_muted = true;
+      mute(node, context.faults());
+    } else if (!is_frozen && std::exchange(voter.is_muted, false)) {
+      context.faults().heal(thaw_of(node));
+      context.faults().heal(mute_of(node));
+    }
+  }
+}
+
+}  // namespace run

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// A follower whose timers are frozen must not campaign, but must still vote. On a server the fault
+// only slows the clock down. So the requests of a frozen follower without a leader are lost. And
+// the slow clock prolongs the lease during which a server ignores candidates: once it has ignored
+// one, its clock runs at the usual rate until it takes up a request or times out.
+#pragma once
+
+#include <map>
+
+#include "node/protocol/protocol.h"
+
+namespace run {
+
+class RunContext;
+
+class FrozenVoters {
+ public:
+  void on_message(raft::NodeId node, const node::WireSeen& seen, RunContext& context);
+  // Call it after the steps have had their turn.
+  void update(RunContext& context);
+
+ private:
+  struct Voter {
+    bool may_hold_lease = true;
+    unsigned requests = 0;  // since it last heard a leader or took one up
+    bool is_muted = false;
+  };
+
+  std::map<raft::NodeId, Voter> voters_;
+};
+
+}  // namespace run

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a node kind can do. Each capability is one constant, with the test for it, the reason that a
+// refusal gives, and the key of a server's file that provides it. A suite folds its skips by that
+// key.
+#pragma once
+
+#include <algorithm>
+#include <string_view>
+
+#include "orchestrator/scenario/kinds/kind.h"
+
+namespace scenario {
+
+struct Capability {
+  bool (*is_met)(const NodeKind&);
+  std::string_view lack{};  // completes "the kind libraft ..."
+  std::string_view key{};   // empty: no server can have it
+};
+
+inline bool has(const NodeKind& kind, const Capability& capability) {
+  return capability.is_met(kind);
+}
+
+namespace can {
+
+using Kind = const NodeKind&;
+
+inline bool lists(const NodeKind::Words& words, std::string_view one) {
+  return std::ranges::any_of(words,
+                             [one](const auto& word) { return word == one || word == "all"; });
+}
+
+inline constexpr std::string_view kWireKey = "`wire`";
+inline constexpr std::string_view kClockKeys = "`wire` and `promises: {clocks: [rate]}`";
+inline constexpr std::string_view kClientKey = "`client` or `driver`";
+inline constexpr std::string_view kKeepsLog = "keeps its log and its store to itself";
+inline constexpr std::string_view kNoSessions =
+    "has no sessions, so it would execute a repeated request twice";
+
+// Evidence.
+inline constexpr Capability kRoles{[](Kind k) { return lists(k.evidence, "roles"); }};
+inline constexpr Capability kLeader{[](Kind k) { return lists(k.evidence, "leader"); }};
+inline constexpr Capability kTerms{[](Kind k) { return lists(k.evidence, "terms"); }};
+inline constexpr Capability kCommits{[](Kind k) { return lists(k.evidence, "commits"); }};
+inline constexpr Capability kReplicas{[](Kind k) { return lists(k.evidence, "replicas"); }};
+inline constexpr Capability kApplied{[](Kind k) { return lists(k.evidence, "applied"); },
+                                     "reports no applied entries"};
+inline constexpr Capability kCauses{[](Kind k) { return lists(k.evidence, "causes"); },
+                                    "does not report every event"};
+inline constexpr Capability kStore{[](Kind k) { return k.has_store(); }, kKeepsLog};
+inline constexpr Capability kWire{[](Kind k) { return k.has_wire(); }, "has no decoder", kWireKey};
+
+// Requests.
+inline constexpr Capability kRequests{[](Kind k) { return k.takes_requests(); }, "has no driver",
+                                      kClientKey};
+inline constexpr Capability kCreates{[](Kind k) { return k.speaks.has_driver; }};
+inline constexpr Capability kSessions{[](Kind k) { return k.sessions; }, kNoSessions};
+inline constexpr Capability kRead{[](Kind k) { return lists(k.operations, "read"); }};
+inline constexpr Capability kCas{[](Kind k) { return lists(k.operations, "cas"); }, "has no cas",
+                                 "`operations: [cas]`"};
+inline constexpr Capability kAppend{[](Kind k) { return lists(k.operations, "append"); },
+                                    "has no append", "`operations: [append]`"};
+inline constexpr Capability kMembers{[](Kind k) { return lists(k.serves, "members"); },
+                                     "does not change its members", "`serves: [members]`"};
+inline constexpr Capability kLearners{[](Kind k) { return lists(k.serves, "learners"); }};
+inline constexpr Capability kTransfer{[](Kind k) { return lists(k.serves, "transfer"); },
+                                      "does not transfer leadership", "`serves: [transfer]`"};
+
+// Settings. A scenario can choose them, or the kind has a fixed value.
+inline constexpr Capability kElectionTimeout{
+    [](Kind k) { return lists(k.settings, "election_timeout"); }};
+inline constexpr Capability kSnapshotThreshold{
+    [](Kind k) { return lists(k.settings, "snapshot_threshold"); }};
+inline constexpr Capability kSnapshots{
+    [](Kind k) { return has(k, kSnapshotThreshold) || k.server().fixed.snapshot_threshold > 0; },
+    "does not say when it takes a snapshot", "`fixed: {snapshot_threshold: N}`"};
+inline constexpr Capability kPreVote{
+    [](Kind k) { return lists(k.settings, "pre_vote") || k.server().fixed.pre_vote; },
+    "has no PreVote", "`fixed: {pre_vote: true}`"};
+inline constexpr Capability kNoPreVote{[](Kind k) { return !k.server().fixed.pre_vote; },
+                                       "cannot turn PreVote off"};
+inline constexpr Capability kCheckQuorum{
+    [](Kind k) {
+      return lists(k.settings, "check_quorum") ||
+             (k.speaks.is_binary() && k.server().promises.leader_resigns);
+    },
+    "has no CheckQuorum", "`promises: {leader_resigns: true}`"};
+inline constexpr Capability kNoCheckQuorum{
+    [](Kind k) { return !k.speaks.is_binary() || !k.server().promises.leader_resigns; },
+    "cannot turn CheckQuorum off"};
+
+}  // namespace can
+}  // namespace scenario
