@@ -39,6 +39,14 @@ steps:
       steps: [sleep: 50ms]
 )";
 
+// Without requests, the wire shows the heartbeat interval.
+constexpr std::string_view kIdle = R"(
+  - clients: pause
+  - sleep: 2s
+  - clients: resume
+  - sleep: 200ms
+)";
+
 // In these parts, # is the number of the cut, and @ that of the cut before it. The presumed leader
 // comes first, while no other cut has disturbed the cluster.
 constexpr std::string_view kBeforeFirstCut = R"(
@@ -85,6 +93,7 @@ constexpr unsigned kStretchForSlowAnswers = 6;
 
 scenario::Scenario calibration_run(const scenario::NodeKind& kind, unsigned nodes) {
   std::string text(kCalibrationScenario);
+  if (kind.has_wire()) text += kIdle;
   // With fewer nodes no majority would remain.
   for (unsigned cut = 0; cut < kCuts && nodes >= kCuts; ++cut) {
     std::string steps = fmt::format("{}{}", cut == 0 ? kBeforeFirstCut : kBeforeNextCut, kCut);
@@ -105,6 +114,7 @@ struct Measurement {
   std::vector<Success> successes;
   raft::Time first_request{};
   bool answered_late = false;
+  Timers timers;
 };
 
 void read_cuts(Measurement& run) {
@@ -134,6 +144,31 @@ void read_successes(Measurement& run) {
   }
 }
 
+void read_timers(Measurement& run, raft::NodeId node) {
+  if (run.cuts.empty()) return;
+  std::map<std::string, raft::Time> heard_at;  // by group
+  evidence::EventReader<evidence::NodeEvent> lines(run.trial.folder, evidence::file_of(node));
+  while (const evidence::NodeEvent* event = lines.next()) {
+    const auto* wire = std::get_if<evidence::OnWire>(&event->detail);
+    if (wire == nullptr) continue;
+    const node::WireMessage& message = wire->message;
+    const bool hears = !wire->is_sent && message.is_append();
+    const bool asks = wire->is_sent && (message.type == node::WireType::pre_vote ||
+                                        message.type == node::WireType::request_vote);
+    // A vote resets the timer, and TimeoutNow cuts it short.
+    if (!hears && !asks && !message.grants_vote() && message.type != node::WireType::timeout_now)
+      continue;
+    const auto before = heard_at.extract(message.group);
+    if (hears) heard_at[message.group] = event->at;
+    if (before.empty()) continue;
+    const Seconds silence = event->at - before.mapped();
+    const bool is_calm = event->at < run.cuts.front().from;
+    if (hears && is_calm)
+      run.timers.heartbeat = std::max(run.timers.heartbeat, std::optional(silence));
+    if (asks && !is_calm) run.timers.timeouts.push_back(silence);
+  }
+}
+
 // A trial has a process of its own, which a simulated library may end.
 Measurement measure(const scenario::Scenario& scenario, bool simulate, const std::string& out) {
   Measurement run;
@@ -150,6 +185,8 @@ Measurement measure(const scenario::Scenario& scenario, bool simulate, const std
   if (run.trial.folder.empty()) return run;
   read_cuts(run);
   read_successes(run);
+  for (raft::NodeId node{1}; node.value <= scenario.cluster.nodes; ++node)
+    read_timers(run, node);
   return run;
 }
 
@@ -183,21 +220,37 @@ int stop_without_scale(const scenario::NodeKind& kind, const Trial& trial, const
   return exit_code;
 }
 
-unsigned announce_scale(const Measurement& run, const Timing& timing, report::ConsoleLog& console) {
+// A failover is the server's work, and may be slow by a bug. So it sets the scale only if the wire
+// shows no election timer.
+Calibration announce_scale(const Measurement& run, const Timing& timing,
+                           report::ConsoleLog& console) {
   // A cluster of one or two has no failover. Its first election takes about as long as one would.
-  const Seconds election =
+  const Seconds failover =
       timing.failover.value_or(run.successes.front().answered - run.first_request);
-  const unsigned scale = time_scale_for(election, timing.answer.value_or(Seconds{}));
+  const std::optional<Seconds> timeout = election_timeout_of(run.timers);
+  const Seconds election = timeout.value_or(failover);
+  Calibration measured{time_scale_for(election, timing.answer.value_or(Seconds{})), 0,
+                       timing.failover.has_value()};
   const std::string answer =
       timing.answer ? fmt::format("An answer took {:.0f} ms", 1000 * timing.answer->count())
                     : "No request was served at once";
   console.prose(report::indented(
-      fmt::format("{0}, and {1} {2:.2f} s. So the time scale is {3}; `time_scale: {3}` in the "
-                  "kind's file saves this measurement.",
-                  answer, timing.failover ? "a failover" : "the first success", election.count(),
-                  scale),
+      fmt::format(
+          "{0}, and {1} {2:.2f} s{4}. So the time scale is {3}; `time_scale: {3}` in the "
+          "kind's file saves this measurement.",
+          answer, timing.failover ? "a failover" : "the first success", failover.count(),
+          measured.time_scale,
+          timeout ? fmt::format(", after an election timeout of {:.2f} s", timeout->count()) : ""),
       0));
-  return scale;
+  if (run.timers.heartbeat && is_implausible(election, *run.timers.heartbeat)) {
+    measured.doubt = fmt::format(
+        "A failover took {:.1f} s, although heartbeats come every {:.0f} ms. That set the time "
+        "scale to "
+        "{}, under which so slow a failover passes. Unless it is meant, state `time_scale`: the "
+        "longest election timeout, divided by 300 ms.",
+        failover.count(), 1000 * run.timers.heartbeat->count(), measured.time_scale);
+  }
+  return measured;
 }
 
 Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
@@ -229,7 +282,7 @@ Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes, bool s
   if (why.empty() || run.trial.folder.empty()) std::filesystem::remove_all(out, ignored);
   if (run.signal != 0) return {1, engine::kSignalled + run.signal};
   if (!why.empty()) return {1, stop_without_scale(kind, run.trial, why, console)};
-  return {announce_scale(run, timing, console), 0, timing.failover.has_value()};
+  return announce_scale(run, timing, console);
 }
 
 }  // namespace
@@ -242,6 +295,7 @@ Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsig
     if (one.exit_code != 0) return one;
     slowest.time_scale = std::max(slowest.time_scale, one.time_scale);
     slowest.fails_over = slowest.fails_over && one.fails_over;
+    if (slowest.doubt.empty()) slowest.doubt = one.doubt;
   }
   return slowest;
 }

@@ -11,6 +11,9 @@ struct Calibration {
   unsigned time_scale = 1;
   int exit_code = 0;        // unless 0, no scale is known, and the command ends with this code
   bool fails_over = false;  // the others served while each node in turn was cut off
+  // Why the scale may hide a slow failover, for the end of the result; empty if nothing suggests
+  // it.
+  std::string doubt{};
 };
 
 // Prints the scale of each kind, and returns the largest. A wrong scale would let a wrong system

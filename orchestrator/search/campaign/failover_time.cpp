@@ -79,6 +79,21 @@ Timing timing_of(const std::vector<Success>& successes, const std::vector<Cut>& 
   return timing;
 }
 
+std::optional<Seconds> election_timeout_of(const Timers& timers) {
+  if (timers.timeouts.empty()) return std::nullopt;
+  constexpr int kMaxSpread = 4;
+  const Seconds shortest = std::ranges::min(timers.timeouts);
+  Seconds longest = shortest;
+  for (const Seconds timeout : timers.timeouts)
+    if (timeout <= kMaxSpread * shortest) longest = std::max(longest, timeout);
+  return longest;
+}
+
+bool is_implausible(Seconds election, Seconds heartbeat) {
+  constexpr int kMaxHeartbeats = 60;
+  return election > kMaxHeartbeats * heartbeat;
+}
+
 unsigned time_scale_for(Seconds election, Seconds answer) {
   const double scale =
       std::max(std::round(election / kUsualFailover), std::ceil(answer / kMaxUsualLatency));

@@ -37,6 +37,17 @@ struct Timing {
 // Both lists are in time order.
 Timing timing_of(const std::vector<Success>& successes, const std::vector<Cut>& cuts);
 
+// What a server's messages show of its timers.
+struct Timers {
+  std::optional<Seconds> heartbeat;  // the longest pause between two appends before the first cut
+  std::vector<Seconds> timeouts;     // from a follower's last append until it asks for votes
+};
+
+// The election timeout. One that is far longer than the others was held up by something else.
+std::optional<Seconds> election_timeout_of(const Timers& timers);
+// Raft asks for an order of magnitude between the two (section 5.6). Servers have up to twenty.
+bool is_implausible(Seconds election, Seconds heartbeat);
+
 unsigned time_scale_for(Seconds election, Seconds answer);
 
 }  // namespace search

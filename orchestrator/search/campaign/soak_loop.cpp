@@ -142,6 +142,7 @@ class Soak {
     const int verdict =
         summarize(campaign_, options_.coverage, console_, campaign_.seeds > 0 || !is_one_run());
     if (!unchecked.empty()) console_.prose('\n' + report::indented(unchecked, 0));
+    if (!doubt_.empty()) console_.prose('\n' + report::indented(doubt_, 0));
     if (is_one_run() && campaign_.seeds > 0 && verdict != engine::kFail)
       console_.prose(reading_text(last_kept_));
     report_once();
@@ -260,6 +261,7 @@ class Soak {
       if (measured.exit_code != 0) return measured.exit_code;
       options_.limits.time_scale = measured.time_scale;
       options_.limits.fails_over = measured.fails_over;
+      doubt_ = measured.doubt;
     }
     return 0;
   }
@@ -597,6 +599,7 @@ class Soak {
   std::map<std::uint64_t, OpenSeed> seeds_;  // by place
   SeedTimeouts patience_{options_.grace};
   std::optional<std::uint64_t> last_slow_seed_;
+  std::string doubt_;            // about the measured time scale
   std::set<std::string> shown_;  // the signatures of failures
   std::vector<std::pair<scenario::Scenario, Trial>> to_shrink_;
   std::vector<std::uint64_t> failed_out_of_turn_;  // seeds
