@@ -7,10 +7,11 @@
 
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/suite/suite.h"
-#include "orchestrator/engine/suite/topics.h"
+#include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/console_log.h"
 #include "orchestrator/report/terminal.h"
+#include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/surprises.h"
 #include "orchestrator/scenario/time_scale.h"
@@ -31,7 +32,7 @@ bool needs_time_scale(const scenario::Scenario& scenario, const engine::RunOptio
 
 // Measures each kind once. Returns the exit code if that fails, or 0.
 int fit_to_time_scales(std::vector<engine::ScenarioFile>& files, const engine::RunOptions& options,
-                       report::ConsoleLog& console) {
+                       report::ConsoleLog& console, std::vector<std::string>& doubts) {
   unsigned nodes = 0;
   for (const engine::ScenarioFile& file : files)
     nodes = std::max(nodes, file.scenario.cluster.nodes);
@@ -45,6 +46,7 @@ int fit_to_time_scales(std::vector<engine::ScenarioFile>& files, const engine::R
             search::calibrate({kind}, nodes, options.simulate, console);
         if (measured.exit_code != 0) return measured.exit_code;
         scales[kind->source] = measured;
+        if (!measured.doubt.empty()) doubts.push_back(measured.doubt);
       }
       largest = std::max(largest, scales[kind->source].time_scale);
       if (scenario::kinds_of(file.scenario).size() == 1 && scales[kind->source].fails_over)
@@ -133,33 +135,64 @@ int write_junit(const fs::path& file, const engine::SuiteResult& result,
   return written || result.exit_code != engine::kPass ? result.exit_code : engine::kHarnessError;
 }
 
-// A suite on another kind gets its table on the console and as a page. Returns the exit code.
+// More would bury the result under their lines.
+constexpr std::size_t kMaxListed = 20;
+
+void list_skips(const std::vector<engine::SkippedScenario>& skipped) {
+  for (const engine::SkippedScenario& one : skipped)
+    report::standard_error().print(report::printable("skipped " + one.path) + '\n' +
+                                   report::indented(one.reason, 2));
+}
+
+// The verdict comes last, where the reader's eye is.
+void print_summary(const engine::SuiteSummary& summary, const engine::RunOptions& options,
+                   report::ConsoleLog& console) {
+  if (options.quiet && summary.exit_code == engine::kPass) return;
+  using Colour = report::ConsoleLog::Colour;
+  console.prose(engine::summary_text(summary, options.is_brief) + '\n');
+  const char* word = engine::word_for(summary.exit_code);
+  console.prose(fmt::format(
+      "{}  {}\n",
+      console.coloured(summary.exit_code == engine::kPass ? Colour::good : Colour::bad, word),
+      report::hanging((summary.system.empty() ? "" : summary.system + ": ") + summary.score(),
+                      std::string_view(word).size() + 2)));
+}
+
+// Returns the exit code.
 int report_suite(engine::SuiteResult result, const std::vector<engine::SkippedScenario>& skipped,
-                 bool is_suite, const engine::RunOptions& options, report::ConsoleLog& console) {
+                 const std::vector<std::string>& notes, bool is_suite,
+                 const engine::RunOptions& options, report::ConsoleLog& console) {
   // If the nodes have refused every premise, nothing was tested.
   if (result.exit_code == engine::kPass && !result.runs.empty() &&
       std::ranges::all_of(result.runs, [](const auto& one) { return one.figures.is_skipped; }))
     result.exit_code = engine::kUnknown;
-  const engine::TopicTable table(result.runs, skipped);
-  if (is_suite && !options.quiet) console.prose("\n" + table.text());
+  engine::SuiteSummary summary(result.runs, skipped, result.exit_code);
+  summary.notes = notes;
+  if (is_suite) print_summary(summary, options, console);
+  for (const std::string& note : notes)
+    console.prose(report::indented(note, 0));
   if (const fs::path page = options.out / "suite.html";
       is_suite && options.keep != engine::Keep::never) {
     engine::make_folder_among_runs(page, options.out);
-    if (engine::write_output(page, table.html()) && !options.quiet)
-      console.prose("with the reasons: " + report::printable(page.string()) + '\n');
+    const std::string html = engine::summary_page(
+        summary, options.out, engine::setting_text("", options.simulate), options.commit);
+    if (engine::write_output(page, html) && !options.quiet)
+      console.prose("all rules and scenarios: " + report::printable(page.string()) + '\n');
   }
   if (!options.markdown.empty()) {
     engine::make_folder_among_runs(options.markdown, options.out);
-    const squall::Result<void> written = engine::write_output(options.markdown, table.markdown());
+    const squall::Result<void> written =
+        engine::write_output(options.markdown, engine::summary_markdown(summary));
     if (!written) console.warn("--markdown: " + written.error());
     if (!written && result.exit_code == engine::kPass) result.exit_code = engine::kHarnessError;
   }
-  return write_junit(options.junit, result, skipped, console, is_suite ? table.text() : "");
+  return write_junit(options.junit, result, skipped, console,
+                     is_suite ? engine::summary_text(summary, false) : "");
 }
 
 }  // namespace
 
-int run(const engine::RunOptions& options) {
+int run(engine::RunOptions options) {
   const report::ConsoleStyle style = report::console_style(options.no_color, options.json);
   report::ConsoleLog console(style);
   for (const auto& [flag, file] :
@@ -177,6 +210,9 @@ int run(const engine::RunOptions& options) {
     report::standard_error().print(files.error());
     return engine::kUsage;
   }
+  const bool is_suite =
+      files->size() + skipped.size() > (engine::has_other_kind(options) ? 1 : kMaxListed);
+  if (!is_suite || files->empty() || skipped.size() <= kMaxListed / 4) list_skips(skipped);
   if (files->empty()) {
     console.warn("no scenario matched");
     if (skipped.empty()) return engine::kNothingMatched;
@@ -185,7 +221,10 @@ int run(const engine::RunOptions& options) {
   // If squall is killed, nobody may take an earlier report for that of this suite.
   if (std::error_code none; fs::is_regular_file(options.junit, none))
     std::ignore = engine::write_output(options.junit, "");
-  if (const int exit_code = fit_to_time_scales(*files, options, console)) return exit_code;
+  options.is_brief = engine::has_other_kind(options) && files->size() > kMaxListed &&
+                     scenario::kind_of(files->front().scenario.cluster.settings).speaks.is_binary();
+  std::vector<std::string> notes;
+  if (const int exit_code = fit_to_time_scales(*files, options, console, notes)) return exit_code;
   warn_of_surprises(*files, options, console);
   if (const search::Baseline baseline = try_tests(*files, options, console);
       baseline.exit_code != engine::kPass) {
@@ -201,8 +240,7 @@ int run(const engine::RunOptions& options) {
   }
   engine::make_folder_among_runs(options.junit,
                                  options.out);  // a run removes its folder if it is empty
-  const bool is_suite = engine::has_other_kind(options) && files->size() + skipped.size() > 1;
-  return report_suite(result, skipped, is_suite, options, console);
+  return report_suite(result, skipped, notes, is_suite, options, console);
 }
 
 }  // namespace commands

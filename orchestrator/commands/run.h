@@ -7,6 +7,6 @@
 namespace commands {
 
 // Returns the exit code of the worst run.
-int run(const engine::RunOptions& options);
+int run(engine::RunOptions options);
 
 }  // namespace commands

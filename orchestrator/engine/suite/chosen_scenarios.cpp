@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <cctype>
+#include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/suite/suite.h"
-#include "orchestrator/engine/suite/topics.h"
-#include "orchestrator/report/terminal.h"
+#include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -73,11 +74,12 @@ std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path
   return why_no_disk_faults(scenario::kind_of(scenario.cluster.settings), options.simulate);
 }
 
-void skip(const SkippedScenario& one, std::vector<SkippedScenario>& skipped) {
-  const auto& [path, name, reason, topic] = one;
-  report::standard_error().print(report::printable("skipped " + path) + '\n' +
-                                 report::indented(reason, 2));
-  skipped.push_back(one);
+// Empty if one of the errors has no remedy.
+std::string keys_against(const scenario::Errors& errors) {
+  std::set<std::string_view> keys;
+  for (const scenario::Error& error : errors)
+    keys.insert(error.key);
+  return keys.contains("") ? "" : fmt::format("{}", fmt::join(keys, ", "));
 }
 
 }  // namespace
@@ -100,8 +102,8 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
         const scenario::ReadResult plain = scenario::read_scenario(path);
         if (const auto* valid = std::get_if<scenario::Scenario>(&plain)) {
           if (is_wanted(*valid, path.string(), options))
-            skip({path.string(), valid->name, found->front().message, topic_of(valid->tags)},
-                 skipped);
+            skipped.push_back({path.string(), valid->name, found->front().message,
+                               topic_of(valid->tags), keys_against(*found)});
           continue;
         }
       }
@@ -114,7 +116,7 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
     if (!is_wanted(scenario, name, options)) continue;
     if (const std::string why = paths.size() > 1 ? why_skipped(scenario, path, options) : "";
         !why.empty()) {
-      skip({name, scenario.name, why, topic_of(scenario.tags)}, skipped);
+      skipped.push_back({name, scenario.name, why, topic_of(scenario.tags)});
       continue;
     }
     if (options.log_network) scenario.log_network = *options.log_network;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <limits>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,7 +11,7 @@
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/suite/suite.h"
-#include "orchestrator/engine/suite/topics.h"
+#include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_time.h"
@@ -98,9 +99,28 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
   if (record.figures.is_skipped) json.field("skipped", true);
   add_rules(json, record.broken, record.figures.is_known);
   report::add_documented(json, report::documented_in(run.result));
+  report::add_points(json, run.result.points);
   report::add_growth(json, run.result.growth);
   json.end_line();
   console.json(line);
+}
+
+std::vector<RunRecord::Proof> proofs_of(const BrokenRules& broken, const checks::Result& result) {
+  std::vector<RunRecord::Proof> proofs;
+  for (const checks::BrokenRule& rule : broken) {
+    const auto has_it = [&rule](const checks::CheckResult& one) {
+      return std::ranges::count(one.broken, rule) > 0;
+    };
+    const checks::CheckResult& check = *std::ranges::find_if(result.checks, has_it);
+    const auto further = std::ranges::find_if(check.further, has_it);
+    const checks::CheckResult& own = further == check.further.end() ? check : *further;
+    proofs.push_back(
+        {own.message, own.lines.empty()
+                          ? ""
+                          : fmt::format("{}:{}", evidence::file_name(own.lines.front().file),
+                                        own.lines.front().line)});
+  }
+  return proofs;
 }
 
 // A violation that something may excuse is unknown too, but no later pass may replace it.
@@ -181,6 +201,13 @@ class Rounds {
     record.figures.is_skipped =
         run.exit_code == kUnknown && run.is_beyond_kind && files_.size() > 1;
     record.broken = rules_broken_in(run.result, run.reason.check);
+    record.proofs = proofs_of(record.broken, run.result);
+    record.system = run.result.system;
+    record.figures.shows_commits =
+        run.result.numbers.committed > 0 || scenario::offers(scenario, scenario::can::kCommits);
+    record.figures.reached = run.result.points;
+    for (const std::string& id : scenario.points)
+      record.figures.named[checks::find_point(id).value()] = 1;
     record.figures.is_known =
         run.exit_code == kFail &&
         options_.known.for_run(run.options, run.faults.value_or(std::vector<std::string>{}))
@@ -207,11 +234,12 @@ class Rounds {
 
 void print_caveats(const std::vector<ScenarioFile>& files, const SuiteResult& result,
                    report::ConsoleLog& console) {
+  std::set<std::string_view> shown;
   for (const ScenarioFile& file : files) {
     const auto noted = std::ranges::find_if(result.runs, [&file](const RunRecord& run) {
       return run.path == file.path && !run.caveats.empty();
     });
-    if (noted != result.runs.end())
+    if (noted != result.runs.end() && shown.insert(noted->caveats).second)
       console.prose(report::printable(file.scenario.name) + ":\n" + noted->caveats);
   }
 }

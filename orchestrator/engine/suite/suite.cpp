@@ -13,9 +13,11 @@
 #include <unistd.h>
 
 #include "orchestrator/engine/suite/live_table.h"
+#include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/engine/suite/workers.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/numbers.h"
+#include "orchestrator/report/wrap.h"
 #include "orchestrator/text/printable.h"
 
 namespace engine {
@@ -58,9 +60,12 @@ struct WorkerReport {
 
   auto texts() {
     std::vector<std::string*> all{&run.run_again,  &run.check,   &run.message, &run.folder,
-                                  &run.documented, &run.caveats, &out,         &errors};
+                                  &run.documented, &run.caveats, &run.system,  &out,
+                                  &errors};
     for (checks::BrokenRule& broken : run.broken)
       all.insert(all.end(), {&broken.rule, &broken.detail});
+    for (RunRecord::Proof& proof : run.proofs)
+      all.insert(all.end(), {&proof.message, &proof.where});
     for (node::TestCase& test : run.tests)
       all.insert(all.end(), {&test.name, &test.output});
     return all;
@@ -71,6 +76,7 @@ struct WorkerReport {
     const auto put = [&bytes](const auto& value) {
       bytes.append(reinterpret_cast<const char*>(&value), sizeof value);
     };
+    run.proofs.resize(run.broken.size());
     put(run.seed);
     put(run.figures);
     put(run.broken.size());
@@ -96,6 +102,7 @@ struct WorkerReport {
     std::size_t rules = 0;
     if (!get(&run.figures, sizeof run.figures) || !get(&rules, sizeof rules)) return false;
     run.broken.resize(rules);
+    run.proofs.resize(rules);
     std::size_t tests = 0;
     if (!get(&tests, sizeof tests)) return false;
     run.tests.resize(tests);
@@ -131,7 +138,8 @@ class RunningSuite {
         workers_([this](std::uint64_t task) { return work(task); }) {}
 
   SuiteResult run_all() {
-    if (!options_.quiet) print(Colour::faint, report::numbers_legend());
+    if (!options_.quiet && !options_.is_brief) print(Colour::faint, report::numbers_legend());
+    if (shows_marks()) print(Colour::faint, "(. passed, F failed, ? unknown, s skipped)");
     for (start_runs(); workers_.busy() > 0; start_runs()) {
       if (is_live_) table_.draw(fmt::format("{}, {} running", score(), workers_.busy()));
       if (const auto done = workers_.wait_for(kRedrawInterval)) on_done(*done);
@@ -168,18 +176,17 @@ class RunningSuite {
     table_.erase();
     WorkerReport worker = report_of(done, suite_, workers_.signal(), console_);
     RunRecord& run = worker.run;
-    if (!run.passed() || !options_.quiet) {
-      const bool repeats = options_.repeat > 1 || options_.until_fail;
-      print(run.exit_code() == kPass ? Colour::plain : Colour::bad, lab_line(run, repeats));
-    }
+    print_outcome(run);
     console_.json(worker.out);
     if (!options_.json) report::standard_error().print(worker.errors);
-    // A failure explains more than an earlier run without a decision.
     const int code = run.exit_code();
-    if (code != kPass && code < kSignalled && !has_failure_ &&
-        (account_.empty() || code == kFail)) {
-      account_ = options_.json ? worker.errors : worker.out;
-      has_failure_ = code == kFail;
+    const std::string& account = options_.json ? worker.errors : worker.out;
+    if (code == kFail && !std::exchange(has_failure_, true)) {
+      end_marks();
+      console_.prose(
+          '\n' + (options_.is_brief ? text_of_failure(causes_of(run).front()) : account) + '\n');
+    } else if (code != kPass && code < kSignalled && account_.empty()) {
+      account_ = account;
     }
     if (run.figures.has_endless_step) has_stopped_time_ = true;
     passed_ += run.passed() ? 1U : 0U;
@@ -187,18 +194,42 @@ class RunningSuite {
     result_.runs.push_back(std::move(run));
   }
 
+  // On a terminal, the live table shows the progress.
+  bool shows_marks() const { return options_.is_brief && !options_.quiet && !is_live_; }
+
+  void print_outcome(const RunRecord& run) {
+    if (shows_marks()) {
+      console_.prose(std::string(1, mark_of(run)));
+      report::standard_output().flush();
+      if (++marks_ == report::kPageWidth) end_marks();
+    } else if (!options_.is_brief && (!run.passed() || !options_.quiet)) {
+      const bool repeats = options_.repeat > 1 || options_.until_fail;
+      print(run.exit_code() == kPass ? Colour::plain : Colour::bad, lab_line(run, repeats));
+    }
+  }
+
+  void end_marks() {
+    if (std::exchange(marks_, 0) > 0) console_.prose("\n");
+  }
+
   void print_summary() {
     std::ranges::sort(result_.runs, {},
                       [](const RunRecord& run) { return std::tie(run.path, run.seed); });
-    if (!account_.empty()) console_.prose("\n" + account_);
+    end_marks();
+    if (!options_.is_brief) print_tables();
+    if (has_stopped_time_ && !options_.until_fail && suite_.plan(started_))
+      console_.warn("The other runs were left out, because the program stops virtual time.");
+    console_.json(summary_json(result_.runs));
+  }
+
+  void print_tables() {
+    // A failure explains more than a run without a decision.
+    if (!has_failure_ && !account_.empty()) console_.prose("\n" + account_);
     const std::string statistics = options_.quiet ? "" : statistics_table(result_.runs);
     if (!statistics.empty()) console_.prose("\n" + statistics);
     if (!options_.quiet || result_.exit_code != kPass) console_.prose("\n");
     print(result_.exit_code == kPass ? Colour::good : Colour::bad, score());
     console_.prose(failures_table(result_.runs));
-    if (has_stopped_time_ && !options_.until_fail && suite_.plan(started_))
-      console_.warn("The other runs were left out, because the program stops virtual time.");
-    console_.json(summary_json(result_.runs));
   }
 
   std::string score() const {
@@ -219,8 +250,9 @@ class RunningSuite {
   std::uint64_t started_ = 0;
   std::uint64_t passed_ = 0;
   SuiteResult result_;
-  std::string account_;       // of the first run that failed, else of the first that did not pass
-  bool has_failure_ = false;  // account_ is that of a failure
+  std::string account_;  // of the first run that did not pass
+  bool has_failure_ = false;
+  std::size_t marks_ = 0;          // on the current line
   bool has_stopped_time_ = false;  // in some run, a program has
 };
 

@@ -36,7 +36,8 @@ struct RunOptions {
   bool json = false;
   std::vector<std::string> overrides{};  // of --set
   KnownFailures known{};
-  std::filesystem::path markdown{};  // the file for the table by topic; empty: none
+  std::filesystem::path markdown{};  // the file for the summary; empty: none
+  bool is_brief = false;             // a run gets one character, and the first failure a few lines
 };
 
 // The runs are numbered from 0.

@@ -188,12 +188,13 @@ const char* word_for(int exit_code) {
 std::string lab_line(const RunRecord& run, bool with_seed) {
   const checks::Numbers& n = run.figures.numbers;
   const std::string head = fmt::format(
-      "{:>7} -- {:5.1f} {:2} {:7} {:9} {:6}  ",
+      "{:>7} -- {:5.1f} {:2} {:7} {:9} {:>6}  ",
       run.figures.is_skipped ? "Skipped"
       : run.figures.is_known ? "Known"
                              : by_exit_code(run.figures.exit_code,
                                             {"Passed", "FAILED", "Unknown", "Error", "Stopped"}),
-      n.seconds, n.peers, n.messages, n.bytes, n.committed);
+      n.seconds, n.peers, n.messages, n.bytes,
+      run.figures.shows_commits ? std::to_string(n.committed) : "-");
   const std::string seed = with_seed ? fmt::format(", seed {}", run.seed) : "";
   const std::size_t used = std::min(head.size() + seed.size(), report::kPageWidth - 6);
   std::string text =
@@ -204,6 +205,12 @@ std::string lab_line(const RunRecord& run, bool with_seed) {
     if (!line.empty()) text += '\n' + std::string(kIndent, ' ') + line;
   }
   return text;
+}
+
+char mark_of(const RunRecord& run) {
+  if (run.figures.is_skipped) return 's';
+  return run.figures.is_known ? 'k'
+                              : *by_exit_code(run.figures.exit_code, {".", "F", "?", "E", "E"});
 }
 
 std::string statistics_table(const RunRecords& runs) {
@@ -236,9 +243,11 @@ std::string failures_table(const RunRecords& runs) {
   }
   const auto row = [&](const auto& first, const char* word, std::string_view check,
                        std::string_view name) {
-    const std::string line = fmt::format("  {:>{}}  {:<{}}  {:<27}  {}", first, seed, word, verdict,
-                                         check, report::printable(name));
-    return report::shortened(line, report::kPageWidth) + "\n";
+    const std::string head =
+        fmt::format("  {:>{}}  {:<{}}  {:<27}  ", first, seed, word, verdict, check);
+    constexpr std::size_t kMaxHead = 60;
+    if (head.size() > kMaxHead) return head + '\n' + report::indented(name, 4);
+    return head + report::hanging(report::printable(name), head.size()) + '\n';
   };
   std::string text;
   for (const RunRecord& run : runs) {

@@ -27,6 +27,9 @@ struct RunRecord {
     bool is_known = false;  // it failed, and the user has listed all that it broke
     bool has_endless_step = false;
     bool is_skipped = false;  // the nodes have refused a premise as something that they cannot do
+    bool shows_commits = true;
+    checks::PointCounts reached{};
+    checks::PointCounts named{};  // 1 for each point of its scenario
   } figures{};
   std::string check{};       // that decided the verdict; empty after a pass or a harness error
   std::string message{};     // of that check, or the harness error
@@ -37,6 +40,13 @@ struct RunRecord {
   std::string caveats{};  // the kinds' notes on the faults before its failure
   std::vector<node::TestCase> tests{};
   std::string topic{};
+  // The evidence for each of `broken`.
+  struct Proof {
+    std::string message;
+    std::string where;  // the first wrong line: "nodes/n2.jsonl:15"
+  };
+  std::vector<Proof> proofs{};
+  std::string system{};  // "etcd 3.4.23"
 
   bool passed() const { return figures.exit_code == kPass; }
   // What the run adds to the exit code of the command.
@@ -52,6 +62,7 @@ struct SkippedScenario {
   std::string scenario;
   std::string reason;
   std::string topic{};
+  std::string keys{};  // of the kind's file, that would let it run; empty if none would
 };
 
 // "PASS", "FAIL", "UNKNOWN", "HARNESS ERROR" or "INTERRUPTED".
@@ -60,6 +71,8 @@ const char* word_for(int exit_code);
 // "Passed --  12.4  5   10234   1893321    812  figure 8", as the MIT labs end a test.
 // The amounts of documented behaviour follow in lines of their own.
 std::string lab_line(const RunRecord& run, bool with_seed);
+// One character: ".", "F", "?", "k" for a known failure, "s" or "E".
+char mark_of(const RunRecord& run);
 // Mean and sample standard deviation over the passed runs of each scenario. Empty if no scenario
 // ran twice.
 std::string statistics_table(const RunRecords& runs);

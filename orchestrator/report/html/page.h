@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace report {
@@ -10,5 +11,7 @@ namespace report {
 // With the data of one run (PageData::json), or of two to compare, the page needs no other file.
 // Without any, it asks the server that sent it: see commands/web_server.h.
 std::string html_page(const std::vector<std::string>& runs);
+// Its CSS.
+std::string_view page_style();
 
 }  // namespace report

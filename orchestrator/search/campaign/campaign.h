@@ -10,7 +10,7 @@
 
 #include "node/protocol/test_case.h"
 #include "orchestrator/engine/explain/stuck_nodes.h"
-#include "orchestrator/engine/suite/known_failures.h"
+#include "orchestrator/engine/suite/groups.h"
 #include "orchestrator/search/campaign/coverage.h"
 #include "orchestrator/search/campaign/recoveries.h"
 #include "orchestrator/search/campaign/server_events.h"
@@ -21,14 +21,8 @@
 
 namespace search {
 
-// The verdict of the checks on a run, or the reason why there is none.
-enum class TrialVerdict : std::uint8_t { pass, fail, unknown, harness_error, interrupted };
-constexpr std::array<std::string_view, 5> words_of(TrialVerdict) {
-  return {"pass", "fail", "unknown", "harness error", "interrupted"};
-}
-constexpr std::string_view name_of(TrialVerdict verdict) {
-  return words_of(verdict)[static_cast<std::size_t>(verdict)];
-}
+using engine::Group;
+using engine::TrialVerdict;
 
 // Weaker behaviour that the kind documents, summed over one run or many. See checks::Amount.
 struct Documented {
@@ -75,33 +69,6 @@ struct Trial {
   std::vector<node::TestCase> tests{};
 
   bool fails_with(const checks::BrokenRule& rule) const;
-};
-
-// Runs that did not pass and look alike.
-struct Group {
-  static constexpr std::size_t kSeeds = 5;
-
-  TrialVerdict verdict = TrialVerdict::unknown;
-  std::string signature;
-  std::string check;
-  std::uint64_t count = 0;
-  std::vector<std::uint64_t> seeds;  // the lowest kSeeds
-  // Of the first run:
-  std::string reason;
-  std::string folder;
-  std::string run_again;
-  std::string message{};
-  // That began before the failure, in every one of its runs.
-  std::vector<std::string> faults{};
-  // That any of its runs broke, that of the signature first. The files of the releases have none.
-  engine::BrokenRules broken{};
-  bool is_known = false;
-  std::vector<std::string> options{};  // that all its seeds had
-  // A seed in which several tests fail is in the group of each, and counts only in the first.
-  std::uint64_t counted_elsewhere = 0;
-  bool is_told = false;  // this command has printed its account; not saved
-
-  std::uint64_t own_count() const { return count - counted_elsewhere; }
 };
 
 // Shard `index` of `count`, from 1, takes every count-th seed of a campaign.

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/suite/summary.h"
+
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/policy/shared_rules.h"
+
+namespace engine {
+namespace {
+
+using Case = SuiteSummary::Case;
+
+constexpr std::array<std::string_view, 10> kTopics{
+    "elections", "replication", "persistence",  "snapshots", "membership",
+    "reads",     "clients",     "availability", "network",   "other"};
+
+Case case_of(const RunRecord& run) {
+  Case one{run.path, run.scenario, run.topic, SuiteSummary::kPassed, run.documented, run.folder};
+  if (run.passed()) return one;
+  one.outcome = run.figures.is_skipped ? SuiteSummary::kSkipped : SuiteSummary::kUndecided;
+  if (run.figures.exit_code == kFail) one.outcome = SuiteSummary::kFailed;
+  one.reason = fmt::format("seed {}: {}", run.seed, run.message);
+  for (const checks::BrokenRule& broken : run.broken)
+    if (std::ranges::count(one.rules, broken.rule) == 0) one.rules.push_back(broken.rule);
+  return one;
+}
+
+std::vector<Case> cases_of(const RunRecords& runs, const std::vector<SkippedScenario>& skipped) {
+  std::map<std::string, Case> by_path;
+  for (const RunRecord& run : runs) {
+    const Case one = case_of(run);
+    Case& worst = by_path.try_emplace(run.path, one).first->second;
+    if (one.outcome < worst.outcome) worst = one;
+  }
+  for (const SkippedScenario& one : skipped)
+    by_path[one.path] = {one.path, one.scenario, one.topic, SuiteSummary::kSkipped, one.reason};
+  std::vector<Case> cases;
+  cases.reserve(by_path.size());
+  for (auto& [path, one] : by_path)
+    cases.push_back(std::move(one));
+  std::ranges::stable_sort(cases, {}, &Case::outcome);
+  return cases;
+}
+
+// The example of a cause is a run that it has decided, and among these the shortest.
+std::vector<Group> causes_among(const RunRecords& runs) {
+  std::vector<std::pair<const RunRecord*, Group>> all;
+  for (const RunRecord& run : runs) {
+    for (Group& cause : causes_of(run))
+      all.emplace_back(&run, std::move(cause));
+  }
+  std::ranges::stable_sort(all, {}, [](const auto& one) {
+    return std::tuple(one.second.counted_elsewhere, one.first->broken.size(),
+                      one.first->figures.numbers.seconds);
+  });
+  std::vector<Group> groups;
+  for (const auto& [run, cause] : all)
+    add_to_groups(groups, cause);
+  std::ranges::stable_sort(groups, [](const Group& a, const Group& b) {
+    return std::pair(!a.is_known, a.count) > std::pair(!b.is_known, b.count);
+  });
+  return groups;
+}
+
+bool violates(const RunRecord& run, const checks::RaftRule& rule) {
+  return std::ranges::any_of(rule.violated_by, [&run](const checks::Rule* own) {
+    return std::ranges::count(run.broken, own->id, &checks::BrokenRule::rule) > 0;
+  });
+}
+
+SuiteSummary::RuleRow row_of(const checks::RaftRule& rule, const RunRecords& runs) {
+  SuiteSummary::RuleRow row{&rule};
+  for (const RunRecord& run : runs) {
+    bool has_missed_aim = false;
+    for (const checks::Situation& situation : rule.situations) {
+      const std::uint64_t times = run.figures.reached[situation.point];
+      row.held += situation.is_special_case ? 0 : times;
+      has_missed_aim = has_missed_aim || (times == 0 && run.figures.named[situation.point] > 0);
+    }
+    row.violations += violates(run, rule) ? 1U : 0U;
+    const bool has_failed_by_its_steps =
+        !run.broken.empty() && run.broken.front().rule == checks::kUnmet.id;
+    row.failed_attempts += has_missed_aim && has_failed_by_its_steps ? 1U : 0U;
+  }
+  return row;
+}
+
+std::vector<SuiteSummary::Skips> skips_among(const std::vector<SkippedScenario>& skipped,
+                                             std::size_t in_all) {
+  std::map<std::string, std::size_t> by_keys;
+  for (const SkippedScenario& one : skipped)
+    ++by_keys[one.keys];
+  by_keys[""] += in_all - skipped.size();  // the nodes have refused these
+  std::vector<SuiteSummary::Skips> all;
+  for (const auto& [keys, count] : by_keys)
+    if (count > 0) all.push_back({keys, count});
+  std::ranges::stable_sort(all, [](const auto& a, const auto& b) {
+    return std::pair(!a.keys.empty(), a.count) > std::pair(!b.keys.empty(), b.count);
+  });
+  return all;
+}
+
+}  // namespace
+
+std::string topic_of(const std::vector<std::string>& tags) {
+  static const std::vector<std::pair<std::string_view, std::vector<std::string_view>>> kTags{
+      {"membership", {"membership"}},
+      {"snapshots", {"snapshots", "snapshot", "part_d"}},
+      {"reads", {"reads"}},
+      {"persistence", {"persistence", "disk", "part_c"}},
+      {"elections", {"election", "transfer", "part_a"}},
+      {"replication", {"replication", "part_b"}},
+      {"clients", {"sessions", "kv", "clients", "workload"}},
+      {"availability", {"availability", "incident", "faults"}},
+      {"network", {"network", "partition"}},
+      {"persistence", {"crash", "kill"}}};
+  for (const auto& [topic, words] : kTags)
+    if (std::ranges::find_first_of(tags, words) != tags.end()) return std::string(topic);
+  return std::string(kTopics.back());
+}
+
+std::vector<Group> causes_of(const RunRecord& run) {
+  std::vector<Group> causes;
+  for (std::size_t i = 0; i < run.broken.size(); ++i) {
+    checks::BrokenRule broken = run.broken[i];
+    // The detail is the text of a step, which tells scenarios apart and not causes.
+    if (broken.rule == checks::kUnmet.id) broken.detail.clear();
+    const std::string signature = signature_of(broken);
+    if (std::ranges::count(causes, signature, &Group::signature) > 0) continue;
+    causes.push_back({.verdict = TrialVerdict::fail,
+                      .signature = signature,
+                      .check = run.check,
+                      .count = 1,
+                      .seeds = {run.seed},
+                      .reason = {},
+                      .folder = run.folder,
+                      .run_again = run.run_again,
+                      .message = run.proofs.at(i).message,
+                      .broken = {broken},
+                      .is_known = run.figures.is_known,
+                      .counted_elsewhere = i == 0 ? 0U : 1U,
+                      .path = run.path,
+                      .where = run.proofs.at(i).where});
+  }
+  return causes;
+}
+
+std::string SuiteSummary::RuleRow::status() const {
+  if (violations > 0) return fmt::format("VIOLATED in {}", evidence::grouped(violations));
+  if (is_in_doubt()) return "a scenario failed";
+  return held == 0 ? "never exercised" : "held " + evidence::count(held, "time");
+}
+
+SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScenario>& skipped,
+                           int its_exit_code)
+    : exit_code(its_exit_code), cases(cases_of(runs, skipped)), causes(causes_among(runs)) {
+  bool has_points = false;
+  for (const RunRecord& run : runs) {
+    if (system.empty()) system = run.system;
+    for (const checks::Situation& situation : checks::all_situations()) {
+      reached[situation.point] += run.figures.reached[situation.point];
+      has_points = has_points || reached[situation.point] > 0;
+    }
+  }
+  for (const checks::RaftRule& rule : checks::raft_rules())
+    if (has_points) rules.push_back(row_of(rule, runs));
+  for (const std::string_view name : kTopics) {
+    Topic topic{std::string(name)};
+    for (const Case& one : cases) {
+      if (one.topic != name) continue;
+      ++topic.counts.at(one.outcome);
+      ++totals.at(one.outcome);
+    }
+    if (topic.counts != Counts{}) topics.push_back(std::move(topic));
+  }
+  skips = skips_among(skipped, std::max(totals[kSkipped], skipped.size()));
+}
+
+std::string SuiteSummary::score() const {
+  std::string text = fmt::format("{} of {} passed", totals[kPassed],
+                                 totals[kPassed] + totals[kFailed] + totals[kUndecided]);
+  if (totals[kFailed] > 0) text += fmt::format(", {} failed", totals[kFailed]);
+  if (totals[kFailed] > 0 && std::ranges::all_of(causes, &Group::is_known)) text += " as known";
+  if (totals[kUndecided] > 0) text += fmt::format(", {} unknown", totals[kUndecided]);
+  if (totals[kSkipped] > 0) text += fmt::format("; {} skipped", totals[kSkipped]);
+  return text;
+}
+
+}  // namespace engine

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a suite has shown: its failures by cause, Raft's rules, and what did not run. Pure.
+#pragma once
+
+#include <array>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "orchestrator/engine/suite/groups.h"
+#include "orchestrator/engine/suite/suite_report.h"
+
+namespace engine {
+
+// By the most specific of the scenario's tags.
+std::string topic_of(const std::vector<std::string>& tags);
+
+// A group of one run for each rule that it has broken, so that a rule which fails everywhere hides
+// no other. The rule that decided its verdict comes first.
+std::vector<Group> causes_of(const RunRecord& run);
+
+struct SuiteSummary {
+  enum Outcome : std::uint8_t { kFailed, kUndecided, kPassed, kSkipped };
+  static constexpr std::array<std::string_view, 4> kOutcomeNames{"failed", "unknown", "passed",
+                                                                 "skipped"};
+  using Counts = std::array<std::size_t, 4>;  // by Outcome
+
+  // A scenario counts once, with the worst outcome of its runs.
+  struct Case {
+    std::string path;
+    std::string name;
+    std::string topic;
+    Outcome outcome = kPassed;
+    std::string reason{};
+    std::string folder{};              // of that run; empty if it was not kept
+    std::vector<std::string> rules{};  // that it has broken
+  };
+  struct RuleRow {
+    const checks::RaftRule* rule = nullptr;
+    std::uint64_t held = 0;
+    std::uint64_t violations = 0;  // runs
+    // Runs that aimed at the rule, and failed before they showed it to hold. That proves no
+    // violation.
+    std::uint64_t failed_attempts = 0;
+
+    bool is_in_doubt() const { return violations == 0 && failed_attempts > 0; }
+    std::string status() const;
+  };
+  struct Topic {
+    std::string name;
+    Counts counts{};
+  };
+  struct Skips {
+    std::string keys;  // empty: no key of the kind's file would help
+    std::size_t count = 0;
+  };
+
+  SuiteSummary(const RunRecords& runs, const std::vector<SkippedScenario>& skipped,
+               int its_exit_code);
+
+  // "130 of 133 passed, 1 failed, 2 unknown; 90 skipped"
+  std::string score() const;
+
+  int exit_code = kPass;
+  std::string system;         // "etcd 3.4.23"
+  std::vector<Case> cases;    // the worst first
+  std::vector<Group> causes;  // the most frequent first
+  checks::PointCounts reached;
+  std::vector<RuleRow> rules;  // empty if the kind shows neither messages nor transitions
+  std::vector<Topic> topics;
+  Counts totals{};
+  std::vector<Skips> skips;  // the largest first
+  std::vector<std::string> notes;
+};
+
+// The rule, one example with its evidence, and the command that repeats it.
+std::string text_of_failure(const Group& cause);
+
+// With `is_brief` the runs had no lines of their own, and the topics are left out.
+std::string summary_text(const SuiteSummary& summary, bool is_brief);
+std::string summary_markdown(const SuiteSummary& summary);
+// Plain text in HTML and in Markdown.
+std::string inert(std::string_view raw);
+
+// The page in `out`, with links to the kept runs. `setting` is "simulated" or "on processes".
+std::string summary_page(const SuiteSummary& summary, const std::filesystem::path& out,
+                         std::string_view setting, std::string_view commit);
+
+}  // namespace engine

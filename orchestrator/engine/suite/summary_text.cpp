@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+// The summary of a suite for the console, and as Markdown.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/engine/output/run_again.h"
+#include "orchestrator/engine/suite/summary.h"
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/report/account.h"
+#include "orchestrator/report/wrap.h"
+
+namespace engine {
+namespace {
+
+std::string on_one_line(std::string text) {
+  std::ranges::replace(text, '\n', ' ');
+  return text;
+}
+
+// `layout` gets the topic, and then the scenarios that passed, failed, were unknown and were
+// skipped.
+std::string topic_rows(const SuiteSummary& summary, fmt::string_view layout) {
+  std::string text;
+  std::vector<SuiteSummary::Topic> rows = summary.topics;
+  rows.push_back({"all", summary.totals});
+  for (const auto& [name, counts] : rows) {
+    text += fmt::format(fmt::runtime(layout), name, counts[SuiteSummary::kPassed],
+                        counts[SuiteSummary::kFailed], counts[SuiteSummary::kUndecided],
+                        counts[SuiteSummary::kSkipped]);
+  }
+  return text;
+}
+
+std::string unknown_lines(const SuiteSummary& summary) {
+  constexpr std::size_t kShown = 5;
+  std::string text;
+  std::size_t count = 0;
+  for (const SuiteSummary::Case& one : summary.cases) {
+    if (one.outcome != SuiteSummary::kUndecided || ++count > kShown) continue;
+    text += "unknown  " + report::printable(one.path) + '\n';
+    text += report::indented(report::shortened(on_one_line(one.reason), 2 * report::kPageWidth), 2);
+  }
+  return count > kShown ? text + fmt::format("and {} more that are unknown\n", count - kShown)
+                        : text;
+}
+
+std::string rules_in_two_columns(const std::vector<SuiteSummary::RuleRow>& rules) {
+  const auto cell = [](const SuiteSummary::RuleRow& row) {
+    return fmt::format("{:<20} {}", row.rule->title, row.status());
+  };
+  std::string text;
+  const std::size_t half = (rules.size() + 1) / 2;
+  for (std::size_t i = 0; i < half; ++i) {
+    text += half + i < rules.size()
+                ? fmt::format("{:<39} {}\n", cell(rules[i]), cell(rules[half + i]))
+                : cell(rules[i]) + '\n';
+  }
+  return text;
+}
+
+std::string skip_lines(const std::vector<SuiteSummary::Skips>& skips) {
+  constexpr std::size_t kShown = 5;
+  std::string text;
+  std::size_t others = 0;
+  for (std::size_t i = 0; i < skips.size(); ++i) {
+    const auto& [keys, count] = skips[i];
+    if (keys.empty()) continue;
+    others += i < kShown ? 0 : count;
+    if (i < kShown)
+      text += fmt::format("{:>4} skipped without {}\n", count, report::hanging(keys, 21));
+  }
+  if (others > 0) text += fmt::format("{:>4} skipped without other keys\n", others);
+  if (!skips.empty() && skips.back().keys.empty())
+    text += fmt::format("{:>4} skipped whatever the kind's file says\n", skips.back().count);
+  return text;
+}
+
+}  // namespace
+
+// A numeric reference is plain text in HTML and in Markdown.
+std::string inert(std::string_view raw) {
+  std::string text;
+  for (const char c : report::printable(raw)) {
+    const bool is_markup = std::string_view("&<>\"\\`*[]|~!@$").find(c) != std::string_view::npos;
+    text += is_markup ? fmt::format("&#{};", int{c}) : std::string(1, c);
+  }
+  return text;
+}
+
+std::string text_of_failure(const Group& cause) {
+  constexpr std::size_t kMessageLines = 3;
+  std::string text = fmt::format(
+      "{}  {}\n", cause.is_known ? "known" : "fail ",
+      report::hanging(
+          fmt::format("{}, in {}", cause.signature, evidence::count(cause.count, "run")), 7));
+  text += report::abridged_message(cause.message, kMessageLines, 2);
+  if (!cause.folder.empty())
+    text += fmt::format("  {}/{}\n", shell_quoted_path(cause.folder), cause.where);
+  return text + "  " + report::printable(cause.run_again) + '\n';
+}
+
+std::string summary_text(const SuiteSummary& summary, bool is_brief) {
+  std::vector<std::string> parts(1);
+  for (const Group& cause : summary.causes)
+    parts.back() += text_of_failure(cause);
+  if (is_brief) {
+    parts.push_back(unknown_lines(summary));
+  } else {
+    constexpr const char* kRow = "{:<14}{:>9}{:>9}{:>9}{:>9}\n";
+    parts.push_back(fmt::format(kRow, "topic", "passed", "failed", "unknown", "skipped") +
+                    topic_rows(summary, kRow));
+  }
+  parts.push_back(rules_in_two_columns(summary.rules));
+  parts.push_back(skip_lines(summary.skips));
+  std::string text;
+  for (const std::string& part : parts)
+    if (!part.empty()) text += '\n' + part;
+  return text;
+}
+
+std::string summary_markdown(const SuiteSummary& summary) {
+  std::string out =
+      fmt::format("**{}** {}{}\n", word_for(summary.exit_code),
+                  summary.system.empty() ? "" : inert(summary.system) + ": ", summary.score());
+  for (const std::string& note : summary.notes)
+    out += '\n' + inert(note) + '\n';
+  if (!summary.rules.empty()) out += "\n| rule | source | result |\n|---|---|---|\n";
+  for (const SuiteSummary::RuleRow& row : summary.rules)
+    out += fmt::format("| {} | {} | {} |\n", row.rule->title, row.rule->source, row.status());
+  out += "\n| topic | passed | failed | unknown | skipped |\n|---|--:|--:|--:|--:|\n";
+  out += topic_rows(summary, "| {} | {} | {} | {} | {} |\n");
+  if (summary.totals[SuiteSummary::kPassed] < summary.cases.size())
+    out += "\n| scenario | outcome | reason |\n|---|---|---|\n";
+  for (const SuiteSummary::Case& one : summary.cases) {
+    if (one.outcome == SuiteSummary::kPassed) continue;
+    out += fmt::format("| {} | {} | {} |\n", inert(one.path),
+                       SuiteSummary::kOutcomeNames.at(one.outcome), inert(on_one_line(one.reason)));
+  }
+  return out;
+}
+
+}  // namespace engine
