@@ -5,6 +5,7 @@ version: 1
 name: candidate meets the old leader
 description: A candidate wins its election, although it hears from the leader of an earlier term.
 tags: [availability, election]
+points: [stale.append]
 cluster: {nodes: 3}
 steps:
   - attempts: 12

@@ -6,6 +6,7 @@ name: election after a removal
 description: n2 and n3 elect a leader and serve clients.
 tags: [availability, membership, crash]
 needs: [noop_on_election]
+points: [members.new_quorum]
 cluster: {nodes: 5, snapshot_threshold: 2, trailing_entries: 0}
 steps:
   - elect: n1

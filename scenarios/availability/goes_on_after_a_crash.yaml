@@ -6,6 +6,7 @@ version: 1
 name: goes on after a crash
 description: After each fault a quorum elects a leader in time, commits and answers.
 tags: [availability, crash]
+points: [timeout.follower]
 cluster: {nodes: 3}
 workload: {clients: 4, rate: 100}
 steps:

@@ -6,6 +6,7 @@ name: leader crashes while joint
 description: Another node wins in the joint configuration and completes the change.
 tags: [availability, membership, crash]
 needs: [accepted, beyond_raft]
+points: [members.change]
 cluster: {nodes: 5, voters: [n1, n2, n3]}
 steps:
   - elect: {node: n1, keep: true}

@@ -7,6 +7,7 @@ name: one-way partition
 description: The deaf leader steps down, no follower disturbs its successor, and terms stay low.
 tags: [availability, partition]
 needs: [check_quorum, pre_vote]
+points: [timeout.follower]
 cluster: {nodes: 5}
 workload: {clients: 4, rate: 100}
 steps:

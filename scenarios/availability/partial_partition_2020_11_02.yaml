@@ -1,20 +1,20 @@
-# The situation of the Cloudflare outage of 2020-11-02: the leader n1 and the follower n2 cannot
-# reach each other, but both reach n3. Without PreVote n2 starts one election after the other, in
-# ever higher terms. Without leader stickiness as well, n1 and n2 depose each other forever.
+# The situation of the Cloudflare outage of 2020-11-02: the leader and a follower cannot reach each
+# other, but both reach the third node. Without PreVote the follower starts one election after the
+# other, in ever higher terms. Without leader stickiness as well, the two depose each other forever.
 # Fails with: outsider_deposes_leader
 version: 1
 name: partial partition of 2020-11-02
-description: n1 leads the same term throughout, and clients are served all the time.
+description: One node leads the same term throughout, and clients are served all the time.
 tags: [availability, partition]
 needs: [pre_vote]
+points: [pre_vote.leader_alive]
 cluster: {nodes: 3}
 workload: {clients: 4, rate: 100}
 steps:
-  - wait_for: {leader: stable}
-  - transfer: n1
-  - {name: n1 and n2 cannot reach each other, fault: partition, id: cut, links: [[n1, n2], [n2, n1]]}
+  - wait_for: {leader: stable, as: first}
+  - {name: the leader and one follower cannot reach each other, fault: partition, id: cut, links: [[first, first+1], [first+1, first]]}
   - sleep: 3s
-  - expect: {leader: one, is: n1}
-  - expect: {term_at_most: 6}
-  - expect: {acknowledged: {by: n1, since: cut, at_least: 100}}
+  - expect: {leader: one, is: first}
+  - expect: {term_unchanged: first}
+  - expect: {acknowledged: {by: first, since: cut, at_least: 100}}
   - agree: {nodes: 2, timeout: 2s}

@@ -7,6 +7,7 @@ name: the ring of 123, 235, 45 and 14
 description: n4 leads undisturbed while it has a majority. Without one, another node takes over.
 tags: [availability, partition]
 needs: [pre_vote, check_quorum]
+points: [pre_vote.leader_alive]
 cluster: {nodes: 5}
 workload: {clients: 4, rate: 100}
 steps:

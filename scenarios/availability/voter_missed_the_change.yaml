@@ -5,6 +5,7 @@ version: 1
 name: voter missed the change
 description: n3 votes for n4, and the two serve clients.
 tags: [availability, membership, crash]
+points: [members.new_quorum]
 cluster: {nodes: 4, voters: [n1, n2, n3]}
 steps:
   - elect: n1

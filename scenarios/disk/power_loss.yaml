@@ -4,6 +4,7 @@ version: 1
 name: power loss
 description: Acknowledged writes survive a power loss on all nodes.
 tags: [disk]
+points: [restart.log]
 cluster: {nodes: 3}
 workload: {clients: 4, rate: 100, keys: 4}
 steps:

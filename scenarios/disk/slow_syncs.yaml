@@ -5,6 +5,7 @@ version: 1
 name: slow syncs
 description: A follower acknowledges an entry only after its sync.
 tags: [disk]
+points: [restart.log]
 cluster: {nodes: 3}
 workload: {clients: 4, rate: 100, keys: 4}
 steps:

@@ -6,6 +6,7 @@ name: sweep
 description: Snapshots, the installation of one, and the rewrite of the log.
 tags: [disk, sweep]
 needs: [snapshot_threshold, squall_files]
+points: [snapshot.installed]
 cluster: {nodes: 3, snapshot_threshold: 4, trailing_entries: 0}
 steps:
   - elect: n1

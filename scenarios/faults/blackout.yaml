@@ -5,6 +5,7 @@ version: 1
 name: blackout
 description: All nodes crash at once, three times, and no acknowledged write is lost.
 tags: [faults, crash]
+points: [restart.log]
 cluster: {nodes: 5}
 workload: {clients: 6, rate: 300}
 steps:

@@ -5,6 +5,7 @@ version: 1
 name: rolling restart
 description: Clients are served during a rolling restart, and no restart loses a write.
 tags: [faults, restart]
+points: [restart.log]
 cluster: {nodes: 3}
 # A client that waits long for one stopped node would meet the next one, and never the cluster.
 workload: {clients: 4, rate: 100, request_timeout: 150ms}

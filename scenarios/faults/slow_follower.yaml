@@ -5,6 +5,7 @@ version: 1
 name: slow follower
 description: A slow follower does not delay the others. A slow cluster is slow, but correct.
 tags: [faults, slow]
+points: [commit.without_voter]
 cluster: {nodes: 3, election_timeout: {min: 500ms, max: 1s}, heartbeat_interval: 50ms}
 workload: {clients: 4, rate: 150}
 steps:

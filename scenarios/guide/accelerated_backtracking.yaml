@@ -7,6 +7,7 @@ name: accelerated backtracking
 description: The leader skips the whole conflicting term with one rejection, and commits within three seconds.
 tags: [guide, replication]
 needs: [beyond_raft]
+points: [conflict.replaced]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

@@ -4,17 +4,27 @@
 # Fails with: vote_kept_in_new_term
 version: 1
 name: candidate asked in a higher term
-description: n1, a candidate of term 1, votes for n2 in term 2.
+description: The candidate n1 votes for n2 in the next term.
 tags: [guide, election]
-needs: [first_election]
-cluster:
-  nodes: 3
-  profile: figure2
-  election_timeout: {min: 700ms, max: 900ms}
-  node_settings: {n1: {election_timeout: 400ms}}
+points: [term.candidate_yields]
+cluster: {nodes: 3, profile: figure2}
 steps:
+  - elect: n2
+  - agree: {nodes: 3}
+  - {fault: freeze_timers, target: n3}
+  - {fault: freeze_timers, id: waiting, target: n2}
+  - {fault: kill, target: all}
   - {fault: loss, percent: 100, src: n1, messages: [request_vote]}
-  - {fault: kill, target: n3}
-  - {when: {role: candidate, of: n1, term: 1}, elect: n2}
-  - {name: n1 denied term 1 and granted term 2, expect: {role: leader, of: n2, term: 2}}
-  - expect: {role: follower, of: n1, term: 2}
+  - {name: n3 grants only pre-votes, fault: loss, percent: 100, dst: n3, messages: [request_vote]}
+  - restart: all
+  - {when: {role: candidate, of: n1}, fault: freeze_timers, target: n1, premise: true}
+  - heal: waiting
+  - name: n1 denies n2 in its own term, and is asked again in the next
+    repeat:
+      times: 3
+      until: {role: follower, of: n1}
+      steps:
+        - {wait_for: {message: {src: n1, dst: n2, messages: [request_vote_reply]}, timeout: 700ms}, premise: true}
+        - sleep: 20ms
+  - {expect: {role: follower, of: n1}, premise: true}
+  - expect: {vote: {by: n1, for: n2}}

@@ -5,16 +5,18 @@ version: 1
 name: candidate asked in its term
 description: n1 and n2 deny each other their votes, and both stay candidates.
 tags: [guide, election]
-needs: [first_election]
-cluster: {nodes: 3, profile: figure2, election_timeout: {min: 500ms, max: 600ms}}
+points: [vote.rival]
+cluster: {nodes: 3, profile: figure2}
 steps:
-  - {fault: hold, id: requests, messages: [request_vote]}
-  - {fault: hold, id: replies, messages: [request_vote_reply]}
-  - {fault: hold, messages: [append_entries], may_not_match: true}
-  - {fault: kill, target: n3}
-  - {when: {role: candidate, of: [n1, n2], term: 1}, fault: freeze_timers, target: [n1, n2]}
-  - {name: the requests cross, heal: requests}
-  - wait_for: {affected: {by: replies, at_least: 2}}
-  - {name: the replies cross, heal: replies}
+  - agree: {nodes: 3}
+  - {fault: freeze_timers, target: n3}
+  - {fault: kill, target: all}
+  - {name: n3 grants only pre-votes, fault: loss, percent: 100, dst: n3, messages: [request_vote]}
+  - {fault: hold, id: requests, dst: [n1, n2], messages: [pre_vote, request_vote]}
+  - restart: all
+  - parallel:
+      - {when: {role: candidate, of: n1}, fault: freeze_timers, target: n1, premise: true}
+      - {when: {role: candidate, of: n2}, fault: freeze_timers, target: n2, premise: true}
+  - {name: both requests leave, sleep: 20ms}
+  - {name: they cross, heal: requests}
   - sleep: 100ms
-  - expect: {role: candidate, of: [n1, n2], term: 1}

@@ -6,6 +6,7 @@ version: 1
 name: client between two leaders
 description: Alice's write is committed. Bob's is not acknowledged in its place.
 tags: [guide, partition, sessions]
+points: [conflict.replaced]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

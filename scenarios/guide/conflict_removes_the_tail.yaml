@@ -6,12 +6,16 @@ version: 1
 name: conflict removes the tail
 description: n1 drops its whole tail, and denies n3 its vote.
 tags: [guide, replication]
+points: [conflict.longer_tail]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}
   - agree: {nodes: 3}
-  - {fault: partition, id: cut, isolate: n1}
+  - {name: its entries are lost, fault: loss, percent: 100, id: unsent, src: n1, messages: [append_entries], entries: some}
   - start: {target: n1, count: 5}
+  - sleep: 100ms
+  - {fault: partition, id: cut, isolate: n1}
+  - heal: unsent
   - elect: {node: n2, keep: true}
   - put: {key: x, value: a, at: n2}
   - {fault: partition, isolate: n3}

@@ -6,6 +6,7 @@ version: 1
 name: contested elections
 description: No node votes twice in a term, or counts a vote of another term.
 tags: [guide, election]
+points: [timeout.candidate]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - repeat:

@@ -7,6 +7,7 @@ name: crash between snapshot and log
 description: After each restart a node continues behind its snapshot, and applies no entry twice.
 tags: [guide, snapshot, crash]
 needs: [snapshot_threshold]
+points: [snapshot.installed]
 cluster: {nodes: 3, snapshot_threshold: 4, trailing_entries: 2}
 steps:
   - elect: {node: n1, keep: true}

@@ -5,6 +5,7 @@ version: 1
 name: figure 8 committed
 description: Bob's write is committed together with a newer entry, and survives.
 tags: [guide, replication]
+points: [log.older_term]
 cluster: {nodes: 5, profile: figure2}
 steps:
   - {name: "(a) n1 leads, and index 2 reaches only n2", elect: {node: n1, keep: true}}
@@ -27,7 +28,7 @@ steps:
   - {fault: freeze_timers, id: waiting, target: [n2, n3, n4]}
   - {fault: kill, target: n1}
   - {name: only n5 asks for votes, restart: n5}
-  - sleep: 1s
+  - sleep: 2s
   - {expect: {leader: none}, only_if: {role: leader, of: n5}}
   - heal: waiting
   - get: {key: x, value: b}

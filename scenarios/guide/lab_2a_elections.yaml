@@ -5,6 +5,7 @@ version: 1
 name: lab 2a elections
 description: The term does not change without a fault, and each fault brings a new leader.
 tags: [guide, election]
+points: [timeout.follower]
 cluster: {nodes: 3, profile: figure2, election_timeout: {min: 300ms, max: 600ms}, heartbeat_interval: 100ms}
 steps:
   - wait_for: {leader: stable, as: first}

@@ -5,6 +5,7 @@ version: 1
 name: lab 2b replication
 description: Writes succeed with either follower, and not without both.
 tags: [guide, replication]
+points: [commit.without_voter]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

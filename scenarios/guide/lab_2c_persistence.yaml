@@ -5,6 +5,7 @@ version: 1
 name: lab 2c persistence
 description: The acknowledged writes are there after the restart.
 tags: [guide, crash]
+points: [restart.log]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

@@ -5,6 +5,8 @@ version: 1
 name: livelock by a deposed leader
 description: n3, n4 and n5 ignore the old heartbeats and elect a leader.
 tags: [guide, election, partition]
+needs: [no_check_quorum]
+points: [timer.deposed_leader]
 cluster: {nodes: 5, profile: figure2}
 steps:
   - elect: n1

@@ -7,6 +7,7 @@ name: livelock by an impatient voter
 description: n2 gives n1 the time to win.
 tags: [guide, election, delay]
 needs: [first_election]
+points: [election.won]
 cluster:
   nodes: 3
   profile: figure2

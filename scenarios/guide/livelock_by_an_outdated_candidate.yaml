@@ -5,6 +5,7 @@ version: 1
 name: livelock by an outdated candidate
 description: n2 times out between the requests that it denies, and wins.
 tags: [guide, election]
+points: [timer.outdated_candidate]
 cluster:
   nodes: 3
   profile: figure2

@@ -5,6 +5,7 @@ version: 1
 name: longer log is not newer
 description: n3 denies n1 its vote, and the write survives.
 tags: [guide, election]
+points: [log.longer_but_older]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

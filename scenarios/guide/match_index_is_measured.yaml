@@ -6,6 +6,7 @@ version: 1
 name: match index is measured
 description: n1 commits index 2 and no more.
 tags: [guide, replication]
+points: [commit.partial_ack]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

@@ -6,6 +6,7 @@ name: one vote per term
 description: Neither the leader nor its follower votes a second time.
 tags: [guide, election]
 needs: [first_election]
+points: [vote.second_candidate]
 cluster:
   nodes: 3
   profile: figure2

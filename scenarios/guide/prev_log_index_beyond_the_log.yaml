@@ -5,6 +5,7 @@ version: 1
 name: prev log index beyond the log
 description: The followers reject the heartbeats, so Bob gets no answer for a write that a crash then removes.
 tags: [guide, replication]
+points: [check.beyond_log]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}
@@ -16,3 +17,7 @@ steps:
   - {fault: kill, target: n1}
   - heal: all
   - {get: {key: x, value: ""}, premise: true}
+  - {name: the next leader begins beyond the log of n1, agree: {nodes: 2, times: 3}}
+  - {fault: kill, target: [n2, n3]}
+  - restart: all
+  - agree: {nodes: 3}

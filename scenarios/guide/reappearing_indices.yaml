@@ -5,6 +5,7 @@ version: 1
 name: reappearing indices
 description: The log is C1, C2, C5. n1 reports neither C2 as failed nor C4 as done.
 tags: [guide, sessions]
+points: [conflict.replaced]
 cluster: {nodes: 5, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

@@ -6,6 +6,7 @@ version: 1
 name: rejection from an old term
 description: n1 ignores the rejection, and does not send n3 the 50 kB that it already has.
 tags: [guide, replication]
+points: [stale.append]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

@@ -5,6 +5,7 @@ version: 1
 name: shorter log of the same term
 description: n2 denies n3 its vote, and the write survives.
 tags: [guide, election]
+points: [log.shorter]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

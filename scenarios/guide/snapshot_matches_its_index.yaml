@@ -7,12 +7,15 @@ name: snapshot matches its index
 description: All nodes have the same state after they restart from their snapshots.
 tags: [guide, snapshot]
 needs: [snapshot_threshold]
+points: [snapshot.restart]
 cluster: {nodes: 3, snapshot_threshold: 3}
 workload: {clients: 8, rate: 200, keys: 2, reads_from: any, mix: {append: 80, read: 20}}
 steps:
   - wait_for: {leader: stable, as: first}
+  - {name: a server shows its snapshot only by sending it, fault: kill, target: first+2}
   - {fault: clog, stall: 30ms, dst: first+1}
   - sleep: 700ms
+  - put: {key: filler, past_snapshot: true, timeout: 20s}
   - {fault: kill, target: all}
   - restart: all
   - wait_for: {leader: stable}

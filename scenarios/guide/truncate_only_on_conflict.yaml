@@ -7,6 +7,7 @@ name: truncate only on conflict
 description: n2 keeps the entry that it has acknowledged.
 tags: [guide, replication]
 needs: [reordering]
+points: [conflict.late_append]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}

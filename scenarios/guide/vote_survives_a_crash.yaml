@@ -1,30 +1,29 @@
-# n3 votes for n2 in term 1, crashes and restarts. Then a late request of n1 for the same term
-# arrives. Figure 2 makes currentTerm and votedFor persistent for this moment.
+# n3 votes for n2, crashes and restarts. Then n1, which was down, asks for its vote in the same term.
+# Figure 2 makes currentTerm and votedFor persistent for this moment. n4 and n5 grant only pre-votes.
 # Fails with: vote_not_persisted, term_not_persisted
 version: 1
 name: vote survives a crash
-description: n3 remembers its vote and denies the second one.
+description: After its restart n3 denies a second candidate of the term.
 tags: [guide, election, crash]
-needs: [first_election]
-cluster:
-  nodes: 3
-  profile: figure2
-  election_timeout: {min: 700ms, max: 900ms}
-  node_settings: {n1: {election_timeout: 400ms}}
-deliver_stale: true
+points: [vote.after_restart]
+cluster: {nodes: 5, profile: figure2}
 steps:
-  - {fault: hold, id: late, src: n1, messages: [request_vote]}
-  - {fault: hold, id: entries, src: n1, messages: [append_entries], may_not_match: true}
-  - {fault: loss, percent: 100, src: n2, dst: n1, kind: request}
-  - {when: {role: candidate, of: n1}, elect: {node: n2, keep: true}}
-  - {fault: kill, target: n3}
+  - elect: n1
+  - agree: {nodes: 5}
+  - {fault: freeze_timers, target: [n3, n4, n5]}
+  - {fault: kill, target: all}
+  - {fault: loss, percent: 100, dst: [n4, n5], messages: [request_vote]}
+  - restart: [n3, n4, n5]
+  - parallel:
+      - restart: n2
+      - {when: {message: {src: n3, dst: n2, messages: [request_vote_reply]}}, fault: kill, target: [n2, n3], premise: true}
   - restart: n3
-  - {name: the requests of n1 arrive, heal: late}
+  - name: n1 must not learn of that term from a denied pre-vote
+    fault: hold
+    src: n3
+    messages: [pre_vote_reply]
+    may_not_match: true
+  - parallel:
+      - restart: n1
+      - {wait_for: {message: {src: n1, dst: n3, messages: [request_vote]}}, premise: true}
   - sleep: 100ms
-  - expect: {role: candidate, of: n1}
-
-  - put: {key: x, value: a, at: n2}
-  - {fault: kill, target: [n2, n3]}
-  - {name: n3 no longer knows who leads, restart: n3}
-  - heal: entries
-  - {name: a second leader would answer without x, get: {key: x, at: n1, retry: false, may_fail: true}}

@@ -5,6 +5,7 @@ version: 1
 name: votes never come
 description: Elections go on while requests are lost, and a node wins once they arrive.
 tags: [guide, election]
+points: [timeout.candidate]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - {fault: loss, percent: 100, id: lost, messages: [request_vote]}

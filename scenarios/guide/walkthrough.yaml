@@ -6,6 +6,7 @@ version: 1
 name: walkthrough
 tags: [guide, election]
 needs: [first_election]
+points: [election.won]
 cluster:
   nodes: 3
   profile: figure2

@@ -4,6 +4,7 @@
 version: 1
 name: backup
 tags: [lab, raft, part_b, replication, partition]
+points: [conflict.replaced]
 include: parts/raft.yml
 cluster: {nodes: 5}
 steps:

@@ -4,6 +4,7 @@
 version: 1
 name: fail agree
 tags: [lab, raft, part_b, replication, partition]
+points: [commit.without_voter, retry.catch_up]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

@@ -5,6 +5,7 @@ version: 1
 name: follower failure
 tags: [lab, raft, part_b, replication, partition]
 needs: [accepted]
+points: [commit.without_voter]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

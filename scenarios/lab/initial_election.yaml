@@ -4,6 +4,7 @@
 version: 1
 name: initial election
 tags: [lab, raft, part_a, election]
+points: [election.won]
 include: parts/raft.yml
 cluster: {nodes: 3}
 # A solution of this part commits nothing yet.

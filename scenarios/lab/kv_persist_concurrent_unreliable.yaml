@@ -5,6 +5,7 @@
 version: 1
 name: kv persist concurrent unreliable
 tags: [lab, kv, unreliable, kill]
+points: [restart.log]
 include: parts/kv.yml
 cluster: {nodes: 5}
 workload: {clients: 5, rate: 150}
@@ -17,4 +18,4 @@ steps:
         - include: parts/kv_crash.yml
         - {clients: finish, timeout: 30s}
         - clients: read_all
-        - expect: {snapshot_bytes: {at_most: 0}}
+        - {expect: {snapshot_bytes: {at_most: 0}}, if_supported: true}

@@ -6,6 +6,7 @@ version: 1
 name: kv snapshot recover
 tags: [lab, kv, kill, snapshots]
 needs: [snapshot_threshold]
+points: [snapshot.restart]
 include: parts/kv.yml
 cluster: {nodes: 5, snapshot_threshold: 14}
 workload: {clients: 1, rate: 60}

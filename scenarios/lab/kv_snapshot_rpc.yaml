@@ -6,6 +6,7 @@ version: 1
 name: kv snapshot rpc
 tags: [lab, kv, snapshots, partition]
 needs: [snapshot_threshold]
+points: [snapshot.installed]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 14}
 steps:

@@ -7,6 +7,7 @@ version: 1
 name: kv snapshot unreliable recover
 tags: [lab, kv, unreliable, kill, snapshots]
 needs: [snapshot_threshold]
+points: [snapshot.restart]
 include: parts/kv.yml
 cluster: {nodes: 5, snapshot_threshold: 14}
 workload: {clients: 5, rate: 150}

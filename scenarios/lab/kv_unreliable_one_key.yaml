@@ -4,6 +4,7 @@
 version: 1
 name: kv unreliable one key
 tags: [lab, kv, unreliable]
+needs: [retries]
 include: parts/kv.yml
 cluster: {nodes: 3}
 workload: {clients: 5, operations: 10, rate: 0, private_keys: false, keys: 1, mix: {append: 1}}

@@ -4,6 +4,7 @@
 version: 1
 name: leader failure
 tags: [lab, raft, part_b, replication, partition]
+points: [timeout.follower]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

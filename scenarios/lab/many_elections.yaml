@@ -5,6 +5,7 @@ version: 1
 name: many elections
 tags: [lab, raft, part_a, election, partition]
 needs: [many_voters]
+points: [election.won]
 include: parts/raft.yml
 cluster: {nodes: 7}
 # A solution of this part commits nothing yet.

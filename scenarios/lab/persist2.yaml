@@ -4,6 +4,7 @@
 version: 1
 name: persist2
 tags: [lab, raft, part_c, persistence, kill]
+points: [restart.log]
 include: parts/raft.yml
 cluster: {nodes: 5}
 steps:

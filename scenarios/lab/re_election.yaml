@@ -4,6 +4,7 @@
 version: 1
 name: re election
 tags: [lab, raft, part_a, election, partition]
+points: [timeout.follower, term.leader_yields]
 include: parts/raft.yml
 cluster: {nodes: 3}
 # A solution of this part commits nothing yet.

@@ -6,6 +6,7 @@ version: 1
 name: snapshot all crash
 tags: [lab, raft, part_d, snapshots, kill]
 needs: [snapshot_threshold]
+points: [snapshot.restart]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 10}
 steps:

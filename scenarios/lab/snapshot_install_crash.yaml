@@ -5,6 +5,7 @@ version: 1
 name: snapshot install crash
 tags: [lab, raft, part_d, snapshots, kill]
 needs: [snapshot_threshold]
+points: [snapshot.installed]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 10}
 steps:

@@ -6,6 +6,7 @@ version: 1
 name: snapshot install un crash
 tags: [lab, raft, part_d, snapshots, kill, unreliable]
 needs: [snapshot_threshold]
+points: [snapshot.installed]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 10}
 steps:

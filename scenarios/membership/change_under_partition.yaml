@@ -5,6 +5,7 @@ version: 1
 name: change under partition
 description: The change of the deposed leader has no effect. The change of the majority is committed.
 tags: [membership, partition]
+points: [members.change]
 cluster: {nodes: 5}
 workload: {clients: 4, rate: 100}
 steps:

@@ -6,6 +6,7 @@ name: change waits for a commit
 description: n1 refuses the change while its no-op is lost, and accepts it afterwards.
 tags: [membership, election]
 needs: [first_election]
+points: [members.change]
 cluster: {nodes: 4, voters: [n1, n2, n3]}
 steps:
   - {fault: loss, percent: 100, id: lost, messages: [append_entries], entries: some}

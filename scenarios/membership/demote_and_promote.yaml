@@ -6,6 +6,7 @@ name: demote and promote
 description: With n2 a learner, n1 has no quorum without n3. With n2 a voter, n1 and n2 are a quorum.
 tags: [membership]
 needs: [noop_on_election]
+points: [members.change]
 cluster: {nodes: 3}
 steps:
   - wait_for: {leader: stable}

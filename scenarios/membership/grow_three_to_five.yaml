@@ -5,6 +5,7 @@ version: 1
 name: grow three to five
 description: After the change n3, n4 and n5 are a quorum.
 tags: [membership]
+points: [members.new_quorum]
 cluster: {nodes: 5, voters: [n1, n2, n3]}
 workload: {clients: 4, rate: 150}
 steps:

@@ -5,6 +5,7 @@ version: 1
 name: learner catches up
 description: n4 installs the snapshot and is promoted, and its vote is needed after a crash.
 tags: [membership, snapshot]
+points: [snapshot.installed]
 cluster: {nodes: 4, voters: [n1, n2, n3], snapshot_threshold: 50, trailing_entries: 0, snapshot_chunk_bytes: 64}
 workload: {clients: 6, rate: 400, mix: {append: 90, read: 10}}
 steps:

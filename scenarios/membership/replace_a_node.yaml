@@ -5,6 +5,7 @@ version: 1
 name: replace a node
 description: n4 is a voter in place of n3, and the cluster survives the next crash.
 tags: [membership, crash]
+points: [members.new_quorum]
 cluster: {nodes: 4, voters: [n1, n2, n3]}
 workload: {clients: 4, rate: 150}
 steps:

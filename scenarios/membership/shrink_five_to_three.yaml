@@ -5,6 +5,7 @@ version: 1
 name: shrink five to three
 description: After the change n1 and n2 are a quorum. Before it they were not.
 tags: [membership]
+points: [members.new_quorum]
 cluster: {nodes: 5}
 workload: {clients: 4, rate: 150}
 steps:

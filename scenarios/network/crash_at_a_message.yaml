@@ -5,6 +5,7 @@ version: 1
 name: crash at a message
 description: A follower rejects the last words of a dead leader.
 tags: [network, delay, crash]
+points: [stale.append]
 cluster: {nodes: 3}
 workload: {clients: 4, rate: 100}
 deliver_stale: true

@@ -6,6 +6,7 @@ version: 1
 name: follow the leader
 description: One leader after the other is deposed, and the others always elect a new one.
 tags: [network, partition]
+points: [timeout.follower]
 cluster: {nodes: 5}
 workload: {clients: 4, rate: 100}
 steps:

@@ -5,6 +5,7 @@ version: 1
 name: late stragglers
 description: A message that arrives very late changes nothing that a newer one has decided.
 tags: [network, delay]
+points: [conflict.late_append]
 cluster: {nodes: 5}
 workload: {clients: 4, rate: 100}
 steps:

@@ -6,6 +6,7 @@ name: line goes dead
 description: Two nodes go on, and the third catches up when the line works again.
 tags: [network, limit_data]
 needs: [pre_vote]
+points: [retry.catch_up]
 cluster: {nodes: 3}
 workload: {clients: 4, rate: 100, value_size: 200}
 steps:

@@ -5,6 +5,7 @@ version: 1
 name: loss in bursts
 description: Clients are served in between, and the logs stay equal.
 tags: [network, loss]
+points: [check.beyond_log]
 cluster: {nodes: 3}
 workload: {clients: 4, rate: 100}
 steps:

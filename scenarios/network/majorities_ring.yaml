@@ -6,6 +6,7 @@ name: majorities ring
 description: Exactly the leader and its neighbours apply a new entry, and the leader stays.
 tags: [network, partition]
 needs: [pre_vote]
+points: [pre_vote.leader_alive]
 cluster: {nodes: 5}
 steps:
   - agree: {nodes: 5}

@@ -5,6 +5,7 @@ version: 1
 name: minority
 description: Exactly the three nodes of the majority apply a new entry. After the partition all five have it.
 tags: [network, partition]
+points: [commit.without_voter]
 cluster: {nodes: 5}
 steps:
   - agree: {nodes: 5}

@@ -6,6 +6,7 @@ name: minority third
 description: Exactly the five other nodes apply a new entry. After the partition all seven have it.
 tags: [network, partition]
 needs: [many_voters]
+points: [commit.without_voter]
 cluster: {nodes: 7}
 steps:
   - agree: {nodes: 7}

@@ -6,6 +6,7 @@ name: old entries arrive late
 description: Entries of an old term, delivered late and in reverse, replace nothing.
 tags: [network, hold, replication]
 needs: [reordering]
+points: [stale.append]
 cluster: {nodes: 3}
 steps:
   - wait_for: {leader: stable, as: old}

@@ -5,6 +5,7 @@ version: 1
 name: one lost message
 description: A lost TimeoutNow delays a transfer of leadership, and no more.
 tags: [network, loss, transfer]
+points: [transfer.timeout_now]
 cluster: {nodes: 3, election_timeout: {min: 500ms, max: 1s}}
 steps:
   - wait_for: {leader: stable, as: first}

@@ -5,6 +5,7 @@ version: 1
 name: overtaking
 description: The order of arrival does not matter.
 tags: [network, reorder]
+points: [conflict.late_append]
 cluster: {nodes: 3}
 workload: {clients: 4, rate: 150}
 steps:

@@ -5,6 +5,7 @@ version: 1
 name: primaries
 description: The old leaders acknowledge nothing, and the other nodes elect a new one.
 tags: [network, partition]
+points: [timeout.follower]
 cluster: {nodes: 5}
 workload: {clients: 4, rate: 100}
 steps:

@@ -5,6 +5,7 @@ version: 1
 name: unreliable lab
 description: The cluster still commits, as in TestFigure8Unreliable3C.
 tags: [network, lab]
+points: [check.beyond_log]
 cluster: {nodes: 5, profile: figure2, election_timeout: {min: 300ms, max: 600ms}, heartbeat_interval: 100ms}
 workload: {clients: 2, rate: 20}
 steps:

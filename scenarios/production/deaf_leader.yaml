@@ -7,6 +7,7 @@ name: deaf leader
 description: n1 steps down, and the other four nodes serve clients.
 tags: [production, partition]
 needs: [check_quorum]
+points: [timeout.follower]
 cluster: {nodes: 5}
 steps:
   - elect: n1

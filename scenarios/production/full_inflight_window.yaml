@@ -5,6 +5,7 @@ version: 1
 name: full inflight window
 description: A follower catches up after all messages of a full window were lost.
 tags: [production, replication]
+points: [retry.catch_up]
 cluster: {nodes: 3}
 steps:
   - elect: n1

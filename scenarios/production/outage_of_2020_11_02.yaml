@@ -8,6 +8,7 @@ name: outage of 2020 11 02
 description: n1 leads the same term throughout, and clients are served all the time.
 tags: [production, partition]
 needs: [pre_vote]
+points: [pre_vote.leader_alive]
 cluster:
   nodes: 3
   node_settings:

@@ -7,6 +7,7 @@ name: read at a new leader
 description: n2 serves no read until it has committed an entry of its term.
 tags: [production, reads]
 needs: [noop_on_election]
+points: [read.new_leader]
 cluster: {nodes: 3}
 steps:
   - elect: {node: n1, keep: true}

@@ -7,6 +7,7 @@ name: removed leader of two
 description: n1 completes its own removal, and n2 goes on alone.
 tags: [production, membership, crash]
 needs: [accepted, beyond_raft]
+points: [members.change]
 cluster: {nodes: 2}
 steps:
   - elect: {node: n1, keep: true}

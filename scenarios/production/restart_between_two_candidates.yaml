@@ -5,6 +5,8 @@ version: 1
 name: restart between two candidates
 description: A voter that restarts between two candidates of one term denies the second.
 tags: [production, election, crash]
+needs: [no_pre_vote]
+points: [vote.after_restart]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: n3

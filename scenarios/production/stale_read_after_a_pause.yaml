@@ -6,6 +6,7 @@ version: 1
 name: stale read after a pause
 description: n1 does not answer with the old value.
 tags: [production, reads, pause]
+points: [read.deposed_leader]
 cluster: {nodes: 3, node_settings: {n1: {check_quorum: false}}}
 steps:
   - elect: {node: n1, keep: true}

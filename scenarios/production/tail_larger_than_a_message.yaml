@@ -5,6 +5,7 @@ version: 1
 name: tail larger than a message
 description: A re-elected leader commits none of its old entries before one of its new term.
 tags: [production, replication]
+points: [commit.old_term]
 cluster: {nodes: 3, election_timeout: {min: 300ms, max: 600ms}}
 steps:
   - elect: {node: n1, keep: true}

@@ -5,15 +5,16 @@ version: 1
 name: partitioned leader serves no stale read
 description: The isolated leader acknowledges nothing, not even reads. The others continue to serve.
 tags: [reads, partition]
-needs: [figure2]
-cluster: {nodes: 5, reads: read_index, check_quorum: false}
+points: [read.deposed_leader]
+cluster: {nodes: 5, check_quorum: false}
 workload: {clients: 8, rate: 200, keys: 3, mix: {read: 60, append: 30, cas: 10}}
 steps:
   - wait_for: {leader: stable}
   - {name: the leader is isolated, fault: partition, id: cut, isolate: leader}
+  - {name: CheckQuorum would end its term, fault: freeze_timers, target: cut, duration: 1500ms, if_supported: true}
   - wait_for: {leader: one, is_not: cut, as: second}
   - put: {key: x, value: new, at: second}
-  - {name: without CheckQuorum it still believes that it leads, expect: {role: leader, of: cut}}
+  - {name: it still believes that it leads, expect: {role: leader, of: cut}, premise: true}
   - name: a client that waits for no write reads from it
     get: {client: reader, key: x, at: cut, retry: false, may_fail: true}
   - sleep: 2s

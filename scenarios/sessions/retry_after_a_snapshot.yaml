@@ -6,6 +6,7 @@ name: retry after a snapshot
 description: The append takes effect once.
 tags: [sessions, snapshot, crash]
 needs: [snapshot_threshold, noop_on_election]
+points: [snapshot.restart]
 cluster: {nodes: 3, snapshot_threshold: 5, trailing_entries: 0}
 steps:
   - elect: {node: n1, keep: true}

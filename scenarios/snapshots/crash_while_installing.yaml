@@ -6,7 +6,8 @@ version: 1
 name: crash while installing
 description: The follower installs a complete snapshot, whichever side crashed meanwhile.
 tags: [snapshot, crash]
-needs: [snapshot_threshold]
+needs: [snapshot_threshold, snapshot_chunk_bytes]
+points: [snapshot.installed]
 cluster: {nodes: 3, snapshot_threshold: 10, trailing_entries: 0, snapshot_chunk_bytes: 64}
 steps:
   - elect: n1

@@ -6,6 +6,7 @@ name: late copy of a snapshot
 description: n3 ignores the old snapshot, and the write survives.
 tags: [snapshots, duplicate]
 needs: [snapshot_threshold]
+points: [snapshot.installed]
 cluster: {nodes: 3, snapshot_threshold: 10, trailing_entries: 0}
 steps:
   - elect: {node: n1, keep: true}

@@ -6,11 +6,12 @@ name: power loss while installing
 description: A follower starts after a power loss in the middle of installing a snapshot.
 tags: [snapshots, disk]
 needs: [snapshot_threshold]
+points: [snapshot.installed]
 cluster: {nodes: 3, snapshot_threshold: 10, trailing_entries: 0}
 steps:
   - agree: {nodes: 3}
   - {fault: kill, target: n3}
-  - put: {key: x, times: 25, at: [n1, n2]}
+  - put: {key: x, times: 25, past_snapshot: true, at: [n1, n2]}
   - {name: a server may compact only now and then, sleep: 300ms}
   - {name: or keep old entries in memory, fault: kill, target: [n1, n2]}
   - restart: [n1, n2]

@@ -6,6 +6,7 @@ name: trailing zero
 description: Nodes take, send, install and restart from snapshots all the time, and agree at the end.
 tags: [snapshot, crash, partition]
 needs: [snapshot_threshold]
+points: [snapshot.installed]
 cluster: {nodes: 3, snapshot_threshold: 5, trailing_entries: 0}
 workload: {clients: 4, rate: 150, mix: {append: 60, read: 20, cas: 20}}
 steps:
@@ -13,6 +14,8 @@ steps:
   - {name: snapshots are slow, fault: delay, latency: 1ms, messages: [install_snapshot], duration: 6s}
   - {fault: kill, target: n3}
   - agree: {nodes: 1, times: 12}
+  - put: {key: filler, past_snapshot: true}
+  - sleep: 300ms
   - {name: a server may keep old entries in memory, fault: kill, target: [n1, n2]}
   - restart: all
   - wait_for: {leader: stable}

@@ -5,11 +5,12 @@ name: transfer is broken off
 description: A follower catches up after its first snapshot was lost.
 tags: [snapshots]
 needs: [snapshot_threshold]
+points: [snapshot.installed]
 cluster: {nodes: 3, snapshot_threshold: 10, trailing_entries: 0}
 steps:
   - agree: {nodes: 3}
   - {fault: kill, target: n3}
-  - put: {key: x, times: 25, at: [n1, n2]}
+  - put: {key: x, times: 25, past_snapshot: true, at: [n1, n2]}
   - {name: a server may compact only now and then, sleep: 300ms}
   - {name: or keep old entries in memory, fault: kill, target: [n1, n2]}
   - restart: [n1, n2]

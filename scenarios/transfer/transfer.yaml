@@ -5,6 +5,7 @@ version: 1
 name: transfer
 description: Each target leads within a second, long before an election timeout.
 tags: [transfer, election]
+points: [transfer.timeout_now]
 cluster: {nodes: 3, election_timeout: {min: 2s, max: 3s}}
 workload: {clients: 4, rate: 150}
 steps:

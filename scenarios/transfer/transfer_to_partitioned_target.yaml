@@ -6,6 +6,7 @@ version: 1
 name: transfer to a partitioned target
 description: n1 leads on and accepts commands again. The second transfer succeeds.
 tags: [transfer, partition]
+points: [transfer.timeout_now]
 cluster: {nodes: 3}
 workload: {clients: 4, rate: 100}
 steps:
