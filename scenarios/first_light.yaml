@@ -2,7 +2,7 @@
 # disk; links lose and delay messages; two nodes crash in the middle of writing. At the end
 # everything heals and restarts, all nodes converge, and every acknowledged write must be there
 # exactly once.
-# Fails with: match_index_is_next_index, log_not_persisted
+# Fails with: match_index_is_next_index
 version: 1
 name: first light
 description: An isolated leader, a crash, bad links and a double crash under load lose no acknowledged write.

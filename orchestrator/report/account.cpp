@@ -103,12 +103,12 @@ std::vector<Problem> problems(const checks::Result& result, const std::filesyste
 }
 
 // At most `most` lines of `text`; the last one is "..." if some are missing.
-std::string capped(const std::string& text, std::size_t most, std::size_t indent = kNameColumn) {
+std::string capped(const std::string& text, std::size_t most) {
   if (lines_in(text) <= most) return text;
   std::size_t end = 0;
   for (std::size_t line = 1; line < most; ++line)
     end = text.find('\n', end) + 1;
-  return text.substr(0, end) + std::string(indent, ' ') + "...\n";
+  return text.substr(0, end) + std::string(kNameColumn, ' ') + "...\n";
 }
 
 // The offsets at which a sentence or a line of the message ends. A quotation stays whole.
@@ -129,15 +129,14 @@ std::vector<std::size_t> sentence_ends(std::string_view message) {
 
 // A message begins with its rule and ends with the node's deed, so a long one loses the sentences
 // in between. The first and the last one may take `spare` lines more.
-std::string abridged(const std::string& message, std::size_t most, std::size_t spare,
-                     std::size_t indent = kNameColumn) {
-  std::string text = indented(message, indent);
+std::string abridged(const std::string& message, std::size_t most, std::size_t spare) {
+  std::string text = indented(message, kNameColumn);
   const std::vector<std::size_t> ends = sentence_ends(message);
   for (std::size_t i = 1; i + 1 < ends.size() && lines_in(text) > most; ++i) {
     if (message.size() - ends[i] > most * kPageWidth && i + 2 < ends.size()) continue;
-    text = indented(message.substr(0, ends[0]) + " [...]" + message.substr(ends[i]), indent);
+    text = indented(message.substr(0, ends[0]) + " [...]" + message.substr(ends[i]), kNameColumn);
   }
-  return capped(text, most + spare, indent);
+  return capped(text, most + spare);
 }
 
 // The first line of the message if it is short, or else its first sentence.
@@ -305,10 +304,6 @@ std::string full_account(const checks::Result& result, const std::filesystem::pa
     if (excerpts) out += excerpts->text_for(check);
   }
   return out;
-}
-
-std::string abridged_message(const std::string& message, std::size_t most, std::size_t indent) {
-  return abridged(message, most, 1, indent);
 }
 
 Reason reason_for(const checks::Result& result, const std::filesystem::path& folder) {

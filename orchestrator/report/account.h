@@ -31,7 +31,4 @@ struct Reason {
 };
 Reason reason_for(const checks::Result& result, const std::filesystem::path& folder);
 
-// A check's message in about `most` lines. A long one loses the sentences in its middle.
-std::string abridged_message(const std::string& message, std::size_t most, std::size_t indent);
-
 }  // namespace report

@@ -5,8 +5,9 @@ version: 1
 name: entries leave at once
 description: Writes take much less time than a heartbeat interval.
 tags: [availability, replication]
+needs: [heartbeat_interval]
 cluster: {nodes: 3, election_timeout: {min: 600ms, max: 1s}, heartbeat_interval: 400ms}
 steps:
   - elect: n1
-  - put: {key: x, times: 7}
+  - repeat: {times: 7, steps: [put: {key: x}, sleep: 30ms]}
   - expect: {latency: {percentile: 50, at_most: 200ms}}

@@ -12,7 +12,8 @@ cluster: {nodes: 5}
 workload: {clients: 4, rate: 100}
 steps:
   - wait_for: {leader: stable, as: first}
-  - {name: the leader receives nothing, fault: partition, id: deaf, isolate: first, direction: to}
+  - {name: "the leader receives nothing, apart from the ACKs without which TCP would fall silent",
+     fault: loss, percent: 100, id: deaf, dst: first, messages: [append_entries, append_entries_reply, pre_vote, request_vote]}
   - {name: another node takes over, wait_for: {leader: one, is_not: first, timeout: 3s}}
   - agree: {nodes: 4, timeout: 3s}
   - heal: deaf

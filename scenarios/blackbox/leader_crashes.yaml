@@ -4,6 +4,7 @@ version: 1
 name: blackbox leader crashes
 description: A restarted leader rejoins with all its entries.
 tags: [blackbox, crash]
+points: [restart.log]
 include: parts/cluster.yml
 steps:
   - include: parts/served.yml

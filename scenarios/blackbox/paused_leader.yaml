@@ -1,6 +1,6 @@
 # The leader is paused until the others have a new one and have written. When it wakes up, it hears
 # clients before it hears its peers.
-# Fails with: conflicting_entry_kept
+# Fails with: match_index_is_next_index
 version: 1
 name: blackbox paused leader
 description: A leader that wakes up serves nothing from its old state.

@@ -1,6 +1,6 @@
 # Requests of the leader overtake one another. The last old ones arrive after it is cut off, so it
 # cannot send again what a follower deletes.
-# Fails with: truncation_without_conflict
+# Fails with: match_index_is_next_index
 version: 1
 name: blackbox reorder then depose
 description: An old AppendEntries removes no entry that a follower has acknowledged.

@@ -13,6 +13,7 @@ steps:
   - {name: a server shows its snapshot only by sending it, fault: kill, target: n3}
   - put: {key: x, past_snapshot: true}
   - {name: a server may compact only now and then, sleep: 300ms}
-  - {fault: power_loss, target: [n1, n2], loses: all}
+  - {fault: power_loss, target: [n1, n2], loses: all, model: posix, if_supported: true}
+  - {unless: {down: n1}, fault: power_loss, target: [n1, n2], loses: all}
   - restart: all
   - agree: {nodes: 3}

@@ -17,7 +17,7 @@ steps:
   - wait_for: {leader: one, is_not: first, as: second}
   - agree: {nodes: 4}
   - heal: still
-  - get: {key: x, at: first, retry: false, may_fail: true}
+  - get: {key: x, at: first, retry: false, may_fail: true, timeout: 300ms}
   - heal: all
   - wait_for: {leader: stable}
   - {name: two followers are paused, fault: pause, id: both, target: [n1, n2]}

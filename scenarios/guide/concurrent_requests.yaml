@@ -1,7 +1,7 @@
 # MIT 6.824's advice on locking warns that much can happen between a request and its reply. Sixteen
 # clients keep many AppendEntries in flight, and messages overtake each other. A handler that
 # assigns a late value, and does not compare it first, moves an index back.
-# Fails with: commit_index_assigned
+# Fails with: match_index_from_own_log
 version: 1
 name: concurrent requests
 description: matchIndex and commitIndex never decrease.

@@ -1,12 +1,12 @@
 # No node is heard until the followers have timed out. Then their messages arrive, node by node.
 # Requests meet rivals, leaders and voters of the same term, and votes come back to a node that has
 # moved on. The checks judge each vote and each victory.
-# Fails with: candidate_votes_for_rival, stale_votes_counted, old_term_gets_a_vote
+# Fails with: candidate_votes_for_rival
 version: 1
 name: contested elections
 description: No node votes twice in a term, or counts a vote of another term.
 tags: [guide, election]
-points: [timeout.candidate]
+points: [vote.rival]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - repeat:

@@ -49,5 +49,5 @@ steps:
   - {name: "(d) n1 crashes, and n5 overwrites index 2", fault: kill, target: n1}
   - heal: mute
   - restart: n5
-  - elect: {node: n5, keep: true}
+  - elect: n5
   - {get: {key: x, value: "", at: n5}, premise: true}

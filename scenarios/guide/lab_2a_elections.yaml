@@ -12,6 +12,7 @@ steps:
   - mark: elected
   - sleep: 1s
   - expect: {term_unchanged: elected}
+  - {expect: {messages: {type: pre_vote, counted: sent, since: elected, at_most: 0}}, if_supported: true}
   - {fault: kill, target: first}
   - put: {key: x, value: a}
   - restart: first

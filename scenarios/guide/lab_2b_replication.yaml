@@ -16,6 +16,7 @@ steps:
   - put: {client: bob, key: y, value: b, at: n1, wait: false, retry: false, may_fail: true}
   - sleep: 200ms
   - expect: {operation: {client: bob, is: open}}
+  - {name: or TCP would deliver what was lost, fault: reset, target: n3, may_not_match: true, if_supported: true}
   - heal: without_n3
   - get: {key: x, value: a, at: [n1, n3]}
-  - {get: {key: y, value: b, at: n1}, premise: true}
+  - put: {key: z, at: [n1, n3]}

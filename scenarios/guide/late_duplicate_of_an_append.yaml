@@ -24,8 +24,9 @@ steps:
   - {name: n2 will not learn of the commit, fault: hold, src: n1, messages: [heartbeat], may_not_match: true}
   - heal: ack
   - {wait_for: {operation: {client: bob, is: ok}}, premise: true}
-  - {name: the first copy arrives, heal: late}
-  - sleep: 20ms
+  - parallel:
+      - {name: the first copy arrives, heal: late}
+      - {wait_for: {message: {src: n2, messages: [append_entries_reply], entries: some}, timeout: 20ms}, premise: true, skip_if_unmet: true}
   - {fault: kill, target: n1}
   - heal: all
   - get: {key: x, value: a}

@@ -10,7 +10,8 @@ points: [timer.deposed_leader]
 cluster: {nodes: 5, profile: figure2}
 steps:
   - elect: n1
-  - {fault: partition, isolate: n1, direction: to}
+  - {name: under a partition its TCP would fall silent too,
+     fault: loss, percent: 100, dst: n1, messages: [append_entries, append_entries_reply, pre_vote, request_vote]}
   - elect: n2
   - agree: {nodes: 4}
   - {fault: kill, target: n2}

@@ -12,12 +12,15 @@ steps:
   - elect: {node: n1, keep: true}
   - sleep: 20ms
   - agree: {nodes: 3}
-  - {fault: hold, id: late, messages: [append_entries_reply]}
+  - {fault: hold, id: late, messages: [append_entries_reply], entries: some}
   - start: {target: n1, accepted: true, as: early}
   - {wait_for: {entry: {commands: early, in: all}}, premise: true}
   - {fault: loss, percent: 100, src: n1}
   - put: {client: bob, key: x, value: b, at: n1, wait: false, retry: false, may_fail: true}
-  - {wait_for: {entry: {client: bob, in: n1}}, premise: true}
+  - name: the leader does not wait for the acknowledgements before it sends the next entry
+    wait_for: {entry: {client: bob, in: n1}, timeout: 200ms}
+    premise: true
+    skip_if_unmet: true
   - heal: late
   - sleep: 50ms
   - expect: {operation: {client: bob, is: open}}

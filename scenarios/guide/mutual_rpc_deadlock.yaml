@@ -6,6 +6,7 @@ version: 1
 name: mutual rpc deadlock
 description: Two candidates answer each other, and one of them wins a later term.
 tags: [guide, election]
+needs: [no_pre_vote]
 points: [election.won]
 cluster: {nodes: 3, profile: figure2}
 steps:

@@ -5,6 +5,7 @@ version: 1
 name: one applier
 description: Every node applies each entry once, in order.
 tags: [guide, replication]
+needs: [applied]
 cluster: {nodes: 3, profile: figure2}
 workload: {clients: 8, rate: 200, mix: {append: 80, read: 20}}
 steps:

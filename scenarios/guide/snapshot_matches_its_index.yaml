@@ -12,9 +12,10 @@ cluster: {nodes: 3, snapshot_threshold: 3}
 workload: {clients: 8, rate: 200, keys: 2, reads_from: any, mix: {append: 80, read: 20}}
 steps:
   - wait_for: {leader: stable, as: first}
-  - {name: a server shows its snapshot only by sending it, fault: kill, target: first+2}
   - {fault: clog, stall: 30ms, dst: first+1}
+  - {fault: slow_disk, target: first+1, calls: sync, latency: 20ms, duration: 700ms, if_supported: true}
   - sleep: 700ms
+  - {name: a server shows its snapshot only by sending it, fault: kill, target: first+2}
   - put: {key: filler, past_snapshot: true, timeout: 20s}
   - {fault: kill, target: all}
   - restart: all

@@ -1,6 +1,6 @@
 # 6.5840 TestConcurrentStarts3B. A leader gets five commands at once, and all nodes apply all five.
 # The lab tries again, up to five times, if the term changes meanwhile.
-# Fails with: match_index_from_own_log
+# Fails with: match_index_is_next_index
 version: 1
 name: concurrent starts
 tags: [lab, raft, part_b, replication]

@@ -1,10 +1,11 @@
 # 6.5840 TestFigure83C. In each of 1,000 rounds every node is offered a command, and a leader that
 # accepts it crashes soon after. Later leaders inherit entries of many terms, as in Figure 8 of the
 # paper.
-# Fails with: old_term_committed_by_counting
+# Fails with: log_not_persisted
 version: 1
 name: figure8
 tags: [lab, raft, part_c, persistence, kill]
+points: [restart.log]
 include: parts/raft.yml
 cluster: {nodes: 5}
 steps:

@@ -1,7 +1,7 @@
 # 6.5840 TestBasic4A. In three rounds, one client works. Every append must be there once, in order.
 # Unlike the lab's clients, these are limited to 60 operations per second, which keeps the evidence
 # small.
-# Fails with: entry_applied_twice
+# Fails with: match_index_is_next_index
 version: 1
 name: kv basic
 tags: [lab, kv]

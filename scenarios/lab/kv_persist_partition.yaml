@@ -17,4 +17,4 @@ steps:
         - include: parts/kv_crash.yml
         - {clients: finish, timeout: 30s}
         - clients: read_all
-        - {expect: {snapshot_bytes: {at_most: 0}}, if_supported: true}
+        - expect: {snapshot_bytes: {at_most: 0}}

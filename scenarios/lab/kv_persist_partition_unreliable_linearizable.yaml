@@ -6,7 +6,6 @@
 version: 1
 name: kv persist partition unreliable linearizable
 tags: [lab, kv, unreliable, kill, partition]
-needs: [retries]
 points: [restart.log]
 include: parts/kv.yml
 cluster: {nodes: 7}

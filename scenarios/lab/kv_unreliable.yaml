@@ -5,7 +5,6 @@
 version: 1
 name: kv unreliable
 tags: [lab, kv, unreliable]
-needs: [retries]
 include: parts/kv.yml
 cluster: {nodes: 5}
 workload: {clients: 5, rate: 150}

@@ -1,7 +1,7 @@
 # 6.5840 TestUnreliableAgree3C. Five clients commit 49 commands each on the unreliable network.
 # Unlike in the lab, each client waits for its own last command, and the network stays unreliable
 # until all five are done.
-# Fails with: lost_entries_never_resent
+# Fails with: match_index_from_own_log
 version: 1
 name: unreliable agree
 tags: [lab, raft, part_c, replication, unreliable]

@@ -6,6 +6,7 @@ version: 1
 name: remove the leader
 description: Another node leads, the other three are the members, and clients are served.
 tags: [membership, election]
+needs: [removed_nodes_run]
 points: [members.change]
 cluster: {nodes: 4}
 workload: {clients: 4, rate: 150}

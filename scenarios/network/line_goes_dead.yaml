@@ -16,5 +16,6 @@ steps:
   - {name: the follower misses its leader, wait_for: {role: pre_candidate, of: first+1, timeout: 20s}, premise: true}
   - agree: {nodes: 2}
   - expect: {leader: one, is: first}
+  - {name: or TCP would deliver what was lost, fault: reset, target: first+1, may_not_match: true, if_supported: true}
   - heal: dead
   - agree: {nodes: 3}

@@ -5,6 +5,7 @@ version: 1
 name: votes wait
 description: There is no leader without votes, and one as soon as votes arrive.
 tags: [network, hold, election]
+needs: [pre_vote]
 points: [timeout.candidate]
 cluster: {nodes: 3}
 steps:

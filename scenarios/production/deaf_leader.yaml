@@ -11,6 +11,7 @@ points: [timeout.follower]
 cluster: {nodes: 5}
 steps:
   - elect: n1
-  - {fault: partition, isolate: n1, direction: to}
+  - {name: under a partition its TCP would fall silent too,
+     fault: loss, percent: 100, dst: n1, messages: [append_entries, append_entries_reply, pre_vote, request_vote]}
   - put: {key: x, value: a}
   - expect: {leader: one, is_not: n1}

@@ -12,7 +12,7 @@ cluster: {nodes: 3}
 steps:
   - elect: {node: n1, keep: true}
   - agree: {nodes: 3}
-  - {fault: hold, id: replies, dst: n1, messages: [append_entries_reply]}
+  - {fault: hold, id: replies, dst: n1, messages: [append_entries_reply], entries: some}
   - put: {client: ann, key: x, value: a, at: n1, wait: false, retry: false, may_fail: true}
   - {wait_for: {entry: {client: ann, in: all}}, premise: true}
   - {name: no message will announce the commit, fault: loss, percent: 100, src: n1, may_not_match: true}

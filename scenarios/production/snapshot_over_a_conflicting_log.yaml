@@ -6,7 +6,7 @@ version: 1
 name: snapshot over a conflicting log
 description: n1 installs the snapshot, and discards its old entries.
 tags: [production, snapshot, partition]
-needs: [snapshot_threshold]
+needs: [snapshot_threshold, frequent_snapshots]
 points: [snapshot.over_conflict]
 cluster: {nodes: 3, snapshot_threshold: 5, trailing_entries: 0}
 steps:
@@ -20,7 +20,7 @@ steps:
   - heal: unsent
   - elect: {node: n2, keep: true}
   - put: {key: x, value: a, at: n2}
-  - put: {key: y, times: 15, past_snapshot: true, at: n2}
+  - put: {key: y, times: 15, at: n2}
   - {name: a server may compact only now and then, sleep: 300ms}
   - {name: or keep old entries in memory, fault: kill, target: [n2, n3]}
   - restart: [n2, n3]

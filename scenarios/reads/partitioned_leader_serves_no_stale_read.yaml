@@ -16,7 +16,7 @@ steps:
   - put: {key: x, value: new, at: second}
   - {name: it still believes that it leads, expect: {role: leader, of: cut}, premise: true}
   - name: a client that waits for no write reads from it
-    get: {client: reader, key: x, at: cut, retry: false, may_fail: true}
+    get: {client: reader, key: x, at: cut, retry: false, may_fail: true, timeout: 300ms}
   - sleep: 2s
   - expect: {acknowledged: {by: cut, since: cut, at_most: 0}}
   - expect: {acknowledged: {by: all, since: cut, at_least: 60}}

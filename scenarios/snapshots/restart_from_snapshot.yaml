@@ -1,6 +1,6 @@
 # All nodes crash after the first entries of their logs were compacted. They restart from their
 # snapshots and the entries after them.
-# Fails with: log_replayed_over_snapshot, snapshot_never_synced
+# Fails with: log_replayed_over_snapshot
 version: 1
 name: restart from snapshot
 description: All nodes have the acknowledged state after the restart, and continue from there.

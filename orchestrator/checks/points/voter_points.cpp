@@ -17,6 +17,8 @@ void VoterPoints::on_step(const Step& step, PointCounts& reached) {
   }
   const node::WireMessage& message = step.message;
   if (!step.wire.is_sent) return on_received(step, reached);
+  if (message.type == WireType::pre_vote || message.type == WireType::request_vote)
+    count_withheld_votes(step, reached);
   if (memory_.led_term != 0 && step.server.shown.sent_term > memory_.led_term) {
     // A leader that asks for votes has resigned by itself.
     if (message.type != WireType::request_vote) ++reached[Point::term_leader_yields];
@@ -53,6 +55,7 @@ void VoterPoints::on_received(const Step& step, PointCounts& reached) {
     offered_ = std::max(offered_, replay::wire::end_of(message).value_or(Position{}));
     memory_.may_hold_lease = true;
     memory_.asked.clear();
+    if (message.term > own.term) memory_.requests.clear();
     memory_.if_it_times_out = {Point::timeout_follower};
     if (message.term > own.term) memory_.has_pre_vote_beside_leader = false;
   }
@@ -67,13 +70,17 @@ void VoterPoints::on_request(const Step& step, PointCounts& reached) {
     memory_.has_pre_vote_beside_leader = true;
   const std::optional<Position> candidate = replay::wire::position_in(message);
   if (!candidate) return;
-  Request& request = memory_.requests[step.wire.peer] = {message.term};
+  constexpr std::size_t kMaxUnanswered = 16;
+  std::vector<Request>& unanswered = memory_.requests[{step.wire.peer, is_binding}];
+  if (unanswered.size() == kMaxUnanswered) unanswered.erase(unanswered.begin());
+  Request& request = unanswered.emplace_back(Request{message.term});
   const bool is_up_to_date = *candidate >= std::max(own.last, offered_);
   const bool is_free_to_vote =
       message.term > own.term || (is_binding && message.term == own.term && vote_.term < own.term);
   const bool has_voted_for_another =
       message.term == own.term && message.term == vote_.term && vote_.candidate != step.wire.peer;
   if (is_free_to_vote && *candidate < own.last) {
+    memory_.if_it_times_out.insert(Point::timer_outdated_candidate);
     const bool is_older = candidate->term < own.last.term;
     request.if_denied = {is_older ? Point::log_older_term : Point::log_shorter};
     if (is_older && candidate->index > std::max(own.last.index, offered_.index))
@@ -103,17 +110,32 @@ void VoterPoints::on_answer(const Step& step, PointCounts& reached) {
     memory_.may_hold_lease = false;
     memory_.if_it_times_out.clear();
   }
-  const auto found = memory_.requests.extract(step.wire.peer);
-  if (found.empty()) return;
-  const Request& request = found.mapped();
+  // Requests may arrive in a burst, and a server may ignore some.
+  std::vector<Request>& unanswered = memory_.requests[{step.wire.peer, is_binding}];
+  if (unanswered.empty()) return;
+  auto answered =
+      is_binding ? std::ranges::find(unanswered, answer.term, &Request::term) : unanswered.end();
+  if (answered == unanswered.end()) --answered;
+  const Request request = *answered;
+  unanswered.erase(unanswered.begin(), answered + 1);
   if (grants && request.is_stale) --reached[Point::stale_vote_request];
   if (grants && is_binding && request.is_at_candidate) ++reached[Point::term_candidate_yields];
   const bool was_taken_up = !request.may_be_ignored || (is_binding && answer.term == request.term);
   if (grants || !was_taken_up) return;
-  for (const Point point : request.if_denied) {
+  for (const Point point : request.if_denied)
     ++reached[point];
-    if (point == Point::log_older_term || point == Point::log_shorter)
-      memory_.if_it_times_out.insert(Point::timer_outdated_candidate);
+}
+
+// A server may withhold its vote without an answer. If its own next request skips the candidate's
+// term, it has entered that term, so no lease has made it ignore the candidate.
+void VoterPoints::count_withheld_votes(const Step& step, PointCounts& reached) {
+  for (auto& [sender, unanswered] : std::exchange(memory_.requests, {})) {
+    for (const Request& request : unanswered) {
+      const bool has_entered =
+          sender.second && step.before.sent_term < request.term && request.term < step.message.term;
+      for (const Point point : request.if_denied)
+        reached[point] += has_entered ? 1U : 0U;
+    }
   }
 }
 

@@ -24,7 +24,6 @@ class VoterPoints {
     raft::NodeId candidate;
     std::uint32_t incarnation = 0;
   };
-  // The latest one of a candidate, until it is answered.
   struct Request {
     std::uint64_t term = 0;
     std::vector<Point> if_denied{};
@@ -39,7 +38,8 @@ class VoterPoints {
     bool got_timeout_now = false;
     std::uint64_t led_term = 0;
     std::set<raft::NodeId> asked;  // in its current round of requests
-    std::map<raft::NodeId, Request> requests;
+    // Unanswered, by their candidate and whether they are binding.
+    std::map<std::pair<raft::NodeId, bool>, std::vector<Request>> requests;
     std::set<Point> if_it_times_out;
     bool has_pre_vote_beside_leader = false;
   };
@@ -47,6 +47,7 @@ class VoterPoints {
   void on_received(const replay::wire::Step& step, PointCounts& reached);
   void on_request(const replay::wire::Step& step, PointCounts& reached);
   void on_answer(const replay::wire::Step& step, PointCounts& reached);
+  void count_withheld_votes(const replay::wire::Step& step, PointCounts& reached);
   void on_campaign(const replay::wire::Step& step, PointCounts& reached);
 
   Vote vote_;

@@ -52,7 +52,12 @@ class Elections final : public WireCheck {
     }
     if (!message.grants_vote()) return;
     judged("vote");
+    // Only the first reply makes the promise. A server may give it unasked, to the term's leader.
+    const auto earlier = votes_.of(step).find(message.term);
+    const bool is_repeated =
+        earlier != votes_.of(step).end() && earlier->second.candidate == step.wire.peer;
     on_vote(step, {Cited(step), step.wire.peer});
+    if (is_repeated) return;
     const auto& requests = requests_.of(step);
     const auto request = requests.find({message.term, step.wire.peer});
     if (request != requests.end() && judges_syncs(kVoteNotDurable, step) &&

@@ -151,8 +151,8 @@ std::vector<Group> causes_of(const RunRecord& run) {
 
 std::string SuiteSummary::RuleRow::status() const {
   if (violations > 0) return fmt::format("VIOLATED in {}", evidence::grouped(violations));
-  if (is_in_doubt()) return "a scenario failed";
-  return held == 0 ? "never exercised" : "held " + evidence::count(held, "time");
+  return (held == 0 ? "never exercised" : "held " + evidence::count(held, "time")) +
+         (is_in_doubt() ? "*" : "");
 }
 
 SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScenario>& skipped,

@@ -23,6 +23,8 @@ struct SuiteSummary {
   enum Outcome : std::uint8_t { kFailed, kUndecided, kPassed, kSkipped };
   static constexpr std::array<std::string_view, 4> kOutcomeNames{"failed", "unknown", "passed",
                                                                  "skipped"};
+  static constexpr std::string_view kDoubt =
+      "* A scenario that aims at this rule failed before it got that far.";
   using Counts = std::array<std::size_t, 4>;  // by Outcome
 
   // A scenario counts once, with the worst outcome of its runs.

@@ -117,7 +117,10 @@ std::string rules_part(const SuiteSummary& summary) {
     }
     html += '\n';
   }
-  return html + "</table></div>\n";
+  html += "</table></div>\n";
+  if (std::ranges::any_of(summary.rules, &SuiteSummary::RuleRow::is_in_doubt))
+    html += fmt::format("<p class=\"soft\">{}</p>\n", SuiteSummary::kDoubt);
+  return html;
 }
 
 std::string scenarios_part(const SuiteSummary& summary, const fs::path& out) {

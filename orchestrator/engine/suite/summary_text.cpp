@@ -7,7 +7,6 @@
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/report/account.h"
 #include "orchestrator/report/wrap.h"
 
 namespace engine {
@@ -15,6 +14,19 @@ namespace {
 
 std::string on_one_line(std::string text) {
   std::ranges::replace(text, '\n', ' ');
+  return text;
+}
+
+std::string first_lines(const std::string& message, std::size_t most) {
+  constexpr std::size_t kWidth = report::kPageWidth - 2;
+  std::vector<std::string> lines = report::wrapped_lines(message, kWidth);
+  if (lines.size() > most) {
+    lines[most - 1] = report::shortened(lines[most - 1] + ' ' + lines[most], kWidth);
+    lines.resize(most);
+  }
+  std::string text;
+  for (const std::string& line : lines)
+    text += "  " + line + '\n';
   return text;
 }
 
@@ -39,10 +51,15 @@ std::string unknown_lines(const SuiteSummary& summary) {
   for (const SuiteSummary::Case& one : summary.cases) {
     if (one.outcome != SuiteSummary::kUndecided || ++count > kShown) continue;
     text += "unknown  " + report::printable(one.path) + '\n';
-    text += report::indented(report::shortened(on_one_line(one.reason), 2 * report::kPageWidth), 2);
+    text += first_lines(one.reason, 2);
   }
   return count > kShown ? text + fmt::format("and {} more that are unknown\n", count - kShown)
                         : text;
+}
+
+std::string footnote_of(const std::vector<SuiteSummary::RuleRow>& rules) {
+  const bool has_doubt = std::ranges::any_of(rules, &SuiteSummary::RuleRow::is_in_doubt);
+  return has_doubt ? std::string(SuiteSummary::kDoubt) + '\n' : "";
 }
 
 std::string rules_in_two_columns(const std::vector<SuiteSummary::RuleRow>& rules) {
@@ -56,7 +73,7 @@ std::string rules_in_two_columns(const std::vector<SuiteSummary::RuleRow>& rules
                 ? fmt::format("{:<39} {}\n", cell(rules[i]), cell(rules[half + i]))
                 : cell(rules[i]) + '\n';
   }
-  return text;
+  return text + footnote_of(rules);
 }
 
 std::string skip_lines(const std::vector<SuiteSummary::Skips>& skips) {
@@ -89,12 +106,12 @@ std::string inert(std::string_view raw) {
 }
 
 std::string text_of_failure(const Group& cause) {
-  constexpr std::size_t kMessageLines = 3;
+  constexpr std::size_t kMessageLines = 4;
   std::string text = fmt::format(
       "{}  {}\n", cause.is_known ? "known" : "fail ",
       report::hanging(
           fmt::format("{}, in {}", cause.signature, evidence::count(cause.count, "run")), 7));
-  text += report::abridged_message(cause.message, kMessageLines, 2);
+  text += first_lines(cause.message, kMessageLines);
   if (!cause.folder.empty())
     text += fmt::format("  {}/{}\n", shell_quoted_path(cause.folder), cause.where);
   return text + "  " + report::printable(cause.run_again) + '\n';
@@ -128,6 +145,8 @@ std::string summary_markdown(const SuiteSummary& summary) {
   if (!summary.rules.empty()) out += "\n| rule | source | result |\n|---|---|---|\n";
   for (const SuiteSummary::RuleRow& row : summary.rules)
     out += fmt::format("| {} | {} | {} |\n", row.rule->title, row.rule->source, row.status());
+  if (const std::string footnote = footnote_of(summary.rules); !footnote.empty())
+    out += "\n\\" + footnote;
   out += "\n| topic | passed | failed | unknown | skipped |\n|---|--:|--:|--:|--:|\n";
   out += topic_rows(summary, "| {} | {} | {} | {} | {} |\n");
   if (summary.totals[SuiteSummary::kPassed] < summary.cases.size())

@@ -121,8 +121,8 @@ void Server::show_received(const evidence::OnWire& wire, Effect& effect) {
   if (message.term > offer_.term) offer_ = {message.term, {}, {}};
   offer_.log.add(message);
   if (const auto end = end_of(message); end && end->index > 0) offer_.end = *end;
-  if (snapshot_ && !message.entries.empty() && message.log_index < snapshot_->index)
-    snapshot_.reset();  // the leader sends the entries after all
+  const bool continues_log = !message.entries.empty() && message.log_index <= shown.last.index;
+  if (continues_log) snapshot_.reset();  // the leader sends the entries after all
   if (message.type == WireType::install_snapshot) show_snapshot(wire, effect);
 }
 

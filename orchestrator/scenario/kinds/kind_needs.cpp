@@ -275,6 +275,9 @@ void refuse_needs(const YamlNode& node, const std::string& above, Guess guess, c
                                  fmt::format("'{}'", *shown), kind, need.capability.lack,
                                  need.capability.key);
   }
+  // A selector of several types of messages still makes sense if the kind never sends one of them.
+  if (node.key == "messages" && node.kind == YamlNode::Kind::sequence && node.children.size() > 1)
+    return;
   for (const YamlNode& child : node.children) {
     if (kind.has_wire() && selects_by_content(node, child)) {
       refuse_for_tcp(node, child, kind, reading);
@@ -332,6 +335,12 @@ constexpr std::pair<std::string_view, Capability> kStatedNeeds[] = {
     {"squall_files", {is_no_server, "has its own files and its own way to recover them"}},
     {"beyond_raft", {is_no_server, "is held only to what Raft demands"}},
     {"retries", {is_no_server, "gets no request twice from squall's clients"}},
+    {"applied", can::kApplied},
+    {"removed_nodes_run",
+     {[](can::Kind k) { return !k.server().stops_removed; }, "has a removed node stopped at once"}},
+    {"frequent_snapshots",
+     {can::kSnapshotThreshold.is_met, "cannot lower its snapshot threshold",
+      "`settings: [snapshot_threshold]`"}},
     {"no_pre_vote", can::kNoPreVote},
     {"no_check_quorum", can::kNoCheckQuorum},
     {"pre_vote", can::kPreVote},
@@ -477,6 +486,12 @@ bool offers(const Scenario& scenario, const Capability& capability) {
 }
 
 bool supports(const Scenario& scenario, const Step& step) {
+  // A scenario may ask any server for more than it promises, but this step does not.
+  const auto* fault = std::get_if<FaultStep>(&step.action);
+  const auto* kill = fault != nullptr ? std::get_if<KillFault>(&fault->fault) : nullptr;
+  if (kill != nullptr && kill->power.model == node::FileSystem::posix &&
+      !offers(scenario, {[](can::Kind k) { return is_no_server(k) || k.server().survives_posix; }}))
+    return false;
   std::vector<Step> steps{step};
   steps.front().if_supported = false;
   const YamlNode written = *steps_value(steps).write();

@@ -24,7 +24,7 @@ files:
       "max_sessions": {SESSIONS}
     }
   all.json: '{"pre_vote": true}'
-  none.json: '{"pre_vote": false, "check_quorum": false, "leader_stickiness": false}'
+  none.json: '{"pre_vote": false, "check_quorum": false}'
 # The log does not name the first voters, so the founders leave that list for those who join.
 # They do so at the same time, which makes `cp` fail.
 setup: [[sh, -c, 'cat "$0" > "$1"', "{config}/founders.json", "{config}/../../founders.json"]]

@@ -212,6 +212,15 @@ TEST(OnTheWire, a_vote_needs_a_sync) {
   });
 }
 
+TEST(OnTheWire, a_repeated_vote_needs_no_sync_of_its_own) {
+  breaks({"election_safety.vote_not_durable"}, [](Story& s, bool is_wrong) {
+    s.sync(3);
+    if (!is_wrong) s.pass(3, 2, vote(2));
+    s.pass(2, 3, ask(2, 1, 1));
+    s.pass(3, 2, vote(2));
+  });
+}
+
 TEST(OnTheWire, a_vote_outlasts_a_restart_but_not_a_wipe) {
   breaks({"election_safety.two_votes"}, [](Story& s, bool is_wrong) {
     s.call(2, 3, ask(2, 1, 1), vote(2));
