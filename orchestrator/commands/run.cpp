@@ -212,7 +212,8 @@ int run(engine::RunOptions options) {
   }
   const bool is_suite =
       files->size() + skipped.size() > (engine::has_other_kind(options) ? 1 : kMaxListed);
-  if (!is_suite || files->empty() || skipped.size() <= kMaxListed / 4) list_skips(skipped);
+  if (!is_suite || options.json || files->empty() || skipped.size() <= kMaxListed / 4)
+    list_skips(skipped);
   if (files->empty()) {
     console.warn("no scenario matched");
     if (skipped.empty()) return engine::kNothingMatched;

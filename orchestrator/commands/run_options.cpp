@@ -18,7 +18,7 @@ void add_suite_options(CLI::App& run, engine::RunOptions& options) {
       ->type_name("N");
   run.add_flag("--quiet", options.quiet, "print only the runs that do not pass, and the summary");
   run.add_option("--junit", options.junit, "write a JUnit report to FILE")->type_name("FILE");
-  run.add_option("--markdown", options.markdown, "write the results by topic to FILE")
+  run.add_option("--markdown", options.markdown, "write the suite's summary to FILE")
       ->type_name("FILE");
   run.add_option_function<std::string>(
          "--log-network",

@@ -1,6 +1,6 @@
 # The leader's clock slows down little by little, until its heartbeats come too late and the others
 # elect a new leader. Then a clock leaps ahead, as after the migration of a virtual machine.
-# Fails with: loyal_to_a_dead_leader
+# Fails with: follower_never_times_out
 version: 1
 name: clock drift
 description: A drifting clock costs a leader its office, and no wrong clock causes a wrong answer.

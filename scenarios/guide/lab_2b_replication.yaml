@@ -14,7 +14,7 @@ steps:
   - put: {key: x, value: a, at: n1}
   - {fault: partition, isolate: n2}
   - put: {client: bob, key: y, value: b, at: n1, wait: false, retry: false, may_fail: true}
-  - sleep: 200ms
+  - sleep: 50ms
   - expect: {operation: {client: bob, is: open}}
   - {name: or TCP would deliver what was lost, fault: reset, target: n3, may_not_match: true, if_supported: true}
   - heal: without_n3

@@ -60,6 +60,52 @@ class Words(Operations):
         self.play(USAGE, "elect: n1", KIND + " WIRE=off", says="`wire`")
 
 
+class Points(Operations):
+    def result(self):
+        return json.loads((self.folder / "runs/latest/result.json").read_text())
+
+    def test_a_pass_needs_its_points_on_both_kinds_of_evidence(self):
+        for kind in (KIND, "squall-node"):
+            self.simulate(UNKNOWN, kind, "agree: {nodes: 3}", "points: [log.shorter]")
+            self.assertEqual(self.check("points")["verdict"], "unknown")
+            self.squall(PASS, "run", "--simulate", "--kind", kind,
+                        SCENARIOS / "guide/shorter_log_of_the_same_term.yaml")
+            self.assertIn("log.shorter", self.result()["points"])
+
+    def test_a_frozen_follower_with_a_lease_votes_and_does_not_campaign(self):
+        self.simulate(PASS, KIND + " EXTENSIONS=all", """
+          elect: n1, agree: {nodes: 3}, {fault: freeze_timers, target: n2},
+          {fault: kill, target: n1}, wait_for: {role: leader, of: n3, timeout: 1200ms},
+          {fault: kill, target: n3}, restart: n1, {fault: freeze_timers, target: n1},
+          sleep: 8s, expect: {leader: none}""", "seed: 1")
+
+    def test_a_command_that_no_message_has_shown_has_no_entry(self):
+        self.simulate(UNKNOWN, KIND, """
+          elect: n1, {fault: kill, target: [n2, n3]}, sleep: 20ms, start: {target: n1, as: unsent},
+          expect: {entry: {commands: unsent, in: n1}}""", "seed: 1")
+
+    def test_a_fixed_threshold_makes_a_scenario_write_more(self):
+        text = pathlib.Path(f"{HERE}/raft_server/raft_server.yaml").read_text()
+        text = text.replace("{here}", f"{HERE}/raft_server").replace("{snapshot_threshold}", "40")
+        text = text.replace(" snapshot_threshold,", "").replace("[check_quorum, ", "[")
+        scenario = SCENARIOS / "snapshots/installed_then_elected.yaml"
+        for verdict, more in ((USAGE, ""), (PASS, "fixed: {snapshot_threshold: 40}\n")):
+            kind = self.write("fixed.yaml", text + more)
+            self.squall(verdict, "run", "--simulate", "--kind", f"{kind}:{BUILD}/bin/raft_server",
+                        scenario)
+        self.assertIn("snapshot.installed", self.result()["points"])
+
+    def test_a_step_that_the_kind_does_not_support_is_left_out(self):
+        steps = "agree: {nodes: 3}, {expect: {log_bytes: {at_most: 1}}, if_supported: true}"
+        self.simulate(PASS, KIND, steps)
+        self.simulate(FAIL, "squall-node", steps)
+
+    def test_a_soak_counts_them(self):
+        self.squall(PASS, "soak", "--simulate", "--seeds", "3", "--coverage", "coverage.json")
+        coverage = json.loads((self.folder / "coverage.json").read_text())
+        self.assertIn("rule: election.won", coverage["reached"])
+
+
 class Suite(Operations):
     def test_a_missed_premise_gets_three_seeds_and_no_pass(self):
         file = self.write("s.yaml", f"version: 1\nname: s\nsteps: [{UNREACHED}]")
@@ -77,14 +123,15 @@ class Suite(Operations):
                        f"version: 1\nname: {name}\ntags: [election]\nsteps: [{step}]")
         self.squall(FAIL, "run", "--simulate", "--kind", KIND, "suite", "--junit", "junit.xml",
                     "--markdown", "table.md", says=r"elections +1 +1 +1 +1\b")
-        for file in ("junit.xml", "table.md", "runs/suite.html"):
+        self.assertNotIn("fails<b>", (self.folder / "runs/suite.html").read_text())
+        for file in ("junit.xml", "table.md"):
             text = (self.folder / file).read_text()
             self.assertRegex(re.sub(r"<[^>]*>|\|", " ", text), r"elections +1 +1 +1 +1\b")
             self.assertNotIn("fails<b>", text)
 
     def test_a_scenario_catches_its_mutant_in_a_server(self):
         wrong = Build(BUILD).mutate(select("up_to_date_by_length")[0], [servers.PROGRAM])
-        rules = servers.Soaks(BUILD / "bin", []).scenario_outcome(
+        _, rules = servers.Soaks(BUILD / "bin", []).scenario_outcome(
             wrong, SCENARIOS / "guide/longer_log_is_not_newer.yaml")
         self.assertIn("conformance.up_to_date", rules)
 

@@ -171,8 +171,7 @@ void Server::bound_by_sent(raft::NodeId self, const node::WireMessage& message, 
 
 void Server::bound_by_received(const evidence::OnWire& wire, evidence::Where where) {
   const node::WireMessage& message = wire.message;
-  // A leader may be deposed before it announces what an acknowledgement has let it commit.
-  if (message.type == WireType::read_index_reply || message.acknowledges())
+  if (message.type == WireType::read_index_reply)
     may_be_committed = std::max(may_be_committed, message.log_index.value_or(0));
   const auto found = candidacies.find(message.term);
   if (found == candidacies.end()) return;

@@ -42,6 +42,9 @@ void WireState::on_node(const evidence::NodeEvent& event) {
   step_.emplace(Step{member.on_message(event.node, *wire, event.where), event, *wire, message,
                      group, member});
   note_in_cluster(group, *step_);
+  // A leader may be deposed before it announces what an acknowledgement has let it commit.
+  if (!wire->is_sent && message.acknowledges())
+    member.may_be_committed = std::max(member.may_be_committed, may_commit_after(*step_));
 }
 
 Cluster& WireState::group_of(raft::Time founded, const node::WireMessage& message) {
@@ -157,6 +160,26 @@ void WireState::note_in_cluster(Cluster& cluster, const Step& step) const {
       message.voter_ids.empty() &&
       share_of({step.event.node}, configurations(step)) == Share::majority)
     cluster.membership.on_unseen_changes(position_in(message).value_or(Position{}));
+}
+
+std::uint64_t WireState::may_commit_after(const Step& acknowledgement) const {
+  const node::WireMessage& message = acknowledgement.message;
+  const auto own = acknowledgement.server.candidacies.find(message.term);
+  const bool knows_voters = message.group.empty() && !is_forming(acknowledgement.event.at) &&
+                            !incidents_.promises().members_may_change &&
+                            !acknowledgement.cluster.membership.has_changed_since_formed();
+  if (!knows_voters || own == acknowledgement.server.candidacies.end() ||
+      own->second.lacks_match_index || acknowledgement.server.is_blind)
+    return message.log_index.value();
+  std::uint64_t highest = 0;
+  for (const auto& [candidate, its] : own->second.followers) {
+    NodeSet holders{acknowledgement.event.node};
+    for (const auto& [node, follower] : own->second.followers)
+      if (follower.match_index >= its.match_index) holders.insert(node);
+    if (share_of(holders, {first_voters_}) != Share::minority)
+      highest = std::max(highest, its.match_index);
+  }
+  return highest;
 }
 
 Configurations WireState::configurations(const Step& step) const {

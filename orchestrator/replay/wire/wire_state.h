@@ -105,6 +105,7 @@ class WireState {
   void look_for_end_of_forming(raft::NodeId sender, raft::Time at);
   void on_totals(Server& server, const evidence::WireTotals& totals);
   void note_in_cluster(Cluster& cluster, const Step& step) const;
+  std::uint64_t may_commit_after(const Step& acknowledgement) const;
   void forget_promises(Server& server);
   void note_problem(std::string problem);
 

@@ -212,7 +212,7 @@ int stop_without_scale(const scenario::NodeKind& kind, const Trial& trial, const
   if (exit_code == engine::kFail) console.prose(trial.account);
   if (exit_code == engine::kUnknown) {
     console.warn(
-        "State `time_scale` in the kind's file: the time of a failover, divided by 200 ms.");
+        "State `time_scale` in the kind's file: the longest election timeout, divided by 300 ms.");
   }
   if (!trial.folder.empty())
     console.warn(fmt::format("{} logs {} shows the run", engine::program(),

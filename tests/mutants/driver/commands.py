@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The commands of the gallery. Each returns whether everything was as it must be."""
+import collections
 import concurrent.futures
 import os
 import re
@@ -196,23 +197,18 @@ def _prove_on_servers(options, build, mutants):
     soaks, claimed = servers.Soaks(build.bin, options.option), claims()
 
     def measure(mutant):
-        """Whether it is caught, and how. None if no scenario that names it runs on a server."""
         files = [name for name, names in claimed.items()
-                 if mutant.name in names and soaks.runs(scenario_file(name))]
-        if not files:
-            return None, "no scenario runs"
-        programs = build.mutate(mutant, [servers.PROGRAM])
-        for name in files:
-            if rules := soaks.scenario_outcome(programs, scenario_file(name)):
-                return True, f"{name}: {', '.join(rules)}"
-        return False, f"ESCAPES {', '.join(files)}"
+                 if mutant.name in names and soaks.applies(scenario_file(name))]
+        programs = build.mutate(mutant, [servers.PROGRAM]) if files else None
+        return [(name, *soaks.scenario_outcome(programs, scenario_file(name))) for name in files]
 
-    outcomes = []
-    for mutant, (caught, text) in zip(mutants, _in_parallel(options, measure, mutants)):
-        print(f"{mutant.name}: {text}", flush=True)
-        outcomes += [caught] * (caught is not None)
-    print(f"{sum(outcomes)} of {len(outcomes)} caught, among {len(mutants)} that the server links")
-    return all(outcomes)
+    verdicts = collections.Counter()
+    for mutant, outcomes in zip(mutants, _in_parallel(options, measure, mutants)):
+        for name, verdict, rules in outcomes:
+            print(f"{mutant.name}, {name}: {verdict} {', '.join(rules)}".rstrip(), flush=True)
+            verdicts[verdict] += 1
+    print(f"of {verdicts.total()} pairs, {verdicts['fail']} fail and {verdicts['pass']} pass")
+    return verdicts["pass"] == 0
 
 
 def break_testbed(options):

@@ -17,7 +17,6 @@ KIND = ROOT / "tests/servers/raft_server/raft_server.yaml"
 HALVES = ("tuning", "held_out")
 # The values of --wire, each with its title and its options for the kind.
 MODES = {"on": ("with decoding", []), "off": ("without decoding", ["WIRE=off"])}
-SCENARIO_SEEDS = 3
 HARNESS_ERROR = 3  # the last exit code with which a soak may have run seeds
 
 
@@ -71,18 +70,17 @@ class Soaks:
         return self._soak(self.correct, [seed])[0]["verdict"]
 
     def scenario_outcome(self, programs, file):
-        """The rules by which it catches the mutant, on a seed that the correct server passes."""
-        for seed in map(str, range(1, SCENARIO_SEEDS + 1)):
-            for run in self._play(programs, file, "--seed", seed):
-                if run.get("verdict") == "fail" and self._passes(file, "--seed", seed):
-                    return run["rules"]
-        return []
+        """The verdict and the rules. A failure counts unless the correct server fails too."""
+        run = self._play(programs, file)[-1]
+        verdict = run.get("verdict", "error")
+        if verdict == "fail":
+            control = self._play(self.correct, file, "--seed", str(run["seed"]))[-1]
+            if control.get("verdict") == "fail":
+                return "fails without the mutant too", run["rules"]
+        return verdict, run["rules"]
 
-    def runs(self, file):
-        return self._passes(file, "--seed", "1") or self._passes(file)
-
-    def _passes(self, file, *flags):
-        return any(run.get("verdict") == "pass" for run in self._play(self.correct, file, *flags))
+    def applies(self, file):
+        return bool(self._play(self.correct, file, "--seed", "1"))
 
     def _kind(self, programs):
         program = str(programs / PROGRAM).replace(" ", "\\ ")

@@ -12,6 +12,7 @@
 
 #include "orchestrator/checks/check.h"
 #include "orchestrator/evidence/decode.h"
+#include "orchestrator/policy/points.h"
 #include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
@@ -290,6 +291,12 @@ TEST(Explain, knows_every_check_and_every_key_of_a_kind_file) {
   EXPECT_THAT(explained("stop_timeout"), HasSubstr("default 30s"));
   EXPECT_THAT(explained("livenes", 4), HasSubstr("did you mean 'liveness'?"));
   EXPECT_THAT(explained("lockstp", 4), HasSubstr("did you mean 'lockstep'?"));
+}
+
+TEST(Reference, the_page_on_coverage_points_has_each_situation) {
+  const std::string page = read_page("docs/reference/points.md");
+  for (const checks::Situation& situation : checks::all_situations())
+    EXPECT_THAT(page, HasSubstr(fmt::format("`{}` | {} |", situation.id, situation.text)));
 }
 
 }  // namespace

@@ -16,6 +16,15 @@ search::Cut cut_off(std::uint64_t node, int from_ms, int until_ms) {
   return {raft::NodeId{node}, milliseconds(from_ms), milliseconds(until_ms)};
 }
 
+TEST(FailoverTime, a_timeout_that_was_held_up_does_not_set_the_scale) {
+  EXPECT_EQ(search::election_timeout_of(
+                {{}, {search::Seconds(0.2), search::Seconds(10), search::Seconds(0.3)}}),
+            search::Seconds(0.3));
+  EXPECT_EQ(search::election_timeout_of({}), std::nullopt);
+  EXPECT_TRUE(search::is_implausible(search::Seconds(10), search::Seconds(0.03)));
+  EXPECT_FALSE(search::is_implausible(search::Seconds(2), search::Seconds(0.1)));
+}
+
 TEST(FailoverTime, ignores_requests_in_flight_and_a_leader_that_serves_on_its_own) {
   const search::Timing timing = search::timing_of(
       {served(1, 0, 100), served(2, 950, 1050), served(1, 1100, 1200), served(2, 4000, 4100)},

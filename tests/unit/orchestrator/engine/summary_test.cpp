@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/suite/summary.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace engine {
+namespace {
+
+using checks::Point;
+using testing::ElementsAre, testing::Field, testing::HasSubstr, testing::Not;
+
+RunRecord run_that_breaks(const std::string& path, const std::vector<std::string>& rules) {
+  RunRecord run{
+      .path = path, .scenario = path, .run_again = "squall run " + path, .topic = "elections"};
+  run.figures.exit_code = rules.empty() ? kPass : kFail;
+  for (const std::string& rule : rules) {
+    run.broken.push_back({rule});
+    run.proofs.push_back({rule + " in " + path, "nodes/n1.jsonl:7"});
+  }
+  return run;
+}
+
+SuiteSummary::RuleRow row_with(const SuiteSummary& summary, Point point) {
+  return *std::ranges::find_if(summary.rules, [point](const auto& row) {
+    return std::ranges::count(row.rule->situations, point, &checks::Situation::point) > 0;
+  });
+}
+
+TEST(SuiteSummary, a_rule_that_fails_everywhere_hides_no_other) {
+  const std::string everywhere = "election_safety.vote_not_durable";
+  const SuiteSummary summary({run_that_breaks("a", {everywhere, "election_safety.two_votes"}),
+                              run_that_breaks("b", {everywhere})},
+                             {}, kFail);
+  ASSERT_THAT(summary.causes, ElementsAre(Field(&Group::count, 2), Field(&Group::count, 1)));
+  EXPECT_EQ(summary.causes[0].path, "b");
+  EXPECT_EQ(summary.causes[1].signature, "election_safety.two_votes");
+  EXPECT_EQ(summary.causes[1].message, "election_safety.two_votes in a");
+}
+
+TEST(SuiteSummary, only_a_rule_of_the_checks_violates_one_of_raft) {
+  RunRecord held = run_that_breaks("a", {"election_safety.two_votes"});
+  held.figures.reached[Point::log_older_term] = held.figures.reached[Point::log_longer_but_older] =
+      2;
+  RunRecord missed = run_that_breaks("b", {"expectations.unmet"});
+  missed.figures.named[Point::commit_old_term] = 1;
+  const SuiteSummary summary({held, missed}, {}, kFail);
+  EXPECT_EQ(row_with(summary, Point::log_older_term).held, 2U);
+  EXPECT_EQ(row_with(summary, Point::vote_rival).violations, 1U);
+  EXPECT_EQ(row_with(summary, Point::commit_old_term).violations, 0U);
+  EXPECT_TRUE(row_with(summary, Point::commit_old_term).is_in_doubt());
+}
+
+TEST(SuiteSummary, skips_are_folded_by_key_and_those_without_one_come_last) {
+  std::vector<SkippedScenario> skipped;
+  for (const char* keys : {"", "", "", "`wire`", "`fixed`", "`fixed`"})
+    skipped.push_back({std::to_string(skipped.size()), "name", "reason", "other", keys});
+  using Skips = SuiteSummary::Skips;
+  EXPECT_THAT(SuiteSummary({}, skipped, kPass).skips,
+              ElementsAre(Field(&Skips::keys, "`fixed`"), Field(&Skips::keys, "`wire`"),
+                          Field(&Skips::count, 3)));
+}
+
+TEST(SuiteSummary, the_page_keeps_the_text_of_users_inert_and_links_to_each_kept_run) {
+  RunRecord run = run_that_breaks("<b>a", {"no_crash.crashed"});
+  run.system = run.broken[0].detail = "<img src=x>";
+  run.folder = "runs/a \"b\"/1";
+  const std::string page = summary_page(SuiteSummary({run}, {}, kFail), "runs", "simulated", "c");
+  EXPECT_THAT(page, Not(HasSubstr("<img")));
+  EXPECT_THAT(page, Not(HasSubstr("<b>a")));
+  EXPECT_THAT(page, HasSubstr(R"(href="./a%20%22b%22/1/")"));
+}
+
+}  // namespace
+}  // namespace engine
