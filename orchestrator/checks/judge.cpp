@@ -46,6 +46,7 @@ class Judge::Impl final : public evidence::Observer {
     facts_.on_fault(event);
     if (event.where.line == 1) choose_comparisons();
     replay_.on_fault(event);
+    points_.on_fault(event);
     if (checks_.empty()) choose_checks();
     notify_checks(&evidence::Observer::on_fault, event);
   }

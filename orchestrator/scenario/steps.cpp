@@ -293,15 +293,6 @@ std::vector<Alternative> step_actions(Step& step) {
   return all;
 }
 
-// Removes the errors from this one on that name something that the kind lacks.
-bool forgive_kind(Errors& errors, std::ptrdiff_t first) {
-  const auto forgiven =
-      std::ranges::remove_if(errors.begin() + first, errors.end(), &Error::is_about_kind);
-  const bool has_any = !forgiven.empty();
-  errors.erase(forgiven.begin(), forgiven.end());
-  return has_any;
-}
-
 }  // namespace
 
 Value condition_value(const std::string& name, Condition& field) {
@@ -354,10 +345,12 @@ Value steps_value(std::vector<Step>& field) {
     value.read = [&step, read = value.read](const YamlNode& node, Reading& reading) {
       const auto earlier_errors = std::ssize(reading.errors);
       read(node, reading);
-      if (step.if_supported && forgive_kind(reading.errors, earlier_errors))
-        step = {.action = SleepStep{},
-                .name = "left out, because the kind does not support it",
-                .line = step.line};
+      if (step.if_supported) {  // supports() will find these again
+        Errors& all = reading.errors;
+        all.erase(std::remove_if(all.begin() + earlier_errors, all.end(),
+                                 std::mem_fn(&Error::is_about_kind)),
+                  all.end());
+      }
       if (step.weight)
         reading.fail(node.find("weight")->key_at, "only the steps of 'choose' have a weight");
     };

@@ -6,6 +6,7 @@ name: clock drift
 description: A drifting clock costs a leader its office, and no wrong clock causes a wrong answer.
 tags: [faults, clock]
 needs: [heartbeat_interval]
+points: [timeout.follower]
 cluster: {nodes: 3, election_timeout: {min: 300ms, max: 600ms}, heartbeat_interval: 100ms}
 steps:
   - wait_for: {leader: stable, as: first}

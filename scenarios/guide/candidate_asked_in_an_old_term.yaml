@@ -21,6 +21,7 @@ steps:
   - mark: asked
   - heal: waiting
   - {when: {term_changed: asked}, fault: freeze_timers, target: n3, premise: true}
+  - {expect: {affected: {by: late, at_least: 1}}, premise: true}
   - sleep: 20ms
   - {name: the request of the old term arrives, heal: late}
   - sleep: 100ms

@@ -17,6 +17,7 @@ steps:
   - parallel:
       - {when: {role: candidate, of: n1}, fault: freeze_timers, target: n1, premise: true}
       - {when: {role: candidate, of: n2}, fault: freeze_timers, target: n2, premise: true}
+  - {wait_for: {affected: {by: requests, at_least: 2}}, premise: true}
   - {name: both requests leave, sleep: 20ms}
   - {name: they cross, heal: requests}
   - sleep: 100ms

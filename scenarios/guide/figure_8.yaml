@@ -41,13 +41,12 @@ steps:
         entries: some
         may_not_match: true
   - sleep: 120ms
-  - name: no entry of its own term came with it
-    expect: {entry: {client: bob, committed: false}}
-    premise: true
-    skip_if_unmet: true
 
   - {name: "(d) n1 crashes, and n5 overwrites index 2", fault: kill, target: n1}
   - heal: mute
   - restart: n5
-  - elect: n5
+  - name: n5 can still win, unless an entry of the new term came with index 2
+    elect: {node: n5, timeout: 2s}
+    premise: true
+    skip_if_unmet: true
   - {get: {key: x, value: "", at: n5}, premise: true}

@@ -5,6 +5,7 @@
 version: 1
 name: kv basic
 tags: [lab, kv]
+points: [election.won]
 include: parts/kv.yml
 cluster: {nodes: 5}
 workload: {clients: 1, rate: 60}

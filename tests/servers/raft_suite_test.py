@@ -80,8 +80,8 @@ class Points(Operations):
           sleep: 8s, expect: {leader: none}""", "seed: 1")
 
     def test_a_command_that_no_message_has_shown_has_no_entry(self):
-        self.simulate(UNKNOWN, KIND, """
-          elect: n1, {fault: kill, target: [n2, n3]}, sleep: 20ms, start: {target: n1, as: unsent},
+        self.simulate(UNKNOWN, KIND + " EXTENSIONS=none", """
+          elect: n1, {fault: partition, isolate: n1}, sleep: 1s, start: {target: n1, as: unsent},
           expect: {entry: {commands: unsent, in: n1}}""", "seed: 1")
 
     def test_a_fixed_threshold_makes_a_scenario_write_more(self):

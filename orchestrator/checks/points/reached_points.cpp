@@ -13,9 +13,19 @@ void ReachedPoints::on_node(const evidence::NodeEvent& event) {
   if (const replay::wire::Step* step = run_.wire().step()) return on_step(*step);
   if (run_.offers(evidence::offer::kCauses))
     return transitions_.on_node(event, run_, groups_[nullptr].roles, reached_);
-  if (!std::holds_alternative<evidence::Started>(event.detail)) return;
+  // A leader resigns without a message, but its driver may say so.
+  const bool resigns = std::holds_alternative<evidence::RoleChanged>(event.detail) &&
+                       event.role != raft::Role::leader;
+  if (!resigns && !std::holds_alternative<evidence::Started>(event.detail)) return;
   for (auto& [cluster, group] : groups_)
     group.roles.note(event.node, {event.at, group.roles.latest(event.node).term});
+}
+
+void ReachedPoints::on_fault(const evidence::FaultEvent& event) {
+  const auto* exited = std::get_if<evidence::NodeExited>(&event.detail);
+  if (exited == nullptr) return;
+  for (auto& [cluster, group] : groups_)
+    group.roles.on_exit(exited->node, event.at);
 }
 
 void ReachedPoints::on_step(const replay::wire::Step& step) {
@@ -34,6 +44,9 @@ void ReachedPoints::on_step(const replay::wire::Step& step) {
       own->second.log.last_up_to(*step.message.log_index).term == shown.term;
   const bool has_committed =
       acknowledges_own_entry || (latest.term == shown.term && latest.has_committed);
+  const bool has_resigned = shown.role == raft::Role::leader && latest.role != raft::Role::leader &&
+                            step.leading == nullptr;
+  if (has_resigned) return;
   group.roles.note(node, {step.event.at, shown.term, shown.role, has_committed});
 }
 

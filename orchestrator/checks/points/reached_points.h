@@ -28,6 +28,7 @@ class ReachedPoints {
   explicit ReachedPoints(const replay::Replay& run) : run_(run) {}
 
   void on_node(const evidence::NodeEvent& event);
+  void on_fault(const evidence::FaultEvent& event);
   void on_operation(const evidence::Operation& operation);
   void on_network(const evidence::NetworkEvent& event);
   void on_caught_up() { settle(run_.now()); }

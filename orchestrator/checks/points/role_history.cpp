@@ -10,11 +10,11 @@ namespace {
 // A read is logged when it leaves its client. The node must keep its state for as long as the read
 // may take to arrive.
 constexpr std::chrono::milliseconds kTimeToArrive{10};
+constexpr std::size_t kKeptStates = 256;
 
 }  // namespace
 
 void RoleHistory::note(raft::NodeId node, State state) {
-  constexpr std::size_t kKeptStates = 256;
   std::deque<State>& states = states_[node];
   const auto without_time = [](const State& one) {
     return std::tie(one.term, one.role, one.has_committed);
@@ -22,6 +22,18 @@ void RoleHistory::note(raft::NodeId node, State state) {
   if (!states.empty() && without_time(states.back()) == without_time(state)) return;
   if (states.size() == kKeptStates) states.pop_front();
   states.push_back(state);
+}
+
+void RoleHistory::on_exit(raft::NodeId node, raft::Time at) {
+  if (exits_[node].size() == kKeptStates) exits_[node].pop_front();
+  exits_[node].push_back(at);
+}
+
+bool RoleHistory::has_exited(raft::NodeId node, raft::Time from, raft::Time until) const {
+  const auto found = exits_.find(node);
+  if (found == exits_.end()) return false;
+  const auto next = std::ranges::lower_bound(found->second, from);
+  return next != found->second.end() && *next <= until;
 }
 
 RoleHistory::State RoleHistory::state_at(raft::NodeId node, raft::Time at) const {
@@ -35,6 +47,7 @@ void RoleHistory::judge_read(const Span& read, PointCounts& reached) const {
   const State asked = state_at(read.node, read.from);
   if (asked.role != raft::Role::leader) return;
   if (state_at(read.node, read.from + kTimeToArrive).since != asked.since) return;
+  if (has_exited(read.node, asked.since, read.from + kTimeToArrive)) return;
   if (!asked.has_committed) ++reached[Point::read_new_leader];
   const bool has_successor = std::ranges::any_of(states_, [&](const auto& other) {
     const State state = state_at(other.first, read.from);

@@ -23,6 +23,8 @@ class RoleHistory {
   };
 
   void note(raft::NodeId node, State state);
+  // The line may come before or after those of the node's last moments.
+  void on_exit(raft::NodeId node, raft::Time at);
   State latest(raft::NodeId node) const { return state_at(node, raft::Time::max()); }
 
   void on_read(raft::NodeId node, raft::Time at) { reads_.push_back({node, at, at}); }
@@ -41,9 +43,11 @@ class RoleHistory {
   };
 
   State state_at(raft::NodeId node, raft::Time at) const;
+  bool has_exited(raft::NodeId node, raft::Time from, raft::Time until) const;
   void judge_read(const Span& read, PointCounts& reached) const;
 
   std::map<raft::NodeId, std::deque<State>> states_;
+  std::map<raft::NodeId, std::deque<raft::Time>> exits_;
   std::vector<Span> reads_;
   std::vector<Span> votes_;
 };

@@ -17,11 +17,12 @@ void VoterPoints::on_step(const Step& step, PointCounts& reached) {
   }
   const node::WireMessage& message = step.message;
   if (!step.wire.is_sent) return on_received(step, reached);
-  if (message.type == WireType::pre_vote || message.type == WireType::request_vote)
+  if (message.type == WireType::pre_vote || message.type == WireType::request_vote) {
     count_withheld_votes(step, reached);
+    if (message.term > memory_.led_term) memory_.led_term = 0;  // it has resigned by itself
+  }
   if (memory_.led_term != 0 && step.server.shown.sent_term > memory_.led_term) {
-    // A leader that asks for votes has resigned by itself.
-    if (message.type != WireType::request_vote) ++reached[Point::term_leader_yields];
+    ++reached[Point::term_leader_yields];
     memory_.led_term = 0;
   }
   if (step.takes_office) {

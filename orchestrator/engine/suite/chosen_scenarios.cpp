@@ -116,7 +116,10 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
     if (!is_wanted(scenario, name, options)) continue;
     if (const std::string why = paths.size() > 1 ? why_skipped(scenario, path, options) : "";
         !why.empty()) {
-      skipped.push_back({name, scenario.name, why, topic_of(scenario.tags)});
+      const bool is_known_bug = std::ranges::count(scenario.tags, "known_bug") > 0;
+      skipped.push_back(
+          {name, scenario.name, why, topic_of(scenario.tags),
+           is_known_bug ? "`--tag known_bug`" : "a program or a feature on this machine"});
       continue;
     }
     if (options.log_network) scenario.log_network = *options.log_network;

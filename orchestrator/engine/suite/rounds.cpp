@@ -124,8 +124,11 @@ std::vector<RunRecord::Proof> proofs_of(const BrokenRules& broken, const checks:
 }
 
 // A violation that something may excuse is unknown too, but no later pass may replace it.
-bool has_missed_its_aim(const FinishedRun& run) {
-  return run.exit_code == kUnknown && !run.is_beyond_kind &&
+bool has_missed_its_aim(const FinishedRun& run, const scenario::Scenario& scenario) {
+  // Such a premise may have been missed by chance, unlike one that the nodes have refused.
+  const bool may_skip =
+      std::ranges::any_of(scenario::all_steps(scenario.steps), &scenario::Step::skips_if_unmet);
+  return run.exit_code == kUnknown && (!run.is_beyond_kind || may_skip) &&
          std::ranges::none_of(run.result.checks, [](const checks::CheckResult& check) {
            return check.verdict == checks::Verdict::unknown && !check.excused.empty();
          });
@@ -192,7 +195,7 @@ class Rounds {
     const auto began = proxy::monotonic_now();
     const FinishedRun run = run_scenario(scenario, how, console);
     const std::chrono::duration<double> wall = proxy::monotonic_now() - began;
-    if (may_retry && has_missed_its_aim(run)) {
+    if (may_retry && has_missed_its_aim(run, scenario)) {
       console.prose(
           fmt::format("\nSeed {} gave no verdict, so the next one is tried.\n\n", record.seed));
       return std::nullopt;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -72,19 +73,24 @@ bool violates(const RunRecord& run, const checks::RaftRule& rule) {
   });
 }
 
-SuiteSummary::RuleRow row_of(const checks::RaftRule& rule, const RunRecords& runs) {
+// The failure may come from any rule, also from one that seemed to hold in that run.
+bool has_unexplained_failure(const RunRecord& run) {
+  return !run.broken.empty() &&
+         std::ranges::none_of(checks::raft_rules(),
+                              [&run](const checks::RaftRule& rule) { return violates(run, rule); });
+}
+
+SuiteSummary::RuleRow row_of(const checks::RaftRule& rule, const RunRecords& runs,
+                             const checks::PointCounts& reached) {
   SuiteSummary::RuleRow row{&rule};
+  for (const checks::Situation& situation : rule.situations)
+    row.held += situation.is_special_case ? 0 : reached[situation.point];
   for (const RunRecord& run : runs) {
-    bool has_missed_aim = false;
-    for (const checks::Situation& situation : rule.situations) {
-      const std::uint64_t times = run.figures.reached[situation.point];
-      row.held += situation.is_special_case ? 0 : times;
-      has_missed_aim = has_missed_aim || (times == 0 && run.figures.named[situation.point] > 0);
-    }
+    const bool aims_at_it = std::ranges::any_of(
+        rule.situations,
+        [&run](const checks::Situation& one) { return run.figures.named[one.point] > 0; });
     row.violations += violates(run, rule) ? 1U : 0U;
-    const bool has_failed_by_its_steps =
-        !run.broken.empty() && run.broken.front().rule == checks::kUnmet.id;
-    row.failed_attempts += has_missed_aim && has_failed_by_its_steps ? 1U : 0U;
+    row.failed_attempts += aims_at_it && has_unexplained_failure(run) ? 1U : 0U;
   }
   return row;
 }
@@ -159,15 +165,20 @@ SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScen
                            int its_exit_code)
     : exit_code(its_exit_code), cases(cases_of(runs, skipped)), causes(causes_among(runs)) {
   bool has_points = false;
+  std::set<std::string> systems;
   for (const RunRecord& run : runs) {
-    if (system.empty()) system = run.system;
+    if (!run.system.empty()) systems.insert(run.system);
+    if (run.system.empty() && run.figures.exit_code <= kUnknown)
+      systems.emplace();  // squall's own Raft
+    const bool counts = !has_unexplained_failure(run);
     for (const checks::Situation& situation : checks::all_situations()) {
-      reached[situation.point] += run.figures.reached[situation.point];
-      has_points = has_points || reached[situation.point] > 0;
+      reached[situation.point] += counts ? run.figures.reached[situation.point] : 0;
+      has_points = has_points || run.figures.reached[situation.point] > 0;
     }
   }
+  if (!systems.empty()) system = systems.size() == 1 ? *systems.begin() : "several systems";
   for (const checks::RaftRule& rule : checks::raft_rules())
-    if (has_points) rules.push_back(row_of(rule, runs));
+    if (has_points) rules.push_back(row_of(rule, runs, reached));
   for (const std::string_view name : kTopics) {
     Topic topic{std::string(name)};
     for (const Case& one : cases) {

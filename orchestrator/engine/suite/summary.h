@@ -24,7 +24,7 @@ struct SuiteSummary {
   static constexpr std::array<std::string_view, 4> kOutcomeNames{"failed", "unknown", "passed",
                                                                  "skipped"};
   static constexpr std::string_view kDoubt =
-      "* A scenario that aims at this rule failed before it got that far.";
+      "* A scenario that aims at this rule failed, for a reason outside this table.";
   using Counts = std::array<std::size_t, 4>;  // by Outcome
 
   // A scenario counts once, with the worst outcome of its runs.
@@ -41,8 +41,7 @@ struct SuiteSummary {
     const checks::RaftRule* rule = nullptr;
     std::uint64_t held = 0;
     std::uint64_t violations = 0;  // runs
-    // Runs that aimed at the rule, and failed before they showed it to hold. That proves no
-    // violation.
+    // Runs that aimed at the rule, and failed without violating any rule of the table.
     std::uint64_t failed_attempts = 0;
 
     bool is_in_doubt() const { return violations == 0 && failed_attempts > 0; }

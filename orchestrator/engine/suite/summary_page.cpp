@@ -151,11 +151,12 @@ std::string scenarios_part(const SuiteSummary& summary, const fs::path& out) {
 std::string skips_part(const SuiteSummary& summary) {
   if (summary.skips.empty()) return {};
   std::string html =
-      R"(<h3>Skipped, by the key of the kind's file that would unlock them</h3><div class="card"><table class="list"><tbody>)";
+      R"(<h3>Skipped, by what would unlock them</h3><div class="card"><table class="list"><tbody>)";
   for (auto [keys, count] : summary.skips) {
     std::erase(keys, '`');
-    html += fmt::format("<tr><td>{}<td>{}\n", count,
-                        keys.empty() ? "none would" : "<code>" + inert(keys) + "</code>");
+    html += fmt::format(
+        "<tr><td>{}<td>{}\n", count,
+        keys.empty() ? "no key of the kind's file" : "<code>" + inert(keys) + "</code>");
   }
   return html + "</table></div>\n";
 }

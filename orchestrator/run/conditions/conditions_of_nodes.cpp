@@ -219,6 +219,11 @@ ConditionResult judge(const scenario::EntryCondition& c, const Facts& facts) {
            fmt::format("the log of {} ends at {}", node::node_name(node), status->log_index.value));
   }
   append(observed, fmt::format("the commit index is {}", commit.value));
+  // Among the writes of a workload, the wire does not show which entry is whose.
+  const RunContext* run = facts.bound.run;
+  const bool is_guess = run != nullptr && run->wire() != nullptr && run->scenario().workload &&
+                        (!c.client.empty() || !c.commands.empty());
+  if (!met && is_guess) return {false, observed, About::scenario};
   return {met, observed};
 }
 

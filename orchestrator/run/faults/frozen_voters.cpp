@@ -45,9 +45,10 @@ void FrozenVoters::on_message(raft::NodeId node, const node::WireSeen& seen, Run
       context.faults().heal(thaw_of(node));
       context.faults().heal(mute_of(node));
     }
-    voter = {};
+    voter = {.heard_at = context.now()};
   } else if (seen.is_sent && (is_request || (is_answer && seen.success))) {
-    voter = {.may_hold_lease = false, .is_muted = voter.is_muted};
+    voter.may_hold_lease = false;
+    voter.requests = 0;
     if (voter.is_muted) context.faults().heal(thaw_of(node));
   } else if (seen.is_sent && message.type == request_vote_reply &&
              status.leader == raft::NodeId{}) {
@@ -67,9 +68,11 @@ void FrozenVoters::update(RunContext& context) {
     const NodeView& view = context.view().at(node);
     if (!view.up) voter.may_hold_lease = true;  // a server may begin with one
     const bool is_frozen = context.faults().freezes(node);
-    const bool awaits_leader =
-        !view.up || (view.status && view.status->role == raft::Role::follower &&
-                     view.status->leader == raft::NodeId{});
+    const bool follows = view.status && view.status->role == raft::Role::follower;
+    const bool hears_leader = follows && view.status->leader != raft::NodeId{} &&
+                              context.now() - voter.heard_at <
+                                  context.scenario().cluster.settings.raft.election_timeout_max;
+    const bool awaits_leader = !view.up || (follows && !hears_leader);
     if (is_frozen && awaits_leader) {
       voter.is_muted = true;
       mute(node, context.faults());

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A follower whose timers are frozen must not campaign, but must still vote. On a server the fault
-// only slows the clock down. So the requests of a frozen follower without a leader are lost. And
-// the slow clock prolongs the lease during which a server ignores candidates: once it has ignored
-// one, its clock runs at the usual rate until it takes up a request or times out.
+// only slows the clock down. So the requests of a frozen follower that hears no leader are lost.
+// And the slow clock prolongs the lease during which a server ignores candidates: once it has
+// ignored one, its clock runs at the usual rate until it takes up a request or times out.
 #pragma once
 
 #include <map>
@@ -21,6 +21,7 @@ class FrozenVoters {
 
  private:
   struct Voter {
+    raft::Time heard_at{};  // its leader
     bool may_hold_lease = true;
     unsigned requests = 0;  // since it last heard a leader or took one up
     bool is_muted = false;

@@ -26,9 +26,15 @@ struct KindNeed {
 };
 
 // From 2025 on the lab's service has a conditional put in place of the append, and so have its
-// tests. Many a server has only that, too.
+// tests.
 bool swaps_for_appends(const NodeKind& kind) {
-  return (kind.has_clerks() || kind.has_wire()) && !has(kind, can::kAppend) && has(kind, can::kCas);
+  return kind.has_clerks() && !has(kind, can::kAppend) && has(kind, can::kCas);
+}
+
+// A scenario with points is about Raft, and any write will do.
+bool may_swap_for_points(const Scenario& scenario, const NodeKind& kind) {
+  return !scenario.points.empty() && kind.has_wire() && !has(kind, can::kAppend) &&
+         has(kind, can::kCas);
 }
 
 void replace_appends_by_swaps(WorkloadSpec& workload) {
@@ -303,7 +309,12 @@ void refuse_copies_for_clients(const YamlNode& node, const NodeKind& kind, Readi
 }
 
 // A black-box scenario sends reads to any node, but does not expect a follower to serve them.
-YamlNode to_refuse_of(YamlNode workload, const Scenario& scenario) {
+YamlNode to_refuse_of(YamlNode workload, const Scenario& scenario, const NodeKind& kind) {
+  if (may_swap_for_points(scenario, kind)) {
+    std::erase_if(workload.children, [](const YamlNode& one) {
+      return one.key == "mix" || (one.key == "type" && lists({"append", "list_append"}, one.text));
+    });
+  }
   if (std::ranges::count(scenario.tags, "blackbox") > 0)
     std::erase_if(workload.children, [](const YamlNode& one) { return one.key == "reads_from"; });
   return workload;
@@ -495,10 +506,15 @@ bool supports(const Scenario& scenario, const Step& step) {
   std::vector<Step> steps{step};
   steps.front().if_supported = false;
   const YamlNode written = *steps_value(steps).write();
+  // Out of its place, the step may have errors that are not about the kind.
   Reading reading;
+  reading.nodes = scenario.cluster.nodes;
+  reading.cluster = scenario.cluster;
+  std::vector<Step> read_again;
+  steps_value(read_again).read(written, reading);
   for (const NodeKind* kind : kinds_of(scenario))
     refuse_needs(written, "", Guess::nowhere, *kind, reading);
-  return reading.errors.empty();
+  return std::ranges::none_of(reading.errors, &Error::is_about_kind);
 }
 
 std::uint64_t snapshot_threshold_of(const Scenario& scenario) {
@@ -609,7 +625,7 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
                                kinds[0]->name, kind->name));
     }
     if (const YamlNode* workload = file.find("workload"))
-      refuse_needs(to_refuse_of(*workload, scenario), "", guess, *kind, reading);
+      refuse_needs(to_refuse_of(*workload, scenario, *kind), "", guess, *kind, reading);
     for (const char* key : {"steps", "thresholds"}) {
       if (const YamlNode* part = file.find(key)) refuse_needs(*part, "", guess, *kind, reading);
     }
@@ -620,7 +636,8 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
     if (!scenario.workload) continue;
     if (scenario.workload->through_proxy && !kind->sessions)
       refuse_copies_for_clients(file, *kind, reading);
-    if (swaps_for_appends(*kind)) replace_appends_by_swaps(*scenario.workload);
+    if (swaps_for_appends(*kind) || may_swap_for_points(scenario, *kind))
+      replace_appends_by_swaps(*scenario.workload);
     Mix& mix = scenario.workload->mix;
     if (!has(*kind, can::kAppend)) mix.put += std::exchange(mix.append, 0);
     if (!has(*kind, can::kCas)) mix.put += std::exchange(mix.cas, 0);

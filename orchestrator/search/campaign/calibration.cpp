@@ -10,6 +10,7 @@
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/reader.h"
+#include "orchestrator/replay/wire/server.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/reader.h"
@@ -146,26 +147,27 @@ void read_successes(Measurement& run) {
 
 void read_timers(Measurement& run, raft::NodeId node) {
   if (run.cuts.empty()) return;
-  std::map<std::string, raft::Time> heard_at;  // by group
+  std::map<std::string, std::pair<replay::wire::Server, std::optional<raft::Time>>> groups;
   evidence::EventReader<evidence::NodeEvent> lines(run.trial.folder, evidence::file_of(node));
   while (const evidence::NodeEvent* event = lines.next()) {
     const auto* wire = std::get_if<evidence::OnWire>(&event->detail);
     if (wire == nullptr) continue;
     const node::WireMessage& message = wire->message;
-    const bool hears = !wire->is_sent && message.is_append();
-    const bool asks = wire->is_sent && (message.type == node::WireType::pre_vote ||
-                                        message.type == node::WireType::request_vote);
-    // A vote resets the timer, and TimeoutNow cuts it short.
-    if (!hears && !asks && !message.grants_vote() && message.type != node::WireType::timeout_now)
-      continue;
-    const auto before = heard_at.extract(message.group);
-    if (hears) heard_at[message.group] = event->at;
-    if (before.empty()) continue;
-    const Seconds silence = event->at - before.mapped();
+    auto& [server, heard_at] = groups[message.group];
+    const replay::wire::Shown before = server.on_message(node, *wire).before;
+    const bool follows =
+        server.shown.role == raft::Role::follower && server.shown.leader != raft::NodeId{};
+    const bool hears_leader =
+        !wire->is_sent && message.is_append() && message.term == server.shown.term;
+    const bool campaigns = wire->is_sent && before.role == raft::Role::follower &&
+                           server.shown.role != raft::Role::follower;
     const bool is_calm = event->at < run.cuts.front().from;
-    if (hears && is_calm)
-      run.timers.heartbeat = std::max(run.timers.heartbeat, std::optional(silence));
-    if (asks && !is_calm) run.timers.timeouts.push_back(silence);
+    if (heard_at && hears_leader && is_calm)
+      run.timers.heartbeat =
+          std::max(run.timers.heartbeat, std::optional<Seconds>(event->at - *heard_at));
+    if (heard_at && campaigns && !is_calm) run.timers.timeouts.emplace_back(event->at - *heard_at);
+    if (hears_leader) heard_at = event->at;
+    if (!follows || message.type == node::WireType::timeout_now) heard_at.reset();
   }
 }
 
@@ -228,7 +230,8 @@ Calibration announce_scale(const Measurement& run, const Timing& timing,
   const Seconds failover =
       timing.failover.value_or(run.successes.front().answered - run.first_request);
   const std::optional<Seconds> timeout = election_timeout_of(run.timers);
-  const Seconds election = timeout.value_or(failover);
+  // A few samples show the short end of its range, so it is rounded up.
+  const Seconds election = timeout ? *timeout + Seconds(0.099) : failover;
   Calibration measured{time_scale_for(election, timing.answer.value_or(Seconds{})), 0,
                        timing.failover.has_value()};
   const std::string answer =
@@ -244,9 +247,10 @@ Calibration announce_scale(const Measurement& run, const Timing& timing,
       0));
   if (run.timers.heartbeat && is_implausible(election, *run.timers.heartbeat)) {
     measured.doubt = fmt::format(
-        "A failover took {:.1f} s, although heartbeats come every {:.0f} ms. That set the time "
-        "scale to "
-        "{}, under which so slow a failover passes. Unless it is meant, state `time_scale`: the "
+        "A failover took {:.1f} s, and no election began much sooner, although heartbeats come "
+        "every {:.0f} ms. "
+        "So the time scale is {}, under which so slow a failover passes. Unless that is meant, "
+        "state `time_scale`: the "
         "longest election timeout, divided by 300 ms.",
         failover.count(), 1000 * run.timers.heartbeat->count(), measured.time_scale);
   }

@@ -80,13 +80,14 @@ Timing timing_of(const std::vector<Success>& successes, const std::vector<Cut>& 
 }
 
 std::optional<Seconds> election_timeout_of(const Timers& timers) {
-  if (timers.timeouts.empty()) return std::nullopt;
-  constexpr int kMaxSpread = 4;
-  const Seconds shortest = std::ranges::min(timers.timeouts);
-  Seconds longest = shortest;
-  for (const Seconds timeout : timers.timeouts)
-    if (timeout <= kMaxSpread * shortest) longest = std::max(longest, timeout);
-  return longest;
+  // A follower that was cut off may time out just as its leader's first append gets through again.
+  std::vector<Seconds> timeouts = timers.timeouts;
+  std::erase_if(timeouts, [&timers](Seconds timeout) { return timeout <= timers.heartbeat; });
+  if (timeouts.empty()) return std::nullopt;
+  std::ranges::sort(timeouts);
+  constexpr int kMaxSpread = 3;
+  const Seconds median = timeouts[(timeouts.size() - 1) / 2];
+  return *std::prev(std::ranges::upper_bound(timeouts, kMaxSpread * median));
 }
 
 bool is_implausible(Seconds election, Seconds heartbeat) {

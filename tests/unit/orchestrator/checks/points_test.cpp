@@ -130,5 +130,15 @@ TEST(Points, a_read_must_reach_the_leader_before_the_news_of_its_successor) {
   });
 }
 
+TEST(Points, a_read_at_a_dead_leader_counts_for_nothing) {
+  reaches(Point::read_deposed_leader, [](Story& s, bool decides) {
+    evidence::NodeExited exited;
+    exited.node = {1};
+    if (!decides) s.fault(exited);
+    elect_n2(s);
+    s.read_at(1);
+  });
+}
+
 }  // namespace
 }  // namespace wire_stories

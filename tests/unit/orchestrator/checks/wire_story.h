@@ -71,6 +71,7 @@ class Story {
     event.at = now_ += std::chrono::milliseconds(1);
     event.detail = detail;
     run_.on_fault(event);
+    points_.on_fault(event);
   }
   template <class Detail>
   void log(Number node, const Detail& detail) {

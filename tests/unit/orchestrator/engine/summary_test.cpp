@@ -43,11 +43,12 @@ TEST(SuiteSummary, only_a_rule_of_the_checks_violates_one_of_raft) {
   held.figures.reached[Point::log_older_term] = held.figures.reached[Point::log_longer_but_older] =
       2;
   RunRecord missed = run_that_breaks("b", {"expectations.unmet"});
-  missed.figures.named[Point::commit_old_term] = 1;
+  missed.figures.named[Point::commit_old_term] = missed.figures.reached[Point::commit_old_term] = 1;
   const SuiteSummary summary({held, missed}, {}, kFail);
   EXPECT_EQ(row_with(summary, Point::log_older_term).held, 2U);
   EXPECT_EQ(row_with(summary, Point::vote_rival).violations, 1U);
   EXPECT_EQ(row_with(summary, Point::commit_old_term).violations, 0U);
+  EXPECT_EQ(row_with(summary, Point::commit_old_term).held, 0U);
   EXPECT_TRUE(row_with(summary, Point::commit_old_term).is_in_doubt());
 }
 

@@ -21,6 +21,9 @@ TEST(FailoverTime, a_timeout_that_was_held_up_does_not_set_the_scale) {
                 {{}, {search::Seconds(0.2), search::Seconds(10), search::Seconds(0.3)}}),
             search::Seconds(0.3));
   EXPECT_EQ(search::election_timeout_of({}), std::nullopt);
+  EXPECT_EQ(search::election_timeout_of(
+                {search::Seconds(0.05), {search::Seconds(0.01), search::Seconds(0.6)}}),
+            search::Seconds(0.6));
   EXPECT_TRUE(search::is_implausible(search::Seconds(10), search::Seconds(0.03)));
   EXPECT_FALSE(search::is_implausible(search::Seconds(2), search::Seconds(0.1)));
 }
