@@ -75,9 +75,12 @@ bool violates(const RunRecord& run, const checks::RaftRule& rule) {
 
 // The failure may come from any rule, also from one that seemed to hold in that run.
 bool has_unexplained_failure(const RunRecord& run) {
-  return !run.broken.empty() &&
-         std::ranges::none_of(checks::raft_rules(),
-                              [&run](const checks::RaftRule& rule) { return violates(run, rule); });
+  const auto is_in_table = [](const checks::BrokenRule& broken) {
+    return std::ranges::any_of(checks::raft_rules(), [&broken](const checks::RaftRule& rule) {
+      return std::ranges::count(rule.violated_by, broken.rule, &checks::Rule::id) > 0;
+    });
+  };
+  return !std::ranges::all_of(run.broken, is_in_table);
 }
 
 SuiteSummary::RuleRow row_of(const checks::RaftRule& rule, const RunRecords& runs,

@@ -41,7 +41,7 @@ struct SuiteSummary {
     const checks::RaftRule* rule = nullptr;
     std::uint64_t held = 0;
     std::uint64_t violations = 0;  // runs
-    // Runs that aimed at the rule, and failed without violating any rule of the table.
+    // Runs that aimed at the rule, and broke one that is not in the table.
     std::uint64_t failed_attempts = 0;
 
     bool is_in_doubt() const { return violations == 0 && failed_attempts > 0; }

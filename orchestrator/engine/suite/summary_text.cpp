@@ -45,7 +45,7 @@ std::string topic_rows(const SuiteSummary& summary, fmt::string_view layout) {
 }
 
 std::string unknown_lines(const SuiteSummary& summary) {
-  constexpr std::size_t kShown = 5;
+  constexpr std::size_t kShown = 4;
   std::string text;
   std::size_t count = 0;
   for (const SuiteSummary::Case& one : summary.cases) {
@@ -77,7 +77,7 @@ std::string rules_in_two_columns(const std::vector<SuiteSummary::RuleRow>& rules
 }
 
 std::string skip_lines(const std::vector<SuiteSummary::Skips>& skips) {
-  constexpr std::size_t kShown = 5;
+  constexpr std::size_t kShown = 4;
   std::string text;
   std::size_t others = 0;
   for (std::size_t i = 0; i < skips.size(); ++i) {
@@ -106,15 +106,21 @@ std::string inert(std::string_view raw) {
 }
 
 std::string text_of_failure(const Group& cause) {
-  constexpr std::size_t kMessageLines = 4;
-  std::string text = fmt::format(
-      "{}  {}\n", cause.is_known ? "known" : "fail ",
-      report::hanging(
-          fmt::format("{}, in {}", cause.signature, evidence::count(cause.count, "run")), 7));
-  text += first_lines(cause.message, kMessageLines);
-  if (!cause.folder.empty())
-    text += fmt::format("  {}/{}\n", shell_quoted_path(cause.folder), cause.where);
-  return text + "  " + report::printable(cause.run_again) + '\n';
+  constexpr std::size_t kMessageLines = 2;
+  // The id stands for the rule's statement, which leaves the room to what happened.
+  std::string message = cause.message;
+  const checks::Rule* rule = checks::find_rule(cause.broken.at(0).rule);
+  if (const std::size_t at = rule != nullptr ? message.find(rule->statement) : std::string::npos;
+      at != std::string::npos)
+    message.erase(0, message.find_first_not_of(' ', at + rule->statement.size()));
+  return fmt::format("{}  {}, in {}{}\n{}  {}\n", cause.is_known ? "known" : "fail ",
+                     report::shortened(report::printable(cause.signature), report::kPageWidth),
+                     evidence::count(cause.count, "run"),
+                     cause.folder.empty()
+                         ? ""
+                         : fmt::format(": {}/{}", shell_quoted_path(cause.folder), cause.where),
+                     first_lines(message.empty() ? cause.message : message, kMessageLines),
+                     report::printable(cause.run_again));
 }
 
 std::string summary_text(const SuiteSummary& summary, bool is_brief) {
