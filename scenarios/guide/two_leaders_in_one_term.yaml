@@ -19,7 +19,7 @@ steps:
   - {name: n1 will miss the entries of n2, fault: hold, src: n2, dst: n1, messages: [append_entries]}
   - {fault: hold, id: entries, src: n1, messages: [append_entries], may_not_match: true}
   - restart: all
-  - {when: {affected: {by: late, at_least: 1}}, fault: freeze_timers, target: n1, premise: true}
+  - {when: {affected: {by: late, at_least: 1}}, fault: freeze_timers, id: quiet, target: n1, premise: true}
   - heal: waiting
   - {wait_for: {vote: {by: n1, for: n2}}, premise: true}
   - {put: {key: x, value: a, at: n2}, premise: true}
@@ -28,4 +28,5 @@ steps:
   - {fault: kill, target: [n2, n3]}
   - {name: n3 no longer knows who leads, restart: n3}
   - heal: entries
+  - heal: quiet
   - {name: a second leader would answer without x, get: {key: x, at: n1, retry: false, may_fail: true, timeout: 500ms}}

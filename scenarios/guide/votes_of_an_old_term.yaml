@@ -21,7 +21,7 @@ steps:
   - {wait_for: {affected: {by: late, at_least: 1}}, premise: true}
   - {fault: hold, src: n1, dst: n3, messages: [request_vote]}
   - mark: voted
-  - {when: {term_changed: voted}, fault: freeze_timers, target: n1, premise: true}
+  - {when: {term_changed: voted}, fault: freeze_timers, id: quiet, target: n1, premise: true}
   - {fault: hold, src: n2, dst: n1, messages: [pre_vote, request_vote, append_entries]}
   - heal: waiting
   - {put: {key: x, value: a, at: n2, timeout: 1200ms, may_fail: true}}
@@ -30,4 +30,5 @@ steps:
   - {fault: kill, target: [n2, n3]}
   - {name: n3 no longer knows who leads, restart: n3}
   - heal: entries
+  - heal: quiet
   - {name: a second leader would answer without x, get: {key: x, at: n1, retry: false, may_fail: true, timeout: 500ms}}

@@ -160,8 +160,8 @@ std::vector<Group> causes_of(const RunRecord& run) {
 
 std::string SuiteSummary::RuleRow::status() const {
   if (violations > 0) return fmt::format("VIOLATED in {}", evidence::grouped(violations));
-  return (held == 0 ? "never exercised" : "held " + evidence::count(held, "time")) +
-         (is_in_doubt() ? "*" : "");
+  if (held == 0) return is_in_doubt() ? "not shown*" : "never exercised";
+  return "held " + evidence::count(held, "time") + (is_in_doubt() ? "*" : "");
 }
 
 SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScenario>& skipped,
