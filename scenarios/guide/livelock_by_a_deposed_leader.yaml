@@ -15,5 +15,5 @@ steps:
   - elect: n2
   - agree: {nodes: 4}
   - {fault: kill, target: n2}
-  - wait_for: {leader: one, is_not: n1, timeout: 10s}
-  - put: {key: x, value: a, at: [n3, n4, n5]}
+  - put: {key: x, value: a, timeout: 10s}
+  - wait_for: {leader: one, is_not: n1}
