@@ -8,6 +8,7 @@ import asyncio
 import json
 import os
 import random
+import zlib
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any
 
@@ -20,7 +21,7 @@ MAX_ENTRIES = 50  # in one append
 
 
 class Storage:
-    """The term, the vote and the log, in a journal of JSON lines."""
+    """The term, the vote and the log, in a journal. A line is a checksum and a JSON record."""
 
     def __init__(self) -> None:
         self.term = 0
@@ -29,11 +30,15 @@ class Storage:
         self.file = open("journal", "a+b", buffering=0)
         self.file.seek(0)
         whole = 0
-        for line in self.file.read().split(b"\n")[:-1]:
-            try:
-                self.replay(json.loads(line))
-            except ValueError:
-                break  # a power loss has torn it
+        lines = self.file.read().split(b"\n")[:-1]
+        for number, line in enumerate(lines, 1):
+            checksum, _, record = line.partition(b" ")
+            if checksum != b"%08x" % zlib.crc32(record):
+                if number == len(lines):
+                    break  # a power loss has torn it
+                print("the journal is damaged in line", number, flush=True)
+                os._exit(1)
+            self.replay(json.loads(record))
             whole += len(line) + 1
         self.file.truncate(whole)
         os.fsync(self.file.fileno())
@@ -45,7 +50,8 @@ class Storage:
 
     def save(self, term: int, vote: str, at: int, entries: list[Message]) -> None:
         record = {"term": term, "vote": vote, "at": at, "entries": entries}
-        unwritten = json.dumps(record).encode() + b"\n"
+        text = json.dumps(record).encode()
+        unwritten = b"%08x %s\n" % (zlib.crc32(text), text)
         try:
             while unwritten:
                 unwritten = unwritten[self.file.write(unwritten):]
