@@ -84,14 +84,16 @@ std::string verdict_part(const SuiteSummary& summary, const std::string& title,
 std::string causes_part(const SuiteSummary& summary, const fs::path& out) {
   std::string html = summary.causes.empty() ? "" : "<h3>Failures, by cause</h3>\n";
   for (const Group& cause : summary.causes) {
-    std::string message = cause.message;
-    std::ranges::replace(message, '\n', ' ');
+    // Further lines are a diagram.
+    const std::size_t end = std::min(cause.message.find('\n'), cause.message.size());
+    const std::string diagram = inert(cause.message.substr(end));
     html += fmt::format(
         R"(<section class="card violation"><p><b>{}</b> <span class="soft">in {}{}</span></p>)"
-        R"(<p>{}</p><p>{} <span class="soft">{}</span></p><pre>{}</pre></section>)"
+        R"(<p>{}</p>{}<p>{} <span class="soft">{}</span></p><pre>{}</pre></section>)"
         "\n",
         inert(cause.signature), evidence::count(cause.count, "run"),
-        cause.is_known ? ", known" : "", inert(message), link(cause.folder, out, cause.path),
+        cause.is_known ? ", known" : "", inert(cause.message.substr(0, end)),
+ diagram.empty() ? "" : "<pre>" + diagram + "</pre>", link(cause.folder, out, cause.path),
         inert(cause.where), inert(cause.run_again));
   }
   return html;
@@ -166,9 +168,12 @@ std::string skips_part(const SuiteSummary& summary) {
 std::string summary_page(const SuiteSummary& summary, const fs::path& out, std::string_view setting,
                          std::string_view commit) {
   const std::string title = summary.system.empty() ? "squall's own Raft" : inert(summary.system);
+  // Many failures would push the rules far below the fold.
+  constexpr std::size_t kFewCauses = 3;
+  const std::string causes = causes_part(summary, out);
+  const std::string rules = rules_part(summary);
   return fmt::format(kHead, fmt::arg("title", title), fmt::arg("style", report::page_style())) +
-         verdict_part(summary, title, setting, commit) + causes_part(summary, out) +
-         rules_part(summary) + scenarios_part(summary, out) + skips_part(summary) +
+         verdict_part(summary, title, setting, commit) + (summary.causes.size() <= kFewCauses ? causes + rules : rules + causes) + scenarios_part(summary, out) + skips_part(summary) +
          "</main></html>\n";
 }
 
