@@ -1,5 +1,5 @@
 # The deposed leader's messages reach a candidate while a vote is on its way. They are of an old term,
-# so the election goes on. A split vote or an early timeout spoils an attempt.
+# so the election goes on. An early timeout spoils an attempt.
 # Fails with: old_term_not_rejected
 version: 1
 name: candidate meets the old leader
@@ -13,11 +13,12 @@ steps:
       - heal: all
       - agree: {nodes: 3}
       - wait_for: {leader: stable, as: old}
+      - {fault: freeze_timers, target: old+1}
       - {fault: hold, dst: old}
       - {fault: hold, id: late, src: old}
       - {fault: hold, id: votes, messages: [request_vote_reply]}
-      - {wait_for: {message: {messages: [request_vote_reply]}}, premise: true}
+      - {wait_for: {vote: {by: old+1, for: old+2}}, premise: true}
       - heal: late
       - sleep: 20ms
       - heal: votes
-      - wait_for: {message: {src: {of: all, except: old}, messages: [append_entries]}, timeout: 60ms}
+      - wait_for: {message: {src: old+2, messages: [append_entries]}, timeout: 60ms}
