@@ -14,8 +14,13 @@ constexpr std::size_t kVoteReplyBytes = 17;
 constexpr std::uint64_t kMaxPeers = 256;
 constexpr std::size_t kMaxInboxes = 8192;
 constexpr NatsVersion kVotesHaveTerms{2, 10, 10};  // before, a vote has the voter's previous term
-constexpr NatsVersion kRemovesAtOnce{2, 12, 3};
 enum class NatsEntry : std::uint8_t { peer_state = 2, add_peer = 3, remove_peer = 4, snapshot = 6 };
+
+// The change of 2.12.3 was backported to 2.11.12.
+bool removes_at_once(const NatsVersion& version) {
+  return version >= NatsVersion{2, 12, 3} ||
+         (version >= NatsVersion{2, 11, 12} && version < NatsVersion{2, 12, 0});
+}
 
 class LittleEndian {
  public:
@@ -120,7 +125,7 @@ std::optional<WireMessage> NatsRaft::read_request(const NatsMessage& message) {
       topic.starts_with('V') ? read_vote_request(message.payload) : read_append(message.payload, 0);
   request.group = topic.substr(topic.find('.') + 1);
   for (WireEntry& entry : request.entries)
-    entry.at_once = entry.change == WireChange::remove && message.version >= kRemovesAtOnce;
+    entry.at_once = entry.change == WireChange::remove && removes_at_once(message.version);
   // A group with its log in memory has no stable storage, and Raft promises nothing then.
   if (::fnmatch("[SC]-R[0-9]M-*", request.group.c_str(), 0) == 0) return std::nullopt;
   Inbox& inbox = open(message.reply, request.group);
