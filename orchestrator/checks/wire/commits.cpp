@@ -99,6 +99,25 @@ class OneChangeAtATime final : public WireCheck {
     return run().wire().is_forming(step.event.at) || voters.size() == 1 || voters.contains({});
   }
 
+  // A rival may have an uncommitted change from an earlier term, and a quorum that is disjoint from
+  // the new one. Only a commit in the leader's own term rules that out. A server that uses a
+  // configuration only once it is committed has no such problem.
+  void judge_own_term(Position at, const node::WireEntry& entry, const Step& step) {
+    const bool takes_effect_at_once = entry.change == node::WireChange::set || entry.at_once;
+    // Some leaders begin their term with a copy of the configuration.
+    const bool changes_voters = run().wire().configurations(step).size() > 1;
+    if (!takes_effect_at_once || !changes_voters || !step.leading->last_entry) return;
+    const std::uint64_t first_own = step.leading->last_entry->index + 1;
+    // A leader may announce less than it has committed.
+    if (step.leading->commit_index >= first_own || share_with(first_own, step) >= Share::majority)
+      return;
+    broke(kTooEarly, Cited(step),
+          fmt::format(
+              "sent the change in entry {} at {}, although its term begins with entry {}, of "
+              "which it knew copies only on {}",
+              at.index, clock(step.event.at), first_own, names_of(holders_of(first_own, step))));
+  }
+
   void on_step(const Step& step) override {
     if (step.leading == nullptr) return;
     replay::wire::for_each_entry(step.message, [&](Position at, const node::WireEntry& entry) {
@@ -112,6 +131,7 @@ class OneChangeAtATime final : public WireCheck {
       }
       if (!judges(kTooEarly, step.event.at, step.message.commit_index ? "" : kFieldMissing)) return;
       judged("membership change");
+      judge_own_term(at, entry, step);
       const auto previous = step.cluster.membership.change_before(at.index, step.leading->log);
       if (!previous ||
           previous->index <= std::max(step.leading->commit_index, step.leading->may_inherit))

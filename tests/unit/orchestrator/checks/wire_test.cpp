@@ -277,6 +277,14 @@ TEST(OnTheWire, a_change_waits_for_the_one_before_it) {
   });
 }
 
+TEST(OnTheWire, a_change_waits_for_a_commit_in_its_term) {
+  breaks({"configuration_changes.too_early"}, [](Story& s, bool is_wrong) {
+    s.call(2, 3, ask(2, 1, 1), vote(2));
+    if (!is_wrong) s.call(2, 3, append(2, 1, 1, 1, {{2, "b"}}), ack(2, 2));
+    s.pass(2, 3, append(2, 1, 1, 1, {{2, "b"}, {2, "c", WireChange::set, {{2}, {3}}}}));
+  });
+}
+
 TEST(OnTheWire, the_ledger_names_an_add_to_a_group_of_unknown_voters) {
   Story story;
   WireMessage add = append(1, 1, 1, 1, {{1, "b", WireChange::add, {{3}}}});
