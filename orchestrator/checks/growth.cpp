@@ -2,6 +2,7 @@
 #include "orchestrator/checks/growth.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <span>
 
@@ -17,7 +18,7 @@ using evidence::ResourceSample;
 using SampleSpan = std::span<const ResourceSample>;
 
 constexpr std::size_t kFewestSamples = 10;
-constexpr std::int64_t kFewestFaults = 8;  // after fewer, a pool of connections may have grown
+constexpr std::size_t kFewestCycles = 5;  // of a fault and its healing
 
 struct GrowthRule {
   enum class Follows : std::uint8_t { connections, data, load };
@@ -60,17 +61,13 @@ bool is_load_steady(SampleSpan earlier, SampleSpan later) {
   return is_steady(&ResourceSample::operations) && is_steady(&ResourceSample::payload);
 }
 
-// The last four fifths of the time. The first one is the warm-up.
+// The last four fifths of the samples. The first one is the warm-up.
 std::array<SampleSpan, 4> fifths_of(SampleSpan series) {
-  RAFT_ASSERT(!series.empty());
-  const std::int64_t begin = series.front().at_us;
-  const std::int64_t length = series.back().at_us - begin + 1;
-  const auto fifth_of = [&](const ResourceSample& one) { return (one.at_us - begin) * 5 / length; };
+  RAFT_ASSERT(series.size() >= kFewestCycles);
   std::array<SampleSpan, 4> parts;
-  for (std::int64_t fifth = 1; SampleSpan & part : parts) {
-    part = {std::ranges::lower_bound(series, fifth, {}, fifth_of),
-            std::ranges::upper_bound(series, fifth, {}, fifth_of)};
-    ++fifth;
+  for (std::size_t fifth = 1; fifth <= parts.size(); ++fifth) {
+    const std::size_t first = series.size() * fifth / 5;
+    parts.at(fifth - 1) = series.subspan(first, series.size() * (fifth + 1) / 5 - first);
   }
   return parts;
 }
@@ -78,10 +75,8 @@ std::array<SampleSpan, 4> fifths_of(SampleSpan series) {
 // The lowest sample must rise from each part to the next. Collected garbage leaves the lowest one
 // alone, a preallocated file raises it once, and a warm-up raises it less and less.
 std::optional<Rise> rise_in(SampleSpan series, const GrowthRule& rule) {
-  if (series.size() < kFewestSamples) return std::nullopt;
   const auto value = rule.resource.value;
   const auto parts = fifths_of(series);
-  if (std::ranges::any_of(parts, &SampleSpan::empty)) return std::nullopt;
   const auto lowest = [value](SampleSpan part) { return std::ranges::min(part, {}, value); };
   Rise rise{lowest(parts.front()), lowest(parts.back())};
   rise.amount = rise.to.*value - rise.from.*value;
@@ -106,34 +101,18 @@ std::optional<Rise> rise_in(SampleSpan series, const GrowthRule& rule) {
   return rise.amount >= explained + rule.least ? std::optional(rise) : std::nullopt;
 }
 
-// What leaks with each fault stops growing after the last one, but is not given back.
-std::optional<Rise> rise_with_faults(SampleSpan series, const GrowthRule& rule) {
-  const auto first = std::ranges::find_if(
-      series, [&](const ResourceSample& one) { return one.faults != series.front().faults; });
-  const auto last =
-      std::ranges::find(first, series.end(), series.back().faults, &ResourceSample::faults);
-  if (last == series.end()) return std::nullopt;
-  const auto rise = rise_in({first - 1, last + 1}, rule);
-  if (rise && rule.follows == GrowthRule::Follows::connections &&
-      rise->to.faults - rise->from.faults < kFewestFaults && rise->amount < 2 * rule.least)
-    return std::nullopt;
+// What leaks with each fault does not grow while the cluster is left alone. So each settled period
+// counts once, with its lowest sample.
+std::optional<Rise> rise_over_cycles(SampleSpan series, const GrowthRule& rule) {
   const auto value = rule.resource.value;
-  return rise && series.back().*value >= rise->to.*value ? rise : std::nullopt;
-}
-
-// A leak of one fault is lost among the others, unless a burst of that fault is judged alone.
-std::optional<Rise> rise_in_a_burst(SampleSpan life, const GrowthRule& rule) {
-  constexpr std::size_t kCalmSamples = 2;  // without a new fault; they end a burst
-  const auto value = rule.resource.value;
-  for (std::size_t first = 0, end = 1; end + kCalmSamples <= life.size(); ++end) {
-    if (life[end + kCalmSamples - 1].faults != life[end - 1].faults) continue;
-    const auto rise = rise_in(life.subspan(first, end - first), rule);
-    if (rise && rise->to.faults - rise->from.faults >= kFewestFaults &&
-        std::ranges::min(life.subspan(end), {}, value).*value >= rise->to.*value)
-      return rise;
-    first = end;
+  evidence::ResourceSamples cycles;
+  for (const ResourceSample& sample : series) {
+    if (cycles.empty() || cycles.back().settled != sample.settled) cycles.push_back(sample);
+    if (sample.*value < cycles.back().*value) cycles.back() = sample;
   }
-  return std::nullopt;
+  if (cycles.size() < kFewestCycles || rule.follows == GrowthRule::Follows::load)
+    return std::nullopt;
+  return rise_in(cycles, rule);
 }
 
 // A fault may start a leak at any time. The shorter the time, the more easily a few steps look like
@@ -154,22 +133,33 @@ std::optional<Rise> late_rise_in(SampleSpan life, GrowthRule rule) {
   return std::nullopt;
 }
 
-// A restart frees what a process has leaked, so the longest incarnation is also judged alone.
-std::optional<Rise> rise_of_node(const evidence::ResourceSamples& series, const GrowthRule& rule) {
+// The settled samples of one process in a cluster of one size, for each such state. Only files
+// outlast a process.
+std::vector<evidence::ResourceSamples> comparable_series(const evidence::ResourceSamples& samples,
+                                                         const evidence::ResourceColumn& resource) {
+  std::map<std::int64_t, std::int64_t> nodes_at;
+  for (const ResourceSample& sample : samples)
+    ++nodes_at[sample.at_us];
+  const bool outlasts = resource.value == evidence::kDiskUse.value;
+  std::map<std::array<std::int64_t, 3>, evidence::ResourceSamples> by_state;
+  for (const ResourceSample& sample : samples) {
+    if (sample.settled == evidence::kUnmeasured || sample.*resource.value == evidence::kUnmeasured)
+      continue;
+    by_state[{sample.node, outlasts ? 0 : sample.incarnation, nodes_at[sample.at_us]}].push_back(
+        sample);
+  }
+  std::vector<evidence::ResourceSamples> all;
+  all.reserve(by_state.size());
+  for (auto& [state, series] : by_state)
+    all.push_back(std::move(series));
+  return all;
+}
+
+std::optional<Rise> rise_in_series(SampleSpan series, const GrowthRule& rule) {
+  if (const auto rise = rise_over_cycles(series, rule)) return rise;
   if (series.size() < kFewestSamples) return std::nullopt;
-  const auto lives = series_in(series, rule.resource, evidence::SeriesOf::incarnation);
-  const auto longest = std::ranges::max_element(
-      lives, {}, [](SampleSpan life) { return life.back().at_us - life.front().at_us; });
-  for (const SampleSpan span : {SampleSpan(series), SampleSpan(*longest)}) {
-    if (const auto rise = rise_in(span, rule)) return rise;
-    if (const auto rise = rise_with_faults(span, rule)) return rise;
-  }
-  if (const auto rise = late_rise_in(lives.back(), rule)) return rise;
-  if (rule.follows != GrowthRule::Follows::connections) return std::nullopt;
-  for (const SampleSpan life : lives) {
-    if (const auto rise = rise_in_a_burst(life, rule)) return rise;
-  }
-  return std::nullopt;
+  if (const auto rise = rise_in(series, rule)) return rise;
+  return late_rise_in(series, rule);
 }
 
 Growth growth_from(const Rise& rise, const evidence::ResourceColumn& resource,
@@ -199,10 +189,10 @@ std::vector<Growth> growth_in(const evidence::ResourceSamples& samples) {
   for (const GrowthRule& rule : kGrowthRules) {
     std::vector<raft::NodeId> nodes;
     Rise largest;
-    for (const auto& series : series_in(samples, rule.resource, evidence::SeriesOf::node)) {
-      const auto rise = rise_of_node(series, rule);
+    for (const auto& series : comparable_series(samples, rule.resource)) {
+      const auto rise = rise_in_series(series, rule);
       if (!rise) continue;
-      nodes.push_back(rise->to.node_id());
+      if (nodes.empty() || nodes.back() != rise->to.node_id()) nodes.push_back(rise->to.node_id());
       if (rise->amount > largest.amount) largest = *rise;
     }
     if (!nodes.empty()) found.push_back(growth_from(largest, rule.resource, nodes));

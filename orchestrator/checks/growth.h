@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the resources that keep growing by more than the clients' data explains. Samples cannot
 // tell a leak from a large cache that fills, so this is a note, and never a verdict.
+//
+// A node is compared only with itself in the same state: in a cluster of the same size that is
+// healed, reconnected and settled (run/resource_sampler.h). Without such samples there is no note.
 #pragma once
 
 #include <string>

@@ -17,8 +17,10 @@ std::optional<ResourceSample> sample_in_row(std::string_view row) {
   constexpr std::int64_t kLargest = std::int64_t{1} << 53;  // so that no sum overflows
   ResourceSample sample;
   for (const ResourceColumn& column : kResourceColumns) {
-    // The rows of 0.2.0 end before that column.
-    if (row.empty() && column.value != &ResourceSample::driver_descriptors) return std::nullopt;
+    // The rows of earlier releases end before these columns.
+    const bool is_optional = column.value == &ResourceSample::driver_descriptors ||
+                             column.value == &ResourceSample::settled;
+    if (row.empty() && !is_optional) return std::nullopt;
     const std::string_view cell = row.substr(0, row.find(','));
     row.remove_prefix(std::min(row.size(), cell.size() + 1));
     std::int64_t& value = sample.*column.value;
@@ -58,11 +60,14 @@ std::string resources_row(const ResourceSample& sample) {
 ResourceSamples read_resources(const std::filesystem::path& folder) {
   LineReader rows(RunFolder{folder}.resources());
   ResourceSamples samples;
-  if (!rows.next()) return samples;
+  const auto heading = rows.next();
+  if (!heading) return samples;
+  const bool tells_settled = heading->find("settled") != std::string_view::npos;
   while (const auto row = rows.next()) {
     const auto sample = sample_in_row(*row);
     if (!sample || (!samples.empty() && sample->at_us < samples.back().at_us)) break;
     samples.push_back(*sample);
+    if (!tells_settled && sample->faults == 0) samples.back().settled = 1;
   }
   return samples;
 }

@@ -31,6 +31,9 @@ struct ResourceSample {
   std::int64_t faults = 0;
   // Each connection of the node's driver takes a descriptor of the server, too.
   std::int64_t driver_descriptors = kUnmeasured;
+  // Numbers the periods in which the cluster was healed, reconnected and settled. Unmeasured in
+  // between.
+  std::int64_t settled = kUnmeasured;
 
   raft::NodeId node_id() const { return {static_cast<std::uint64_t>(node)}; }
   friend bool operator==(const ResourceSample&, const ResourceSample&) = default;
@@ -63,6 +66,7 @@ inline constexpr auto kResourceColumns = std::to_array<ResourceColumn>({
     {"payload", &ResourceSample::payload},
     {"faults", &ResourceSample::faults},
     {"driver_descriptors", &ResourceSample::driver_descriptors},
+    {"settled", &ResourceSample::settled},
 });
 
 std::string resources_heading();

@@ -21,7 +21,15 @@ raft::Duration pause_after_sample(raft::Duration since_start, raft::Duration too
 }
 
 void ResourceSampler::on_event(const RunEvent& event, raft::Duration since_start) {
-  if (get_event<FaultStarted>(event)) ++load_.faults;
+  const auto* fault = get_event<FaultStarted>(event);
+  const auto* ended = get_event<FaultEnded>(event);
+  if (fault != nullptr) ++load_.faults;
+  if (fault != nullptr && fault->traits().lasts()) faults_.insert(fault->id);
+  if (ended != nullptr) faults_.erase(ended->id);
+  if (fault != nullptr || ended != nullptr || get_event<evidence::NodeReady>(event)) {
+    disturbed_at_ = since_start;
+    was_disturbed_ = true;
+  }
   if (get_event<StepFired>(event) && !std::exchange(has_begun_, true))
     due_ = since_start + kShortestSamplePause;
   if (get_event<Finishing>(event) || get_event<RunEnded>(event)) due_ = raft::Duration::max();
@@ -34,10 +42,24 @@ void ResourceSampler::on_history(std::span<const evidence::Operation> history) {
   }
 }
 
+// A server needs some time to reconnect, and to close what the fault has left behind.
+bool ResourceSampler::is_settled(const ClusterView& view, raft::Duration since_start) {
+  const raft::Duration settling_time =
+      std::max<raft::Duration>(std::chrono::seconds(3), 3 * election_timeout_);
+  const auto is_ready = [&view](raft::NodeId node) { return view.at(node).ready; };
+  const bool is_whole =
+      faults_.empty() && std::ranges::all_of(view.configuration().members(), is_ready);
+  const bool has_had_time = load_.faults == 0 || since_start - disturbed_at_ >= settling_time;
+  if (!is_whole || !has_had_time) return false;
+  if (std::exchange(was_disturbed_, false)) ++settled_periods_;
+  return true;
+}
+
 void ResourceSampler::look(const ClusterView& view, raft::Duration since_start,
                            ResourceMeter& meter) {
   if (since_start >= due_) {
     const std::size_t first = samples_.size();
+    load_.settled = is_settled(view, since_start) ? settled_periods_ : evidence::kUnmeasured;
     for (const raft::NodeId node : view.all()) {
       if (!view.at(node).up || !view.at(node).ready) continue;
       evidence::ResourceSample& sample = samples_.emplace_back(load_);

@@ -3,7 +3,9 @@
 // its own, so a simulated run takes the same course with it and without it.
 #pragma once
 
+#include <set>
 #include <span>
+#include <string>
 
 #include "orchestrator/evidence/resources.h"
 #include "orchestrator/run/interpreter_output.h"
@@ -39,7 +41,13 @@ class ResourceSampler {
   const evidence::ResourceSamples& samples() const { return samples_; }
 
  private:
+  bool is_settled(const ClusterView& view, raft::Duration since_start);
+
   raft::Duration election_timeout_;
+  std::set<std::string> faults_;  // in force
+  raft::Duration disturbed_at_{};
+  bool was_disturbed_ = true;  // since the last sample of a settled cluster
+  std::int64_t settled_periods_ = 0;
   evidence::ResourceSample load_;
   evidence::ResourceSamples samples_;
   raft::Duration due_ = raft::Duration::max();

@@ -18,8 +18,10 @@ constexpr std::int64_t kMega = 1'000'000;
 
 evidence::ResourceSamples sampled(const Shape& shape, std::int64_t seconds = 100) {
   evidence::ResourceSamples samples;
-  for (std::int64_t t = 0; t < seconds; ++t)
-    shape(samples.emplace_back(Sample{t * kMega, 1, 1}), t);
+  for (std::int64_t t = 0; t < seconds; ++t) {
+    samples.push_back({.at_us = t * kMega, .node = 1, .incarnation = 1, .settled = 1});
+    shape(samples.back(), t);
+  }
   return samples;
 }
 
@@ -43,27 +45,45 @@ TEST(Growth, NamesALeakThatARestartEnds) {
             "");
 }
 
-TEST(Growth, NamesALeakWithEachFaultUnlessItIsGivenBack) {
-  const auto leaks_until = [](std::int64_t end) {
-    return note_on([end](Sample& s, std::int64_t t) {
-      s.faults = std::min<std::int64_t>(t, 20);
-      s.descriptors = t < end ? 2 * s.faults : 0;
-    });
-  };
-  EXPECT_THAT(leaks_until(100), testing::EndsWith("in 12 s and 12 faults"));
-  EXPECT_EQ(leaks_until(50), "");
+// A fault begins every ten seconds, and the cluster has settled again after six.
+void cycle(Sample& s, std::int64_t second) {
+  s.faults = std::min<std::int64_t>(second / 10, 7);
+  s.settled = second % 10 < 6 && second < 80 ? evidence::kUnmeasured : s.faults + 1;
 }
 
-TEST(Growth, NamesALeakOfOneBurstAmongOtherFaults) {
+TEST(Growth, NamesALeakWithEachFaultUnlessItIsGivenBack) {
   const auto leaks_until = [](std::int64_t end) {
-    return note_on([end](Sample& s, std::int64_t t) {
-      const std::int64_t in_burst = std::clamp<std::int64_t>(t - 40, 0, 15);
-      s.faults = std::min<std::int64_t>(t, 36) + in_burst + std::max<std::int64_t>(t - 60, 0);
-      s.descriptors = t < end ? 2 * in_burst : 0;
+    return note_on(
+        [end](Sample& s, std::int64_t t) {
+          cycle(s, t);
+          s.descriptors = t < end ? 3 * s.faults : 0;
+        },
+        300);
+  };
+  EXPECT_THAT(leaks_until(300), testing::StartsWith("keeps growing: descriptors"));
+  EXPECT_EQ(leaks_until(55), "");
+}
+
+TEST(Growth, ComparesOnlySettledSamples) {
+  const auto note_if = [](bool is_settled) {
+    return note_on([=](Sample& s, auto t) {
+      s.settled = is_settled ? 1 : evidence::kUnmeasured;
+      s.descriptors = t;
     });
   };
-  EXPECT_THAT(leaks_until(100), testing::StartsWith("keeps growing: descriptors"));
-  EXPECT_EQ(leaks_until(90), "");
+  EXPECT_NE(note_if(true), "");
+  EXPECT_EQ(note_if(false), "");
+}
+
+TEST(Growth, ComparesOnlyClustersOfOneSize) {
+  evidence::ResourceSamples samples;
+  for (std::int64_t t = 0; t < 100; ++t) {
+    const std::int64_t nodes = 1 + t / 20;
+    for (std::int64_t node = 1; node <= nodes; ++node)
+      samples.push_back(
+          {.at_us = t * kMega, .node = node, .descriptors = 20 * nodes, .settled = nodes});
+  }
+  EXPECT_TRUE(checks::growth_in(samples).empty());
 }
 
 TEST(Growth, NamesALeakThatStartsHalfway) {
@@ -71,11 +91,9 @@ TEST(Growth, NamesALeakThatStartsHalfway) {
 }
 
 TEST(Growth, IgnoresOnlyPoolsOfConnections) {
-  EXPECT_EQ(note_on([](Sample& s, std::int64_t t) {
-              s.descriptors = std::min<std::int64_t>(t, 24);
-              s.faults = s.descriptors / 3;
-            }),
-            "");
+  EXPECT_EQ(
+      note_on([](Sample& s, std::int64_t t) { s.descriptors = std::min<std::int64_t>(t, 24); }),
+      "");
   EXPECT_EQ(note_on([](Sample& s, auto t) { s.descriptors = s.driver_descriptors = t; }), "");
   EXPECT_NE(note_on([](Sample& s, auto t) {
               s.driver_descriptors = t;
