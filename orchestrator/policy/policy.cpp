@@ -252,12 +252,27 @@ std::optional<Excuse> Policy::excuse_for(const Violation& violation) const {
 }
 
 // A node may stop on an injected disk error, and may refuse damaged files.
+// A failed sync leaves data in the cache alone, and a power loss then removes it. A server may
+// refuse such files when it starts. But this one had gone on to acknowledge entries, has accepted
+// the files that lack them, and crashes among peers that count on those entries.
+bool Policy::has_lost_what_it_acknowledged(const Violation& violation) const {
+  const raft::NodeId node = violation.nodes.front().node;
+  const auto in_cache = run_.disks().time_in_cache_alone(node);
+  if (violation.broken.rule != &kCrashed || violation.stopped_by != node::DiskExcuse::damage ||
+      !in_cache || run_.disks().is_damaged(node) ||
+      !run_.incidents().promises().survives_power_loss)
+    return false;
+  const replay::wire::Milestones& wire = run_.wire().milestones();
+  return wire.has_acknowledged(node, in_cache->first, in_cache->second) &&
+         wire.had_joined(node, violation.seen);
+}
+
 std::optional<Excuse> Policy::stop_on_disk_fault(const Violation& violation) const {
   if (!violation.broken.rule->permits(by::kDiskFault) || violation.nodes.empty())
     return std::nullopt;
   const auto cause = run_.disks().reason_to_stop(violation.nodes.front().node, violation.stopped_by,
                                                  violation.seen);
-  if (!cause) return std::nullopt;
+  if (!cause || has_lost_what_it_acknowledged(violation)) return std::nullopt;
   Excuse excuse{"disk_fault", cause->sentence, cause->where};
   const raft::NodeId node = violation.nodes.front().node;
   if (violation.broken.rule != &kCrashed ||

@@ -90,6 +90,7 @@ class Policy {
 
  private:
   std::optional<Excuse> unsound_evidence(const Violation& violation) const;
+  bool has_lost_what_it_acknowledged(const Violation& violation) const;
   std::optional<Excuse> stop_on_disk_fault(const Violation& violation) const;
   std::optional<replay::Wipe> wipe_before(raft::Time seen) const;
   std::optional<Excuse> lost_storage(const Violation& violation) const;

@@ -74,6 +74,8 @@ void DiskHistory::on_report(const evidence::DiskEvent& report, const evidence::F
   if (harm.is_damage() && !disk.damage) disk.damage = harm;
   if (lost && report.report.call == node::DiskCall::sync && !disk.stale_loss)
     disk.stale_loss = harm;
+  if (failed && report.report.call == node::DiskCall::sync && !disk.first_failed_sync)
+    disk.first_failed_sync = event.at;
   if (effect == DiskEffect::full) filled_at_ = std::min(filled_at_, event.at);
   if (lost && report.report.call == node::DiskCall::rename && disk.harmed_in == disk.round) {
     const auto is_own = [&report](const Harm& one) { return one.node == report.node; };
@@ -112,6 +114,13 @@ std::optional<DiskHistory::Effect> DiskHistory::reason_to_stop(raft::NodeId node
     if (harm.node == node && harm.is_damage() && !was_wiped(harm, by)) consider(harm);
   if (!latest && disk.stale_loss) consider(*disk.stale_loss);
   return latest;
+}
+
+std::optional<std::pair<raft::Time, raft::Time>> DiskHistory::time_in_cache_alone(
+    raft::NodeId node) const {
+  const Disk& disk = of(node);
+  if (!disk.first_failed_sync || !disk.stale_loss) return std::nullopt;
+  return std::pair(*disk.first_failed_sync, disk.stale_loss->at);
 }
 
 bool DiskHistory::was_wiped(raft::NodeId node, raft::Time after, raft::Time by) const {

@@ -43,6 +43,8 @@ class DiskHistory {
   // The fault that had given the node this reason to stop by that time.
   std::optional<Effect> reason_to_stop(raft::NodeId node, node::DiskExcuse excuse,
                                        raft::Time by) const;
+  // From the node's first failed sync to the power loss that removed its data from the cache.
+  std::optional<std::pair<raft::Time, raft::Time>> time_in_cache_alone(raft::NodeId node) const;
   // The node's last process has ended on a failing disk or on damaged files.
   bool is_stopped(raft::NodeId node) const { return of(node).stopped; }
   bool is_damaged(raft::NodeId node) const { return of(node).damage.has_value(); }
@@ -67,6 +69,7 @@ class DiskHistory {
     std::uint64_t disturbed_in = 0;    // the round of the last of these
     std::optional<Effect> damage;
     std::optional<Effect> stale_loss;
+    std::optional<raft::Time> first_failed_sync;
     bool stopped = false;
     std::optional<std::uint64_t> harmed_in;    // the round of its latest harm
     std::uint64_t round = 0;                   // counts its process exits

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The moments in a server's traffic that help to explain a failure. No verdict depends on them.
+// The moments in a server's traffic that help to explain a failure, or rule out an excuse.
 #pragma once
 
 #include <cstdint>
@@ -27,12 +27,19 @@ class Milestones {
   // When the node's process ended at `end`, all that it had logged before this time was durable.
   raft::Time durable_until(raft::NodeId node, raft::Time end) const;
 
+  // Whether the node acknowledged entries in between. It knows only the last time of each process.
+  bool has_acknowledged(raft::NodeId node, raft::Time after, raft::Time before) const;
+  // Whether the node's process that ran then had received a Raft message.
+  bool had_joined(raft::NodeId node, raft::Time at) const;
+
  private:
   // The last sync may have begun long before it ended, but not before the one that preceded it.
   struct Life {
     raft::Time from{};
     raft::Time last_sync{};
     raft::Time sync_before{};
+    raft::Time last_ack{};
+    bool has_received = false;
   };
   std::vector<Snapshot> snapshots_;
   std::map<raft::NodeId, std::vector<Life>> lives_;
