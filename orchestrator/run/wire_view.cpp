@@ -23,6 +23,12 @@ evidence::OnWire message_of(const node::WireSeen& seen) {
 
 }  // namespace
 
+void WireView::on_own_term(Node& node, std::uint64_t term) {
+  if (term == 0) return;
+  if (node.may_have_lower_term && term < node.server.shown.term) node.server.shown = {};
+  node.may_have_lower_term = false;
+}
+
 std::vector<node::Accepted> WireView::on_message(raft::NodeId node, const node::WireSeen& seen) {
   if (seen.type == node::WireSeen::kUndecoded) {
     has_gap_ = true;
@@ -35,7 +41,11 @@ std::vector<node::Accepted> WireView::on_message(raft::NodeId node, const node::
   proxy::Outcomes& count = counts_[{label.type, label.kind}];
   ++(seen.is_sent ? count.sent : count.delivered).messages;
 
-  auto& [server, driver_says_it_leads, unsent] = nodes_[node];
+  replay::wire::Server& server = nodes_[node].server;
+  std::deque<node::Accepted>& unsent = nodes_[node].unsent;
+  const bool is_pre_vote = wire.message.type == node::WireType::pre_vote ||
+                           wire.message.type == node::WireType::pre_vote_reply;
+  if (seen.is_sent && !is_pre_vote) on_own_term(nodes_[node], seen.term.value);
   std::uint64_t index = server.on_message(node, wire).before.last.index;
   if (server.shown.role != raft::Role::leader) unsent.clear();
   std::vector<node::Accepted> appended;
@@ -52,6 +62,7 @@ void WireView::on_status(const node::Status& polled) {
   Shown& shown = node.server.shown;
   const bool leads = polled.role == raft::Role::leader;
   const bool has_changed = std::exchange(node.driver_says_it_leads, leads) != leads;
+  if (has_driver_terms_ && leads) on_own_term(node, polled.term.value);
   if (has_driver_terms_) shown.enter(polled.term.value);
   if (has_driver_terms_ && polled.term.value < shown.term) return;
   if (has_changed && !leads && shown.role == raft::Role::leader) {
@@ -65,6 +76,7 @@ void WireView::on_status(const node::Status& polled) {
 void WireView::on_exited(raft::NodeId node) {
   nodes_[node].server.on_restart();
   nodes_[node].driver_says_it_leads = false;
+  nodes_[node].may_have_lower_term = true;
   nodes_[node].unsent.clear();
 }
 

@@ -42,8 +42,12 @@ class WireView {
   struct Node {
     replay::wire::Server server;
     bool driver_says_it_leads = false;
+    bool may_have_lower_term =
+        false;  // it has restarted, perhaps as a new member with an empty disk
     std::deque<node::Accepted> unsent;  // writes, as yet without an index
   };
+
+  static void on_own_term(Node& node, std::uint64_t term);
 
   bool has_driver_terms_;
   bool has_gap_ = false;
