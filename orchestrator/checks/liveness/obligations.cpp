@@ -6,6 +6,7 @@
 #include <set>
 
 #include "orchestrator/checks/liveness/obliged_quorum.h"
+#include "orchestrator/checks/liveness/voters.h"
 #include "raft/assert.h"
 
 namespace checks {
@@ -61,10 +62,8 @@ class Health {
         on_fault(**fault);
     }
     const auto& lists = incidents_.member_lists();
-    for (; next_list_ < lists.size() && lists[next_list_].at <= now; ++next_list_) {
-      const NodeList& named = voters_[lists[next_list_].node] = lists[next_list_].detail.voters;
-      if (!named.empty()) newest_voters_ = named;
-    }
+    for (; next_list_ < lists.size() && lists[next_list_].at <= now; ++next_list_)
+      voters_.on_named(lists[next_list_].node, lists[next_list_].detail);
     const auto& notices = incidents_.notices();
     for (; next_notice_ < notices.size() && notices[next_notice_].at <= now; ++next_notice_) {
       const auto& notice = notices[next_notice_];
@@ -100,7 +99,7 @@ class Health {
   // Nothing if the node may hear a quorum. Otherwise, when the last delayed message has reached it.
   std::optional<raft::Time> isolated_from(raft::NodeId node) const {
     if (!is_steady(node) || has_given_up(node) || !beyond_nodes_.empty()) return std::nullopt;
-    NodeList voters = voters_.contains(node) ? voters_.at(node) : NodeList{};
+    NodeList voters = voters_.named_by(node);
     if (voters.empty() && !incidents_.promises().members_may_change) voters = network_.nodes();
     std::size_t heard = 0;
     raft::Time quiet = now_;
@@ -177,24 +176,19 @@ class Health {
            });
   }
 
-  // During a change the nodes name different voters, and each list needs its majority.
-  bool is_majority(NodeList nodes) const {
-    std::vector<NodeList> lists;
-    if (!newest_voters_.empty()) lists.push_back(newest_voters_);
-    const bool may_change = incidents_.promises().members_may_change;
-    std::erase_if(nodes, [&](raft::NodeId node) {
-      const NodeList named = voters_.contains(node) ? voters_.at(node) : NodeList{};
-      if (!named.empty()) lists.push_back(named);
-      return (may_change && std::ranges::count(named, node) == 0) ||
-             run_.disks().reason_to_stop(node, node::DiskExcuse::damage, now_);
+  bool is_majority(const NodeList& nodes) const {
+    NodeList damaged;
+    std::ranges::copy_if(nodes, std::back_inserter(damaged), [this](raft::NodeId node) {
+      return run_.disks().reason_to_stop(node, node::DiskExcuse::damage, now_).has_value();
     });
-    if (lists.empty()) lists.push_back(network_.nodes());
-    return std::ranges::all_of(lists, [&nodes](const NodeList& voters) {
-      const auto votes = [&voters](raft::NodeId node) {
-        return std::ranges::count(voters, node) > 0;
-      };
-      return 2 * std::ranges::count_if(nodes, votes) > std::ssize(voters);
-    });
+    return voters_.is_majority(nodes, damaged);
+  }
+
+  static NodeList all_nodes(unsigned count) {
+    NodeList nodes;
+    for (raft::NodeId node{1}; node.value <= count; ++node)
+      nodes.push_back(node);
+    return nodes;
   }
 
   const replay::Replay& run_;
@@ -212,8 +206,7 @@ class Health {
   std::set<std::string> beyond_nodes_;  // active faults of clients, or of one process of a node
   std::set<raft::NodeId> starting_;
   std::set<raft::NodeId> stuck_;
-  std::map<raft::NodeId, NodeList> voters_;  // as each node names them
-  NodeList newest_voters_;
+  Voters voters_{all_nodes(incidents_.nodes()), incidents_.promises().members_may_change};
 };
 
 }  // namespace
