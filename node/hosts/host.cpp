@@ -232,7 +232,7 @@ void Host::report_status() {
   const auto differs = [this](auto... member) {
     return ((status_.*member != reported_.*member) || ...);
   };
-  if (!differs(&Status::role, &Status::term, &Status::leader, &Status::voted_for)) {
+  if (!differs(&Status::role, &Status::term, &Status::leader, &Status::voted_for, &Status::leads)) {
     const bool progressed =
         differs(&Status::applied_index, &Status::configuration_index, &Status::configuration) ||
         (reports_at_once_ && differs(&Status::log_index, &Status::commit_index));

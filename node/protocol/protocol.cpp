@@ -278,6 +278,7 @@ std::string encode_one(const Status& status) {
   }
   if (!status.key.empty()) writer.field("key", status.key).field("value", status.value);
   if (!status.awaits.empty()) writer.field("awaits", status.awaits);
+  if (status.leads) writer.field("leads", *status.leads);
   if (status.received_bytes) writer.field("received_bytes", *status.received_bytes);
   return writer.finish();
 }
@@ -455,6 +456,7 @@ Status read_status(Reader& in) {
     status.voted_for = name.empty() ? raft::NodeId{} : node_from_name(name);
     if (!status.voted_for) in.fail("voted_for is not a node");
   }
+  if (in.has("leads")) status.leads = in.texts("leads");
   if (in.has("log_term")) status.log_term = raft::Term{in.number("log_term")};
   if (in.has("log_bytes")) {
     status.sizes = Sizes{in.number("log_entries"), in.number("log_bytes"), in.number("state_bytes"),

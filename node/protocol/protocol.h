@@ -187,6 +187,8 @@ struct Status {
   std::string value{};                      // of that key in the node's own store
   std::string awaits{};  // of a server, if `id` is set: why its cluster has not formed yet
   std::optional<std::uint64_t> received_bytes{};  // of an incomplete snapshot, if `id` is set
+  // Of a server with several Raft groups: the queues or groups that it leads.
+  std::optional<std::vector<std::string>> leads{};
 };
 
 // Makes these nodes voters or learners, or removes them. Other members keep their role. A repeated

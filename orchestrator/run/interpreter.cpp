@@ -198,6 +198,7 @@ void Interpreter::on_status(const node::Status& status) {
 }
 
 void Interpreter::on_polled_status(const node::Status& polled) {
+  context_.view().groups().on_status(polled);
   const node::Status numbered = polled_roles_->numbered(polled);
   context_.view().set_sees_members(polled_roles_->knows_members());
   if (context_.wire() == nullptr) return on_status(numbered);
@@ -211,6 +212,7 @@ void Interpreter::on_wire_message(const cluster::NodeMessage& event, const node:
   if (!known.up || known.incarnation != event.incarnation) return;
   if (!seen.is_sent && static_cast<node::WireType>(seen.type) == node::WireType::install_snapshot)
     context_.view().on_snapshot_chunk(event.node, context_.now());
+  context_.view().groups().on_message(event.node, seen);
   if (context_.wire() == nullptr) return;
   for (node::Accepted accepted : context_.wire()->on_message(event.node, seen)) {
     context_.submissions().on_accepted(accepted);

@@ -68,6 +68,10 @@ Nodes resolve_unordered(const scenario::Target& target, const ClusterView& view,
       const auto leader = view.presumed_leader();
       return leader ? Nodes{*leader} : Nodes{};
     }
+    case scenario::Target::Kind::leader_of: {
+      const auto leader = view.groups().leader_of(target.id, view.connected());
+      return leader ? Nodes{*leader} : Nodes{};
+    }
     case scenario::Target::Kind::leader_plus: {
       const auto leader = view.presumed_leader();
       return leader ? after({*leader}, target.number, voters) : Nodes{};
@@ -140,6 +144,14 @@ bool needs_leader(const scenario::Target& target) {
          target.kind == scenario::Target::Kind::follower ||
          target.kind == scenario::Target::Kind::followers ||
          std::any_of(target.parts.begin(), target.parts.end(), needs_leader);
+}
+
+bool lacks_group_leader(const scenario::Target& target, const ClusterView& view) {
+  if (target.kind == scenario::Target::Kind::leader_of)
+    return !view.groups().leader_of(target.id, view.connected());
+  return std::ranges::any_of(target.parts, [&view](const scenario::Target& part) {
+    return lacks_group_leader(part, view);
+  });
 }
 
 Nodes resolve(const scenario::Target& target, const ClusterView& view, const Remembered& remembered,

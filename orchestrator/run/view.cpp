@@ -36,6 +36,7 @@ void ClusterView::on_ready(raft::NodeId node) {
 void ClusterView::on_exited(raft::NodeId node) {
   NodeView& view = of(node);
   view.up = view.ready = view.ending = false;
+  groups_.on_exited(node);
   view.status.reset();
   view.answer.reset();
 }

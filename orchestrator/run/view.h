@@ -12,6 +12,7 @@
 
 #include "node/protocol/protocol.h"
 #include "orchestrator/run/conditions/event_counts.h"
+#include "orchestrator/run/group_leaders.h"
 #include "orchestrator/scenario/scenario.h"
 #include "proxy/rule.h"
 #include "proxy/sums.h"
@@ -120,6 +121,8 @@ class ClusterView {
   raft::Term term() const { return term_; }
   // The highest commit index that any node has reported.
   raft::Index commit_index() const { return commit_index_; }
+  GroupLeaders& groups() { return groups_; }
+  const GroupLeaders& groups() const { return groups_; }
   EventCounts& events() { return events_; }
   const EventCounts& events() const { return events_; }
   // The number of nodes that have applied this index, including nodes that are down.
@@ -145,6 +148,7 @@ class ClusterView {
   raft::Term term_;
   raft::Index commit_index_;
   EventCounts events_;
+  GroupLeaders groups_;
   std::map<raft::Term, raft::NodeId> leaders_;
   std::map<raft::Term, raft::NodeId> candidates_;
   std::optional<std::string> two_leaders_;

@@ -141,6 +141,7 @@ bool is_one_node(const Target& target, unsigned) {
       return target.nodes.size() <= 1;
     case Target::Kind::leader:
     case Target::Kind::leader_plus:
+    case Target::Kind::leader_of:
     case Target::Kind::follower:
     case Target::Kind::old_leader:
     case Target::Kind::longest_log:

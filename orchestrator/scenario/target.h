@@ -40,11 +40,12 @@ struct Target {
     some,        // each member with a chance of one half
     list,        // [first, first+1]: the nodes of all parts
     difference,  // {of: A, except: B}: the nodes of parts[0] that are not in parts[1]
+    leader_of,   // {leader_of: q1}: the leader of a queue or of another Raft group
   };
   Kind kind = Kind::all;
   std::vector<raft::NodeId> nodes{};
   unsigned number = 0;  // K; 0 for a plain ID
-  std::string id{};     // remembered
+  std::string id{};     // remembered; leader_of: the queue or group
   std::vector<Target> parts{};
   friend bool operator==(const Target&, const Target&) = default;
 };

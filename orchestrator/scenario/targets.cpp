@@ -159,6 +159,18 @@ std::optional<Target> read_random(const YamlNode& node, Reading& reading) {
   return reading.errors.size() == errors ? std::optional(target) : std::nullopt;
 }
 
+void leader_of_fields(Form& f, Target& leader) {
+  leader.kind = Kind::leader_of;
+  f.required("leader_of", text(leader.id, 200));
+}
+
+std::optional<Target> read_leader_of(const YamlNode& node, Reading& reading) {
+  Target leader;
+  const std::size_t errors = reading.errors.size();
+  map("a target", [&](Form& f) { leader_of_fields(f, leader); }).read(node, reading);
+  return reading.errors.size() == errors ? std::optional(leader) : std::nullopt;
+}
+
 void difference_fields(Form& f, Target& difference) {
   difference = {.kind = Kind::difference, .parts = {Target{}, Target{}}};
   f.required("of", target(difference.parts[0]));
@@ -199,6 +211,7 @@ std::optional<Target> read_target(const YamlNode& node, Reading& reading) {
       return read_nodes(node, "a target", reading);
     case YamlNode::Kind::map:
       if (node.find("of") || node.find("except")) return read_parts(node, reading);
+      if (node.find("leader_of")) return read_leader_of(node, reading);
       return read_random(node, reading);
     case YamlNode::Kind::nothing:
       break;
@@ -237,6 +250,13 @@ YamlNode write_target(const Target& target) {
       random.children.push_back(scalar(fmt::format("{}", target.number)));
       random.children.back().key = "random";
       return random;
+    }
+    case Kind::leader_of: {
+      YamlNode leader{.kind = YamlNode::Kind::map};
+      leader.children.push_back(scalar(target.id));
+      leader.children.back().key = "leader_of";
+      leader.children.back().quoted = true;
+      return leader;
     }
     case Kind::list:
     case Kind::difference: {
@@ -299,6 +319,10 @@ YamlNode sample_target(Sampler& sampler) {
       [](Sampler& s) {
         Target any;
         return s.map([&any](Form& f) { difference_fields(f, any); });
+      },
+      [](Sampler& s) {
+        Target any;
+        return s.map([&any](Form& f) { leader_of_fields(f, any); });
       },
       [](Sampler& s) { return plus_number(scalar("leader"), s); },
       [](Sampler& s) { return s.id(&Reading::Id::nodes); },

@@ -54,6 +54,7 @@ class Nats(Queues):
         super().__init__(init)
         self.leader: str | None = None
         self.leader_known_at = 0.0
+        self.queue_status: Json = {}
         self.lost_leader = asyncio.Event()
         self.store = Store()
         self.walks: dict[str, tuple[int, int]] = {}  # by key: the last read's revision and its end
@@ -240,10 +241,15 @@ class Nats(Queues):
                 self.walks.clear()  # a leader that has lost messages uses their numbers again
             if not self.leader:
                 self.lost_leader.set()
-        return {"leader": self.leader}
+        return {"leader": self.leader} | self.queue_status
 
     async def query_leader(self) -> str | None:
-        return next(map(self.leader_of, await self.local_streams(STREAM)), None)
+        streams = await self.local_streams(None)
+        leaders = {stream["name"]: self.leader_of(stream) for stream in streams}
+        of_bucket = leaders.pop(STREAM, None)
+        led = [queue for queue, leader in leaders.items() if leader == self.name]
+        self.queue_status = {"leads": led} if leaders else {}
+        return of_bucket
 
     def leader_of(self, stream: Json) -> str | None:
         group = stream.get("cluster", {})

@@ -75,6 +75,10 @@ class Queues(Driver):
         """An ack with a reply subject is what the client libraries call a double ack."""
         answers = await asyncio.gather(*(self.client.request(one, "+ACK") for one in receipts),
                                        return_exceptions=True)
+        is_unheard = [isinstance(answer, Failure) and answer.code == NO_EFFECT
+                      for answer in answers]
+        if all(is_unheard):
+            raise Failure(NO_EFFECT, "no responders")
         return not any(isinstance(answer, BaseException) for answer in answers)
 
     async def administer(self, key: str, request: Json) -> None:
@@ -101,12 +105,12 @@ class Queues(Driver):
         if error_of(answer) != NOT_A_MEMBER:
             succeeded(answer)
 
-    async def local_streams(self, name: str) -> list[Json]:
-        """The stream, if the server has it. The monitoring port asks no other node."""
+    async def local_streams(self, name: str | None) -> list[Json]:
+        """The stream, if the server has it, or all. The monitoring port asks no other node."""
         status, content = await self.monitor.request("GET /jsz?accounts=true&streams=true")
         accounts = json.loads(content).get("account_details", []) if status == 200 else []
         return [stream for account in accounts for stream in account.get("stream_detail", [])
-                if stream["name"] == name]
+                if name in (None, stream["name"])]
 
     async def inspect_queue(self, key: str) -> tuple[list[str], str]:
         if not (streams := await self.local_streams(key)):

@@ -294,7 +294,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   void on_driver_ready() override { lifecycle_.on_driver_ready(); }
   bool skips_poll() override {
-    return wire_ && commands_.site().is_in_virtual_time() &&
+    return wire_ && !status_.leads && commands_.site().is_in_virtual_time() &&
            wire_->role().skips_poll(status_.leader);
   }
   void on_answer(FromNode answer) override { out_.replies.push_back(std::move(answer)); }
@@ -303,6 +303,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     if (status.leader != raft::NodeId{}) lifecycle_.on_leader_known();
     cause_ = MessageCause{};  // unknown
     status_.leader = status.leader;
+    status_.leads = status.leads;
     status_.configuration = status.configuration.value_or(raft::Configuration{});
     const raft::Term term = std::max(status_.term, status.term);
     // A server that names no leader may be a candidate.

@@ -96,7 +96,9 @@ class RunningFault final : public RunningStep {
         std::any_of(targets.begin(), targets.end(),
                     [](const scenario::Target* target) { return needs_leader(*target); });
     const bool may_wait = !step_.may_not_match && context.now() < leader_deadline_;
-    return needs_one && !context.view().presumed_leader() && may_wait;
+    const bool lacks_one_of_group = std::ranges::any_of(
+        targets, [&](const auto* target) { return lacks_group_leader(*target, context.view()); });
+    return ((needs_one && !context.view().presumed_leader()) || lacks_one_of_group) && may_wait;
   }
 
   void fire(RunContext& context) {
@@ -106,6 +108,11 @@ class RunningFault final : public RunningStep {
       targets_.insert(targets_.end(), resolved.back().begin(), resolved.back().end());
       if (!resolved.back().empty()) continue;
       targets_.clear();
+      if (lacks_group_leader(*target, context.view())) {
+        return met_nobody(fmt::format("'{}' matches a node", describe(*target)),
+                          "neither a driver's `leads` nor the wire shows one connected leader of "
+                          "that queue or group");
+      }
       return met_nobody(fmt::format("'{}' matches a node", describe(*target)),
                         needs_leader(*target) ? "no connected node leads" : "it matches none");
     }

@@ -21,6 +21,7 @@ struct DriverStatus {
   raft::NodeId leader{};  // 0: unknown
   raft::Term term{};      // 0: not reported
   std::optional<raft::Configuration> configuration{};
+  std::optional<std::vector<std::string>> leads{};  // queues or groups
 };
 
 // The content of the local replica at a position of the replicated history.
