@@ -83,12 +83,6 @@ constexpr bool is_of_queue(OpKind kind) {
   return kind >= OpKind::create_queue;
 }
 
-// A node may answer a poll without the cluster.
-constexpr bool shows_service(OpKind kind) {
-  return is_of_queue(kind) ? kind == OpKind::publish || kind == OpKind::create_queue
-                           : kind != OpKind::watch;
-}
-
 enum class QueueChange : std::uint8_t { trim, purge, remove, scale, remove_peer, add_peer };
 constexpr std::array<std::string_view, 6> words_of(QueueChange) {
   return {"trim", "purge", "delete", "scale", "remove_peer", "add_peer"};

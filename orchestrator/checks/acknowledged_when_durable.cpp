@@ -78,6 +78,8 @@ class AcknowledgedWhenDurable final : public Check {
       copies_.answer_all([this](const Copy& copy) { was_durable(copy); });
       answers_.answer_all([this](const Answer& answer) { was_applied(answer); });
     }
+    ledger().count(kEarlyAck, judged_);
+    ledger().count(kNotApplied, answered_);
     if (judged_ == 0) return cannot_tell(unknown_);
     std::string unknown = unknown_;
     if (!ending.whole)

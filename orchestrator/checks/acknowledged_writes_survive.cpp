@@ -83,6 +83,8 @@ class AcknowledgedWritesSurvive final : public Check {
     const bool everywhere = run().end().converged().has_value();
     if (everywhere && ending.whole) check_members();
     Conclusion conclusion;
+    ledger().count(kAckNotInLog, operations_);
+    ledger().count(kMissingAtEnd, everywhere ? operations_ : 0);
     if (operations_ == 0) return conclusion;
     conclusion.saw = fmt::format(
         "{}, {}", evidence::count(operations_, "operation"),

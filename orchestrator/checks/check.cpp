@@ -113,6 +113,24 @@ constexpr Maker kMandatory[] = {
     {"forbidden_output", from_servers::forbidden_output, kAnyKind},
 };
 
+// A rule that was broken was judged, whether or not something has excused that.
+void note_ruling(const CheckResult& result, Ledger& ledger) {
+  const auto count_once = [&ledger](const Rule& rule) {
+    const auto entry = std::ranges::find(ledger.entries(), rule.id, &LedgerEntry::rule);
+    if (entry == ledger.entries().end() || entry->judged == 0) ledger.count(rule);
+  };
+  for (const BrokenRule& broken : result.broken)
+    if (const Rule* rule = find_rule(broken.rule)) count_once(*rule);
+  for (const Excused& excused : result.excused) {
+    const Rule* rule = find_rule(excused.rule);
+    if (rule == nullptr) continue;
+    count_once(*rule);
+    const std::string cause = excused.fault.empty() ? "" : ": " + excused.fault;
+    ledger.allow(*rule, fmt::format("a violation by the excuse {}{}", excused.excuse, cause),
+                 excused.count);
+  }
+}
+
 }  // namespace
 
 CheckResult Check::finish(std::string name, const Ending& ending) {
@@ -121,16 +139,26 @@ CheckResult Check::finish(std::string name, const Ending& ending) {
   findings.violations.insert(findings.violations.begin(),
                              std::make_move_iterator(violations_.begin()),
                              std::make_move_iterator(violations_.end()));
-  for (const Tally& tally : findings.tallies) {
-    if (!ledger_.entries().empty()) ledger_.count(*tally.metric.rule, tally.of);
+  for (const Tally& tally : findings.tallies)
+    ledger_.count(*tally.metric.rule, tally.of);
+  for (const auto& [rule, what] : findings.allowed)
+    ledger_.allow(*rule, what);
+  for (const replay::Incidents::Extension& extension : run().incidents().extensions()) {
+    const Rule* rule = find_rule(extension.rule);
+    if (rule != nullptr && rule->check() == name) ledger_.allow(*rule, extension.what);
   }
-  if (ledger_.is_suspended_throughout() && run().incidents().was_asked_for(name)) {
+  if (findings.judged == 0 && ledger_.is_suspended_throughout() &&
+      run().incidents().was_asked_for(name)) {
     findings.applies = true;
     findings.unknown =
         "The scenario asks for this check, but it was " + suspension_notes(ledger_.entries()).at(0);
   }
   CheckResult result = rule_on(std::move(name), findings, run(), ending);
+  note_ruling(result, ledger_);
   result.ledger = ledger_.entries();
+  result.judged = findings.judged;
+  for (const LedgerEntry& entry : result.ledger)
+    result.judged = std::max(result.judged, entry.judged);
   return result;
 }
 

@@ -40,6 +40,8 @@ class CommitSafety final : public Check {
   }
 
   Conclusion conclude(const Ending&) override {
+    ledger().count({&kNoCommitQuorum, &kOldTermCommit}, by_leaders_);
+    ledger().count(kBeyondLeader, by_followers_);
     if (by_leaders_ == 0) return cannot_tell(unknown_);
     return having_seen(fmt::format("{}, {} of them by leaders",
                                    evidence::count(by_leaders_ + by_followers_, "commit"),

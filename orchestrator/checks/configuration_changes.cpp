@@ -52,6 +52,8 @@ class ConfigurationChanges final : public Check {
     if (ending.whole) check_snapshots();
     Conclusion conclusion;
     conclusion.applies = appended_ + rolled_back_ > 0 || !from_snapshots_.empty();
+    ledger().count({&kTooEarly, &kNotJoint}, appended_);
+    ledger().count(kNotLatest, appended_ + rolled_back_ + from_snapshots_.size());
     if (conclusion.applies) {
       conclusion.saw =
           fmt::format("{}, {} rolled back, {} from snapshots", evidence::count(appended_, "change"),

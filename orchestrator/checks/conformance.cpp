@@ -76,9 +76,12 @@ class Conformance final : public Check {
       return none;
     }
     if (transitions == 0) return {};
-    return having_seen(fmt::format("{} of {}", evidence::count(transitions, "transition"),
-                                   evidence::count(nodes, "node")),
-                       unknown);
+    Conclusion conclusion =
+        having_seen(fmt::format("{} of {}", evidence::count(transitions, "transition"),
+                                evidence::count(nodes, "node")),
+                    unknown);
+    conclusion.judged = transitions;
+    return conclusion;
   }
 
  private:

@@ -42,12 +42,12 @@ class Conservation final : public Check {
     const std::string copies = evidence::count(all.duplicated.messages, "copy", "copies");
     const std::string dropped = evidence::grouped(all.dropped_in_all().messages);
     const std::string delivered = evidence::grouped(all.delivered.messages);
-    if (capped_) {
-      return having_seen(
-          fmt::format("{}, {} dropped, the first {} delivered", copies, dropped, delivered));
-    }
-    return having_seen(fmt::format("{} sent, {}, {} dropped", evidence::grouped(all.sent.messages),
-                                   copies, dropped));
+    Conclusion conclusion = having_seen(
+        capped_ ? fmt::format("{}, {} dropped, the first {} delivered", copies, dropped, delivered)
+                : fmt::format("{} sent, {}, {} dropped", evidence::grouped(all.sent.messages),
+                              copies, dropped));
+    conclusion.judged = links_.size();
+    return conclusion;
   }
 
  private:

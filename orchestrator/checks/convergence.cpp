@@ -70,6 +70,8 @@ class Convergence final : public Check {
     if (run().end().not_converged()) return not_converged();
     if (!run().end().converged()) return cannot_tell("the run ended before the nodes converged");
     if (!ending.whole) return cannot_tell("the evidence is incomplete");
+    ledger().count({&kTimedOut, &kNoFinalLeader}, 1);
+    ledger().count({&kNodeBehind, &kNodesDiffer}, run().remaining_members().size());
     return judge();
   }
 

@@ -72,6 +72,8 @@ class DigestsRecomputed final : public Check {
     recompute_chain();
     if (!failed()) replay(now_, chain_.last_index());
     if (!failed() && !pending_.empty()) recompute_states(settled_, chain_.last_index());
+    ledger().count(kWrongEntry, recomputed_);
+    ledger().count(kWrongState, states_.size());
     if (recomputed_ == 0) return {};
     std::string unknown;
     if (!ending.whole) {

@@ -48,6 +48,9 @@ class ElectionSafety final : public Check {
 
   Conclusion conclude(const Ending& ending) override {
     if (ending.whole) counted_.answer_all([this](const Counted& vote) { check_vote(vote); });
+    ledger().count({&kTwoLeaders, &kNoVoteQuorum}, leaders_.size());
+    ledger().count({&kTwoVotes, &kVoteNotDurable}, votes_.size());
+    ledger().count(kTermFell, terms_seen());
     if (leaders_.empty() && votes_.empty()) return {};
     return having_seen(
         fmt::format("{} in {}, {}", evidence::count(leaders_.size(), "leader"),

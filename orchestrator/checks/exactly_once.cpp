@@ -103,6 +103,9 @@ class ExactlyOnce final : public Check {
     if (ending.whole && unknown_entry_) not_invoked(*unknown_entry_);
     if (ending.whole && !unknown_entry_) check_acknowledged(raft::Index{~std::uint64_t{0}});
     Conclusion conclusion;
+    ledger().count({&kNeverInvoked, &kFailedButApplied, &kAppliedLate, &kSkipped}, commands_);
+    ledger().count(kAppliedTwice, repeats_);
+    ledger().count(kWrongResult, compared_);
     if (commands_ == 0) return conclusion;
     conclusion.saw = fmt::format(
         "{}, {}, {}", evidence::count(commands_ - repeats_ - expired_, "command"),

@@ -48,6 +48,7 @@ class Expectations final : public Check {
   Conclusion conclude(const Ending&) override {
     Conclusion conclusion =
         having_seen(fmt::format("{} judged", evidence::count(seen_, "expectation")));
+    ledger().count(kUnmet, seen_);
     conclusion.applies = seen_ > 0;
     if (!impossible_.empty()) {
       conclusion.unknown = fmt::format("The scenario could not go on. {}.", impossible_);

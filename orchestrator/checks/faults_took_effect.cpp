@@ -107,6 +107,7 @@ class FaultsTookEffect final : public Check {
           "allows this",
           id);
     }
+    conclusion.judged = matched_.size() + resets.size();
     conclusion.saw = fmt::format("{} of {} met messages", effective,
                                  evidence::count(matched_.size() + resets.size(), "link fault"));
     return conclusion;

@@ -13,6 +13,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/scenario/check_names.h"
+#include "orchestrator/workloads/workload.h"
 #include "raft/assert.h"
 
 namespace checks {
@@ -21,13 +22,14 @@ namespace checks {
 class Judge::Impl final : public evidence::Observer {
  public:
   Impl(const std::filesystem::path& folder, Depth depth, std::size_t remembered)
-      : folder_(folder), reader_(folder), replay_(remembered) {
+      : folder_(folder), reader_(folder), replay_(remembered, workloads::class_of) {
     if (depth != Depth::files) return;
     mandatory_.push_back({"files", files(folder)});
     mandatory_.back().check->attach(replay_);
   }
 
-  explicit Impl(evidence::MemoryLogs& logs) : reader_(logs), replay_(replay::kRemembered) {}
+  explicit Impl(evidence::MemoryLogs& logs)
+      : reader_(logs), replay_(replay::kRemembered, workloads::class_of) {}
 
   void also_notify(evidence::Observer& observer) { guest_ = &observer; }
 

@@ -56,6 +56,7 @@ class LeaderCompleteness final : public Check {
     compare_leaders();
     const std::uint64_t committed = committed_.last_index().value;
     if (leaders_.empty() || committed == 0) return cannot_tell(unknown_log_);
+    ledger().count(kMissingEntry, leaders_.size());
     return having_seen(
         fmt::format("{}, {}", evidence::count(leaders_.size(), "leader"),
                     evidence::count(committed, "committed entry", "committed entries")),

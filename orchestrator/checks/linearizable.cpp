@@ -130,6 +130,7 @@ class Linearizable final : public Check {
       return outage.how == node::ProcessEnd::wiped || outage.how == node::ProcessEnd::damaged;
     });
     Conclusion conclusion = having_seen({}, ending.whole ? "" : "the evidence is incomplete");
+    ledger().count(kNotLinearizable, settled_ + history_.operations.size());
     if (is_strict()) {
       conclusion.saw = saw(judge(options, conclusion));
       if (!failed() && conclusion.unknown.empty()) conclusion.unknown = doubt_by_copies(options);

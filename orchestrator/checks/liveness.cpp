@@ -129,10 +129,10 @@ class Liveness final : public Check {
     judge_throughput();
     Conclusion conclusion;
     conclusion.applies = judged_;
+    conclusion.judged = judged_ ? 1 : 0;
     if (!can_elect()) {
       for (const Rule* rule : {&kNoLeader, &kNoAnswer, &kNoCommit})
         suspend(*rule, {}, "votes may split for ever with these election timeouts");
-      ledger().count(kNoElection, judged_ ? 1 : 0);
     }
     conclusion.saw =
         fmt::format("{} with a connected quorum, {}, the slowest after {}", seconds(connected_),
@@ -217,6 +217,7 @@ class Liveness final : public Check {
     const Nodes quorum = obliged_quorum(*now_, settings_, since);
     if (quorum.empty()) return;
     judged_ = true;
+    if (can_elect()) ledger().count({&kNoLeader, &kNoAnswer, &kNoCommit}, 1);
     if (leaderless_.holds() && leaderless_.since() <= since) judge_election(at, since);
     for (const Wait* wait : waiting_)
       if (wait->from <= since) judge_wait(at, *wait);
@@ -245,6 +246,7 @@ class Liveness final : public Check {
     const raft::Time alone = std::max(now_->heard_until(node), steady);
     if (at - alone < patience) return;
     judged_ = true;
+    ledger().count(kNoElection);
     const raft::Time silent = std::max(alone, server.timer_reset);
     if (at - silent < patience) return;
     found({kNoElection}, at, {node},

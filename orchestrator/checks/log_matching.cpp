@@ -54,6 +54,8 @@ class LogMatching final : public Check {
   }
 
   Conclusion conclude(const Ending&) override {
+    ledger().count({&kLogsDiffer, &kBrokenLog}, entries_);
+    ledger().count(kNotInLog, run().committed().size());
     if (entries_ == 0) return {};
     return having_seen(
         fmt::format("{} in {}, {} truncated", evidence::count(entries_, "entry", "entries"),

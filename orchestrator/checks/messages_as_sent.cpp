@@ -77,6 +77,7 @@ class MessagesAsSent final : public Check {
     // A node alone, or a voter that appends nothing for its learners, sends nothing that another
     // node would log.
     conclusion.applies = messages_ > 0 || cooperated_ || !ending.whole;
+    ledger().count({&kNotLeader, &kFalseCommit, &kFalseCandidate}, messages_);
     if (messages_ > 0) conclusion.saw = evidence::count(messages_, "received message");
     if (!ending.whole)
       conclusion.unknown = "the evidence is incomplete: lines of a sender may be missing";

@@ -52,6 +52,7 @@ class MonotonicSessions final : public Check {
 
   Conclusion conclude(const Ending&) override {
     Conclusion conclusion;
+    ledger().count(kWentBack, answers_);
     conclusion.applies = answers_ > 0;
     conclusion.saw = fmt::format("{} of {}", evidence::count(answers_, "answer"),
                                  evidence::count(sessions_.size(), "client"));

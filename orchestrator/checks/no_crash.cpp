@@ -71,6 +71,9 @@ class NoCrash final : public Check {
   Conclusion conclude(const Ending&) override {
     if (starts_ == 0) return {};
     judge_planned_exits();
+    ledger().count(kCrashed, starts_);
+    ledger().count(kHung, ends_);
+    ledger().count(kNeedlessExit, planned_exits_.size());
     const std::string unexpected = unexpected_ == 0 ? "none" : evidence::grouped(unexpected_);
     return having_seen(
         fmt::format(

@@ -46,6 +46,7 @@ class NoImpossibleMessage final : public Check {
   }
 
   Conclusion conclude(const Ending&) override {
+    ledger().count(kImpossibleMessage, incarnations_);
     if (incarnations_ == 0) return {};
     if (limits_differ_)
       return cannot_tell("a snapshot was refused, but max_snapshot_bytes differs between nodes");

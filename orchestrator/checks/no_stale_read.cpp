@@ -66,6 +66,7 @@ class NoStaleRead final : public Check {
 
   Conclusion conclude(const Ending&) override {
     Conclusion conclusion;
+    ledger().count(kOldState, reads_);
     conclusion.applies = reads_ > 0;
     if (reads_ > 0) conclusion.saw = fmt::format("{} judged", evidence::count(reads_, "read"));
     return conclusion;

@@ -13,28 +13,31 @@ namespace {
 
 void measure_outages(const replay::Replay& run, Operations& operations) {
   using Seconds = std::chrono::duration<double>;
-  using replay::Incidents, replay::Service;
+  using replay::Incidents;
   const Incidents& incidents = run.incidents();
   const std::vector<Incidents::Fault>& faults = incidents.faults();
+  const replay::Interval always{raft::Time::min(), raft::Time::max()};
   std::vector<raft::Duration> longest(faults.size());
-  for (const Service::Requests requests : {Service::kAny, Service::kWrites, Service::kReads}) {
-    for (const Service::Outage& gap :
-         run.service().outages(requests, {.max_pause = incidents.service_grace() / 4})) {
+  for (const replay::RequestClass& of : run.service().classes()) {
+    Outage worst{.of = std::string(of.name), .queue = of.queue};
+    for (const replay::Outage& gap : run.service().outages(of, always, incidents.service_grace())) {
       // Its first request may have been in flight when the fault struck.
       const raft::Time struck_by = std::min(gap.to, gap.from + Incidents::kLogDelay);
       const auto begun = static_cast<std::size_t>(
           std::ranges::upper_bound(faults, struck_by, {}, &Incidents::Fault::from) -
           faults.begin());
       if (begun > 0) longest[begun - 1] = std::max(longest[begun - 1], gap.length());
-      std::optional<Outage>& worst = operations.longest_outage;
-      if (worst && worst->seconds >= Seconds(gap.length()).count()) continue;
-      worst = {Seconds(gap.length()).count(), Seconds(gap.from - incidents.start()).count()};
+      if (worst.seconds >= Seconds(gap.length()).count()) continue;
+      worst.seconds = Seconds(gap.length()).count();
+      worst.from = Seconds(gap.from - incidents.start()).count();
       if (begun == 0) continue;
       const Incidents::Fault& fault = faults[begun - 1];
-      worst->fault = fault.name + (fault.targets.empty() ? "" : " of " + fault.targets);
+      worst.fault = fault.name + (fault.targets.empty() ? "" : " of " + fault.targets);
     }
+    operations.outages.push_back(std::move(worst));
   }
-  for (std::size_t i = 0; operations.longest_outage && i < faults.size(); ++i)
+  operations.longest_outage = std::ranges::max(operations.outages, {}, &Outage::seconds);
+  for (std::size_t i = 0; i < faults.size(); ++i)
     operations.recoveries[faults[i].name].push_back(
         static_cast<std::uint64_t>(longest[i] / std::chrono::milliseconds(1)));
 }
@@ -59,13 +62,31 @@ void count_actions(const replay::Incidents& incidents, Operations& operations) {
   }
 }
 
+// Empty if the longest outage has said it all.
+std::string outages_by_class(std::vector<Outage> outages) {
+  constexpr double kNotableDifference = 0.5;
+  constexpr std::size_t kMaxClasses = 6;
+  std::erase_if(outages, [](const Outage& one) { return one.of == replay::kOperations.name; });
+  std::ranges::stable_sort(outages, std::greater(), &Outage::seconds);
+  if (outages.empty() || outages.front().seconds - outages.back().seconds < kNotableDifference)
+    return {};
+  std::string text;
+  for (const Outage& one : std::span(outages).first(std::min(outages.size(), kMaxClasses)))
+    text += fmt::format("{}{} {:.1f} s", text.empty() ? "" : ", ", one.class_text(), one.seconds);
+  if (outages.size() > kMaxClasses)
+    text += fmt::format(", and {} shorter", outages.size() - kMaxClasses);
+  return text;
+}
+
 }  // namespace
 
 std::string Outage::text() const {
   constexpr double kResolution = 0.1;
   if (seconds < kResolution) return "under 0.1 s";
-  return fmt::format("{:.1f} s from {:.1f} s, {}", seconds, from,
-                     fault.empty() ? "before any fault" : "after " + fault);
+  const bool is_of_all = of.empty() || of == replay::kOperations.name;
+  return fmt::format("{:.1f} s from {:.1f} s, {}{}", seconds, from,
+                     fault.empty() ? "before any fault" : "after " + fault,
+                     is_of_all ? "" : " (" + class_text() + ")");
 }
 
 std::string ActionCount::text(const std::string& name) const {
@@ -92,6 +113,8 @@ std::string WireCoverage::text() const {
 std::vector<std::string> Operations::notes() const {
   std::vector<std::string> all;
   if (longest_outage) all.push_back("longest outage: " + longest_outage->text());
+  if (const std::string text = outages_by_class(outages); !text.empty())
+    all.push_back("by class: " + text);
   for (const auto& [name, count] : actions)
     if (count.worked < count.tried) all.push_back(count.text(name));
   if (!wire.is_absent()) all.push_back(wire.text());

@@ -19,7 +19,11 @@ struct Outage {
   double from = 0;      // since the start of the run
   std::string fault{};  // the last one that began before it; empty if there is none
 
-  std::string text() const;  // "2.1 s from 4.0 s, after kill of n2"
+  std::string of{};  // the name of its class: "fetches"
+  std::string queue{};
+
+  std::string class_text() const { return queue.empty() ? of : of + " of " + queue; }
+  std::string text() const;  // "2.1 s from 4.0 s, after kill of n2 (fetches of q1)"
 };
 
 struct ActionCount {
@@ -46,6 +50,7 @@ struct WireCoverage {
 
 struct Operations {
   std::optional<Outage> longest_outage{};  // nothing without a workload
+  std::vector<Outage> outages{};           // the longest one of each class
   // By the type of fault: for each one, the longest outage that followed it, in milliseconds.
   std::map<std::string, std::vector<std::uint64_t>> recoveries{};
   std::map<std::string, ActionCount> actions{};

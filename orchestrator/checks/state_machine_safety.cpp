@@ -61,6 +61,8 @@ class StateMachineSafety final : public Check {
 
   Conclusion conclude(const Ending&) override {
     const bool has_states = !states_.empty() && run().offers(evidence::offer::kStore);
+    ledger().count({&kEntriesDiffer, &kOutOfTurn, &kCommitUndone}, run().committed().size());
+    ledger().count(kStatesDiffer, compared_);
     if (run().committed().size() == 0 && !has_states) return {};
     return having_seen(fmt::format("{} applied, {} compared",
                                    evidence::count(run().committed().size(), "entry", "entries"),

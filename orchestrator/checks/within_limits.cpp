@@ -106,6 +106,9 @@ class WithinLimits final : public Check {
     for (const auto& [type, totals] : totals_)
       judge_replies(type, totals);
     judge_heartbeats();
+    ledger().count({&kTooManyMessages, &kSettingIgnored}, sent_);
+    ledger().count(kFewHeartbeats, heartbeats());
+    ledger().count(kNoSnapshot, entries_);
     conclusion.saw = fmt::format(
         "{} for {}, {} and {}; at most {} applied since a snapshot",
         evidence::count(sent_, "message"), evidence::count(heartbeats(), "heartbeat"),

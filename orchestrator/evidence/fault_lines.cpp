@@ -432,6 +432,13 @@ void read(Fields& f, ServiceProbed& e) {
   e = {f.flag("reads"), f.time("asked_us"), f.flag("served")};
 }
 
+void write(JsonLine& line, const LimitExtended& e) {
+  line.field("node", node::node_name(e.node)).field("rule", e.rule);
+}
+void read(Fields& f, LimitExtended& e) {
+  e = {f.node("node"), f.text("rule")};
+}
+
 void write(JsonLine& line, const TestEvent& e) {
   line.field("command", e.command)
       .field("number", e.report.id)

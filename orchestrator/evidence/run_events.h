@@ -128,6 +128,7 @@ struct TargetResolved {
   int number = 0;    // of the step
   std::string word;  // "leader"
   std::vector<raft::NodeId> nodes;
+  bool is_remarkable = false;  // for the console: not part of the evidence
 };
 
 // The fault is in effect, as everybody who carries it out has confirmed; FaultEnded likewise.
@@ -217,6 +218,13 @@ struct ServiceProbed {
   bool served = false;  // by any of them
 };
 
+// The finish waits for a server beyond the usual limit, because it is receiving a snapshot.
+struct LimitExtended {
+  static constexpr std::string_view kName = "limit_extended";
+  raft::NodeId node;
+  std::string rule;  // that the node would have broken by now
+};
+
 // News of one run of a user's test command. `report.id` numbers these runs from 1.
 struct TestEvent {
   static constexpr std::string_view kName = "test";
@@ -247,7 +255,7 @@ struct FaultEvent {
       std::variant<RunStarted, NodeStarted, NodeReady, NodeKilled, NodeExited, StepFired, Decided,
                    TargetResolved, FaultStarted, FaultEnded, Expectation, Finishing, ProbeCommitted,
                    Converged, NotConverged, Stalled, AnsweredLate, RunEnded, LogsClosed, DiskEvent,
-                   TestEvent, ServiceProbed>>;
+                   TestEvent, ServiceProbed, LimitExtended>>;
   Where where;
   raft::Time at{};
   std::string name;

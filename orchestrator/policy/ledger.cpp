@@ -17,6 +17,19 @@ LedgerEntry& Ledger::entry_of(const Rule& rule) {
                                  : entries_.emplace_back(LedgerEntry{std::string(rule.id)});
 }
 
+void Ledger::count(std::initializer_list<const Rule*> rules, std::uint64_t times) {
+  for (const Rule* rule : rules)
+    count(*rule, times);
+}
+
+void Ledger::allow(const Rule& rule, std::string_view what, std::uint64_t times) {
+  RAFT_ASSERT(!what.empty());
+  std::vector<Allowance>& allowed = entry_of(rule).allowed;
+  const auto same = std::ranges::find(allowed, what, &Allowance::what);
+  if (same == allowed.end()) return allowed.push_back({std::string(what), times});
+  same->count += times;
+}
+
 void Ledger::suspend(const Rule& rule, raft::Duration since, std::string_view reason) {
   RAFT_ASSERT(!reason.empty());
   LedgerEntry& entry = entry_of(rule);
@@ -35,8 +48,7 @@ std::vector<LedgerEntry> ledger_of(const std::vector<CheckResult>& results) {
   std::vector<LedgerEntry> all;
   for (const CheckResult& check : results) {
     all.insert(all.end(), check.ledger.begin(), check.ledger.end());
-    const bool has_judged = check.verdict == Verdict::fail || !check.saw.empty();
-    if (check.ledger.empty()) all.push_back({check.name, has_judged ? 1U : 0U});
+    all.push_back({check.name, check.judged});
   }
   return all;
 }
@@ -61,6 +73,23 @@ std::vector<std::string> suspension_notes(const std::vector<LedgerEntry>& ledger
     notes.push_back(fmt::format("not judged{}, because {}: {}",
                                 group.is_partial ? fmt::format(" from {:.1f} s", group.since) : "",
                                 reason, fmt::join(group.rules, ", ")));
+  }
+  return notes;
+}
+
+std::vector<std::string> allowance_notes(const std::vector<LedgerEntry>& ledger) {
+  constexpr std::size_t kMaxPerRule = 2;  // a long run has an excuse for each of its faults
+  std::vector<std::string> notes;
+  for (const LedgerEntry& entry : ledger) {
+    if (entry.allowed.empty()) continue;
+    std::vector<std::string> parts;
+    for (const Allowance& one : entry.allowed)
+      parts.push_back(one.what + (one.count > 1 ? fmt::format(" ({} times)", one.count) : ""));
+    if (parts.size() > kMaxPerRule) {
+      parts[kMaxPerRule] = fmt::format("and {} more", parts.size() - kMaxPerRule);
+      parts.resize(kMaxPerRule + 1);
+    }
+    notes.push_back(fmt::format("{} allowed {}", entry.rule, fmt::join(parts, "; ")));
   }
   return notes;
 }

@@ -16,6 +16,8 @@ class Ledger {
   // The rule is listed even if the run never gives it an occasion.
   void list(const Rule& rule) { entry_of(rule); }
   void count(const Rule& rule, std::uint64_t times = 1) { entry_of(rule).judged += times; }
+  void count(std::initializer_list<const Rule*> rules, std::uint64_t times);
+  void allow(const Rule& rule, std::string_view what, std::uint64_t times = 1);
   // `since` counts from the start of the run. The earliest reason stands.
   void suspend(const Rule& rule, raft::Duration since, std::string_view reason);
 
@@ -29,10 +31,12 @@ class Ledger {
   std::vector<LedgerEntry> entries_;
 };
 
-// The entries of all checks. A check that judges its rules as a whole has one, under its own name.
+// The entries of all checks. Each check also has one under its own name.
 std::vector<LedgerEntry> ledger_of(const std::vector<CheckResult>& results);
 
 // One line for each reason: "not judged from 4.1 s, because ...: commit_safety.no_quorum".
 std::vector<std::string> suspension_notes(const std::vector<LedgerEntry>& ledger);
+// One line for each rule: "liveness.unavailable allowed failed requests to ...".
+std::vector<std::string> allowance_notes(const std::vector<LedgerEntry>& ledger);
 
 }  // namespace checks

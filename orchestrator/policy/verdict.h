@@ -51,12 +51,19 @@ struct Excused {
   std::uint64_t count = 0;
 };
 
+// An excuse, or the extension of a limit, without which a rule would have been broken or unproven.
+struct Allowance {
+  std::string what;  // completes "allowed ...": "more time for n3, which was receiving a snapshot"
+  std::uint64_t count = 1;
+};
+
 // What became of one rule in a run (ledger.h).
 struct LedgerEntry {
   std::string rule;
   std::uint64_t judged = 0;  // so many times
   std::string reason{};      // why it was first suspended; empty if it never was
   double since = 0;          // the time of that, in seconds
+  std::vector<Allowance> allowed{};
 
   bool is_suspended() const { return !reason.empty(); }
   const char* state() const {
@@ -78,6 +85,7 @@ struct CheckResult {
   std::vector<LedgerEntry> ledger{};
   // fail: the evidence for the others of `broken`, each as if it had failed alone.
   std::vector<CheckResult> further{};
+  std::uint64_t judged = 0;  // how many things the check has judged
 };
 
 // `fail` if a check failed; otherwise `unknown` if a check is unknown or none passed.

@@ -85,6 +85,8 @@ struct Findings {
   std::vector<Amount> measured{};  // behaviour that the model allows, and a stronger one would not
   std::vector<Violation> violations{};
   std::vector<Tally> tallies{};  // the most severe rule first
+  std::uint64_t judged = 0;      // for a check that judges its rules as a whole, or has none
+  std::vector<std::pair<const Rule*, std::string>> allowed{};  // see Allowance
 };
 
 }  // namespace checks

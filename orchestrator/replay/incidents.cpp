@@ -31,6 +31,10 @@ bool is_negligible(const evidence::FaultStarted& fault) {
 }  // namespace
 
 void Incidents::on_fault(const evidence::FaultEvent& event) {
+  if (const auto* extended = std::get_if<evidence::LimitExtended>(&event.detail)) {
+    extensions_.push_back({extended->rule, "more time for " + node::node_name(extended->node) +
+                                               ", which was receiving a snapshot"});
+  }
   const auto& detail = event.detail;
   if (const auto* started = std::get_if<evidence::RunStarted>(&detail)) {
     promises_ = started->promises;

@@ -54,6 +54,11 @@ class Incidents {
     raft::Term term;
   };
 
+  struct Extension {
+    std::string rule;
+    std::string what;
+  };
+
   // A line of a server's host.
   template <class Detail>
   struct Report {
@@ -82,6 +87,7 @@ class Incidents {
   const std::vector<Election>& elections() const { return elections_; }
 
   const std::vector<Report<evidence::NamedMembers>>& member_lists() const { return member_lists_; }
+  const std::vector<Extension>& extensions() const { return extensions_; }  // of limits
   const std::vector<Report<node::Notice>>& notices() const { return notices_; }
 
   // The time that a healthy member may need to recover, and the cluster to serve again.
@@ -111,6 +117,7 @@ class Incidents {
   std::vector<Election> elections_;
   std::vector<Report<evidence::NamedMembers>> member_lists_;
   std::vector<Report<node::Notice>> notices_;
+  std::vector<Extension> extensions_;
   std::map<std::string, std::size_t> open_faults_;  // by id
   std::map<raft::NodeId, std::vector<std::size_t>> open_outages_;
 };

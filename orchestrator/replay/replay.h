@@ -47,7 +47,8 @@ struct Node {
 class Replay final : public evidence::Observer {
  public:
   // At least so many entries and answers are remembered.
-  explicit Replay(std::size_t remembered = kRemembered) : remembered_(remembered) {}
+  explicit Replay(std::size_t remembered = kRemembered, Classifier classifier = read_or_write)
+      : service_(classifier), remembered_(remembered) {}
 
   void on_node(const evidence::NodeEvent& event) override;
   void on_operation(const evidence::Operation& operation) override;

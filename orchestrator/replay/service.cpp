@@ -2,7 +2,7 @@
 #include "orchestrator/replay/service.h"
 
 #include <algorithm>
-#include <charconv>
+#include <cctype>
 #include <utility>
 
 #include "node/protocol/requests.h"
@@ -10,216 +10,194 @@
 namespace replay {
 namespace {
 
-// Joins the times of unserved requests, and cuts them at each success. Both lists are sorted.
-std::vector<Service::Outage> without_service(const std::vector<Service::Outage>& asked,
-                                             const std::vector<Interval>& served,
-                                             const Service::Question& question) {
-  std::vector<Service::Outage> outages;
-  auto next = served.begin();  // the success that ends the last outage
-  bool is_open = false;
-  raft::Time covered = raft::Time::min();
-  for (Service::Outage one : asked) {
-    one.from = std::max(one.from, covered);
-    while (one.from <= one.to) {
-      if (next != served.end() && next->from <= one.from) {
-        one.from = covered = std::max(one.from, (next++)->to);
-        is_open = false;
-        continue;
-      }
-      if (!std::exchange(is_open, true) || one.from - outages.back().to > question.max_pause)
-        outages.push_back(one);
-      one.from = covered = next == served.end() ? one.to : std::min(one.to, next->from);
-      outages.back().to = covered;
-      outages.back().where = one.where;
-      if (covered == one.to) break;
+constexpr std::chrono::milliseconds kMinRest{500};  // a quarter of the shortest grace
+
+// Only the clients of the workload, c1 and so on, try every node.
+bool is_of_workload(std::string_view client) {
+  const auto is_digit = [](unsigned char letter) { return std::isdigit(letter) != 0; };
+  return client.size() > 1 && client[0] == 'c' && std::ranges::all_of(client.substr(1), is_digit);
+}
+
+std::vector<Outage> clipped(std::vector<Outage> outages, Interval within) {
+  for (Outage& one : outages) {
+    one.from = std::max(one.from, within.from);
+    one.to = std::min(one.to, within.to);
+  }
+  std::erase_if(outages, [](const Outage& one) { return one.to <= one.from; });
+  return outages;
+}
+
+std::vector<Outage> united(std::vector<Outage> all, const std::vector<Outage>& more) {
+  all.insert(all.end(), more.begin(), more.end());
+  std::ranges::stable_sort(all, {}, &Outage::from);
+  std::vector<Outage> disjoint;
+  for (const Outage& one : all) {
+    if (disjoint.empty() || disjoint.back().to <= one.from) {
+      disjoint.push_back(one);
+    } else {
+      disjoint.back().to = std::max(disjoint.back().to, one.to);
     }
   }
-  return outages;
+  return disjoint;
 }
 
 }  // namespace
 
-// Only the clients of the workload, c1 and so on, try every node.
-Service::Open* Service::open_of(const std::string& client) {
-  const char* const end = client.data() + client.size();
-  std::uint16_t number = 0;
-  if (!is_precise_ &&
-      (!client.starts_with('c') || std::from_chars(client.data() + 1, end, number).ptr != end))
-    return nullptr;
-  const std::size_t place =
-      is_precise_ ? places_.try_emplace(client, places_.size()).first->second : number;
-  if (place >= open_.size()) open_.resize(place + 1);
-  return &open_[place];
+std::string RequestClass::text() const {
+  return std::string(name) + (queue.empty() ? "" : " of " + queue);
 }
 
-void Service::on_administration(const evidence::Operation& event) {
-  using Phase = evidence::Operation::Phase;
-  Queue& queue = queues_[event.key];
-  if (event.phase == Phase::invoke) {
-    const auto asked = node::request_fields(event.op, event.value);
-    queue.is_being_resized = asked && node::resizes(asked->change);
-    queue.is_being_deleted = asked && asked->change == node::QueueChange::remove;
-    return;
+std::optional<RequestClass> read_or_write(const node::Operation& operation) {
+  return node::only_reads(operation) ? kReads : kWrites;
+}
+
+void Service::on_invoke(const evidence::Operation& event) {
+  if (is_of_workload(event.client)) {
+    if (invocations_++ == 0) workload_time_.from = event.at;
+    workload_time_.to = event.at;
   }
-  const bool is_confirmed = event.phase == Phase::ok;
-  if (std::exchange(queue.is_being_deleted, false) && is_confirmed) queue.was_resized = false;
-  if (!std::exchange(queue.is_being_resized, false) || event.phase == Phase::fail) return;
-  queue.was_resized = true;
-  if (!is_confirmed) queue.may_resize_later = true;
-}
-
-// A majority of the nodes need not have a quorum of such a queue. That holds even if it has all its
-// replicas again, since a new replica may get its vote only after it has caught up.
-bool Service::may_be_resized(const std::string& queue) const {
-  const auto found = queues_.find(queue);
-  if (found == queues_.end()) return false;
-  const Queue& known = found->second;
-  return known.is_being_resized || known.was_resized || known.may_resize_later;
+  if (waiting_++ == 0 && idle_since_ && event.at - *idle_since_ >= kMinRest)
+    silences_.push_back({*idle_since_, event.at});
+  // Only a transaction's value tells its class, and a register's may be large.
+  const std::string value = node::is_of_register(event.op) ? "" : event.value;
+  std::optional<Open>& open = open_[event.client];
+  open.reset();
+  if (auto of = classifier_({event.op, event.key, value, {}}))
+    open = {event.at, *std::move(of), event.node == raft::NodeId{}};
 }
 
 void Service::on_operation(const evidence::Operation& event) {
   using Phase = evidence::Operation::Phase;
-  constexpr std::chrono::milliseconds kConflictWindow{250};
-  if (event.op == node::OpKind::administer) on_administration(event);
-  if (!node::shows_service(event.op)) return;
-  Open* const open = open_of(event.client);
-  if (open == nullptr) return;
-  if (event.phase == Phase::invoke) {
-    const bool reads = node::is_of_register(event.op)
-                           ? event.op == node::OpKind::get
-                           : node::only_reads({event.op, {}, event.value, {}});
-    *open = {event.at, reads ? kReads : kWrites, event.node == raft::NodeId{}};
-    return;
-  }
-  const std::optional<raft::Time> since = std::exchange(open->since, std::nullopt);
-  if (!since) return;
-  Series& series = series_.at(open->requests);
-  Request request{
-      {*since, event.at}, {}, open->has_clerk ? 0 : event.attempts, event.node, event.where};
-  request.may_need_any_node = node::is_of_queue(event.op) && may_be_resized(event.key);
-  if (event.phase == Phase::ok) {
-    request.served_until = series.served_at = event.at;
-  } else if (event.error == node::ClientError::malformed) {
-    return;
-  } else if (event.error == node::ClientError::mismatch) {
-    // A transaction may lose a conflict, but then another one has won it.
-    if (event.op != node::OpKind::txn || *since - kConflictWindow < series_[kWrites].served_at)
-      return;
-    request.node = {};
-  }
-  add(series.of_clients, request);
-  add(series_[kAny].of_clients, request);
-}
+  if (!is_precise_ && !is_of_workload(event.client)) return;
+  if (event.phase == Phase::invoke) return on_invoke(event);
+  if (waiting_ > 0 && --waiting_ == 0) idle_since_ = event.at;
+  const std::optional<Open> open = std::exchange(open_[event.client], std::nullopt);
+  if (!open || event.error == node::ClientError::malformed) return;
 
-void Service::on_fault(const evidence::FaultEvent& event) {
-  const Request success{{event.at, event.at}, event.at, 1, {}, event.where};
-  if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail)) {
-    nodes_ = started->nodes;
-  } else if (const auto* probe = std::get_if<evidence::ServiceProbed>(&event.detail)) {
-    has_probes_ = true;
-    const Request failure{{probe->asked_at, event.at}, {}, 1, {}, event.where};
-    for (const Requests requests : {probe->reads ? kReads : kWrites, kAny})
-      series_.at(requests).of_probes.push_back(probe->served ? success : failure);
-  } else if (const auto* late = std::get_if<evidence::AnsweredLate>(&event.detail)) {
-    for (const Requests requests : {kWrites, kReads, kAny}) {
-      if (requests != kAny && late->reads == (requests == kWrites)) continue;
-      series_.at(requests).of_probes.push_back(success);
-      series_.at(requests).late_answers.push_back(event.at);
+  // The whole cluster has aborted a transaction. If a rival has won, that success ends the outage.
+  const bool is_mismatch = event.error == node::ClientError::mismatch;
+  const bool is_refusal = is_mismatch && event.op != node::OpKind::txn;
+  const Sent request{
+      {{std::min(open->since, event.at), event.at}, event.phase == Phase::ok, {}, event.where},
+      open->has_clerk ? 0 : event.attempts,
+      is_mismatch ? raft::NodeId{} : event.node,
+      !open->of.queue.empty()};
+  for (Series* series : {&series_[open->of], &series_[kOperations]}) {
+    if (is_refusal) {
+      series->was_refused = true;
+    } else {
+      add(*series, request);
     }
   }
 }
 
 // Merging the quick successes keeps the memory proportional to the faults. A long run is coarser.
-void Service::add(std::vector<Request>& all, const Request& request) const {
+void Service::add(Series& series, const Sent& request) const {
   constexpr std::size_t kMany = 10'000;
-  const std::chrono::milliseconds quick(all.size() < kMany ? 50 : 1000);
-  // Probes may have failed during a long silence of the clients.
-  constexpr std::chrono::seconds kMaxSilence{1};
-  const auto before = all.empty() ? std::nullopt : all.back().served_until;
-  if (is_precise_ || !request.served_until || !before || request.to - *before >= kMaxSilence ||
-      request.to - std::max(request.from, *before) >= quick)
-    return all.push_back(request);
-  all.back().served_until = request.to;
-}
+  const bool follows_refusal = std::exchange(series.was_refused, false);
+  if (series.requests.empty()) return series.requests.push_back(request);
+  Sent& last = series.requests.back();
+  if (follows_refusal && request.from - last.served_until() >= kMinRest)
+    series.refusals.push_back({last.served_until(), request.from});
 
-std::optional<Interval> Service::time_in_vain(const Request& request,
-                                              const Question& question) const {
-  const Interval waited{request.from, request.to};
-  if (!question.blamed) return waited;
-  const bool blames_all = question.blamed->size() >= nodes_;
-  if (request.may_need_any_node && !blames_all) return std::nullopt;
-  const raft::Duration length = request.to - request.from;
-  // A few attempts are the normal way to the leader.
-  if (request.served_until && request.attempts <= 2 * nodes_ && length <= question.max_pause)
-    return std::nullopt;
-  if (request.attempts == 0) return blames_all ? std::optional(waited) : std::nullopt;
-  const bool has_met_them =
-      blames_all || request.node == raft::NodeId{} || request.attempts > nodes_ ||
-      (request.attempts == 1 && std::ranges::count(*question.blamed, request.node) > 0);
-  if (!has_met_them) return std::nullopt;
-  const raft::Duration attempt = length / static_cast<std::int64_t>(request.attempts);
-  const raft::Time last_sent = request.to - attempt;
-  // In a run without probes, the wait for a request that was sent in time is the only evidence.
-  if (!has_probes_ && blames_all && last_sent >= question.within.from &&
-      attempt > question.max_pause / 2)
-    return waited;
-  return Interval{attempt > question.max_pause ? last_sent : request.from, last_sent};
-}
-
-std::vector<Service::Outage> Service::outages(Requests requests, const Question& question) const {
-  const Series& series = series_.at(requests);
-  const Interval& within = question.within;
-  std::vector<Outage> asked;
-  std::vector<Interval> served;
-  const auto note = [&](const Request& request) {
-    if (request.from > within.to) return;
-    if (request.served_until) served.push_back({request.to, *request.served_until});
-    if (const auto time = time_in_vain(request, question))
-      asked.push_back(
-          {{std::max(time->from, within.from), std::min(time->to, within.to)}, request.where});
-  };
-  const auto end_of = [](const Request& one) { return one.served_until.value_or(one.to); };
-  for (const std::vector<Request>* all : {&series.of_clients, &series.of_probes})
-    std::for_each(std::ranges::lower_bound(*all, within.from, {}, end_of), all->end(), note);
-  for (const Open& open : open_) {
-    if (is_precise_ && open.since && (requests == kAny || open.requests == requests))
-      note({{*open.since, within.to}});
+  const std::chrono::milliseconds quick(series.requests.size() < kMany ? 50 : 1000);
+  const bool is_quick = request.to - std::max(request.from, last.served_until()) < quick;
+  // Another client may have waited throughout a long silence of this one.
+  const bool is_close = request.to - last.served_until() < std::chrono::seconds(1);
+  if (!is_precise_ && last.has_succeeded && request.has_succeeded && is_quick && is_close) {
+    last.served_for = std::max(last.served_for, request.to - last.to);
+  } else {
+    series.requests.push_back(request);
   }
-  std::ranges::stable_sort(asked, {}, &Outage::from);
-  std::ranges::sort(served, {}, &Interval::from);
-  // One request that is stuck while others succeed is no outage of the cluster.
-  for (Outage& one : asked) {
-    const auto next = std::ranges::upper_bound(served, one.from, {}, &Interval::from);
-    if (question.blamed && next != served.end()) one.to = std::min(one.to, next->from);
+}
+
+void Service::on_fault(const evidence::FaultEvent& event) {
+  if (const auto* late = std::get_if<evidence::AnsweredLate>(&event.detail))
+    late_answers_.push_back({event.at, late->reads});
+  const auto* probe = std::get_if<evidence::ServiceProbed>(&event.detail);
+  if (probe == nullptr) return;
+  has_probes_ = true;
+  if (probe->served) return;
+  failed_probes_[probe->reads ? kReads : kWrites].push_back(
+      {{std::min(probe->asked_at, event.at), event.at}, false, {}, event.where});
+}
+
+std::vector<RequestClass> Service::classes() const {
+  std::vector<RequestClass> all{kOperations};
+  for (const RequestClass* of : {&kWrites, &kReads}) {
+    const auto is_open = [of](const auto& one) { return one.second && one.second->of == *of; };
+    if (series_.contains(*of) || failed_probes_.contains(*of) ||
+        std::ranges::any_of(open_, is_open))
+      all.push_back(*of);
   }
-  return without_service(asked, served, question);
+  for (const auto& [of, series] : series_)
+    if (!of.queue.empty()) all.push_back(of);
+  return all;
 }
 
-std::optional<raft::Time> Service::last_success(Requests requests, raft::Time by) const {
-  const Series& series = series_.at(requests);
-  std::optional<raft::Time> last;
-  for (const std::vector<Request>* all : {&series.of_clients, &series.of_probes}) {
-    for (const Request& request : *all)
-      if (request.to <= by) last = std::max(last, request.served_until);
+std::vector<Service::Sent> Service::requests(const RequestClass& of, Interval within) const {
+  std::vector<Sent> found;
+  if (const auto series = series_.find(of); series != series_.end()) {
+    const std::vector<Sent>& all = series->second.requests;
+    std::copy_if(std::ranges::lower_bound(all, within.from, {}, &Sent::served_until), all.end(),
+                 std::back_inserter(found), [&](const Sent& one) { return one.from <= within.to; });
   }
-  return last;
+  // Only a running scenario asks while requests are still open.
+  for (const auto& [client, open] : open_) {
+    if (is_precise_ && open && (of == kOperations || open->of == of) && open->since <= within.to)
+      found.push_back({{{open->since, within.to}}});
+  }
+  return found;
 }
 
-std::size_t Service::failures_of_resized_queues(Interval within) const {
-  const std::vector<Request>& writes = series_[kWrites].of_clients;
-  return static_cast<std::size_t>(
-      std::count_if(std::ranges::lower_bound(writes, within.from, {}, &Request::to),
-                    std::ranges::upper_bound(writes, within.to, {}, &Request::to),
-                    [](const Request& one) { return one.may_need_any_node && !one.served_until; }));
+// A workload with a low rate pauses for longer, and has not rested.
+std::vector<Interval> Service::rests(const RequestClass& of, raft::Duration grace) const {
+  constexpr std::int64_t kIntervalsPerRest = 4;
+  const auto intervals = std::max<std::int64_t>(static_cast<std::int64_t>(invocations_) - 1, 1);
+  const raft::Duration mean_interval = (workload_time_.to - workload_time_.from) / intervals;
+  const raft::Duration usual_pause = std::max(grace / 4, kIntervalsPerRest * mean_interval);
+  std::vector<Interval> all = silences_;
+  if (const auto series = series_.find(of); series != series_.end())
+    all.insert(all.end(), series->second.refusals.begin(), series->second.refusals.end());
+  std::erase_if(all, [&](Interval one) { return one.to - one.from <= usual_pause; });
+  return all;
 }
 
-bool Service::was_overloaded(Requests requests, Interval within) const {
-  const std::vector<raft::Time>& late = series_.at(requests).late_answers;
-  // A server that stalls gives its late answers in bursts, and each burst has one line.
-  constexpr std::chrono::seconds kMaxMeanGap{2};
-  const auto lines =
-      std::ranges::upper_bound(late, within.to) - std::ranges::lower_bound(late, within.from);
-  return lines * kMaxMeanGap >= within.to - within.from;
+// A round of probes begins when the last one has failed, so any pause between two ends the outage.
+std::vector<Outage> Service::outages_by_probes(const RequestClass& of, Interval within) const {
+  const auto probes = failed_probes_.find(of);
+  if (probes == failed_probes_.end()) return {};
+  const std::vector<TimedRequest>& all = probes->second;
+  const auto first = std::ranges::lower_bound(all, within.from, {}, &TimedRequest::to);
+  const auto end = std::ranges::upper_bound(first, all.end(), within.to, {}, &TimedRequest::from);
+  constexpr std::array kAlways{Interval{raft::Time::min(), raft::Time::max()}};
+  return clipped(outages_of({first, end}, kAlways), within);
+}
+
+std::vector<Outage> Service::outages(const RequestClass& of, Interval within,
+                                     raft::Duration grace) const {
+  const std::vector<Sent> sent = requests(of, within);
+  return united(clipped(outages_of({sent.begin(), sent.end()}, rests(of, grace)), within),
+                outages_by_probes(of, within));
+}
+
+std::optional<raft::Time> Service::last_success(const RequestClass& of, raft::Time by) const {
+  const auto series = series_.find(of);
+  if (series == series_.end()) return std::nullopt;
+  const std::vector<Sent>& all = series->second.requests;
+  const auto last = std::find_if(all.rbegin(), all.rend(), [by](const Sent& one) {
+    return one.has_succeeded && one.to <= by;
+  });
+  return last == all.rend() ? std::nullopt : std::optional(last->served_until());
+}
+
+std::vector<raft::Time> Service::late_answers(const RequestClass& of, Interval within) const {
+  std::vector<raft::Time> times;
+  for (const LateAnswer& late : late_answers_) {
+    const bool is_of_class = of == kOperations || late.reads.value_or(of.reads) == of.reads;
+    if (is_of_class && within.from <= late.at && late.at <= within.to) times.push_back(late.at);
+  }
+  return times;
 }
 
 }  // namespace replay

@@ -1,102 +1,103 @@
 // SPDX-License-Identifier: Apache-2.0
-// The one measure of service: requests go in, and the intervals without service come out. The
-// verdict, the longest outage, the thresholds and the report all read those.
+// Sorts the requests of a run into classes, for the measure in outages.h. The workload says which
+// class an operation has.
 //
-// Only a success is service. A refused cas or lock is neither service nor its lack, and a driver
-// answers the poll of a watch by itself. Where the workload's requests cannot tell whether the
-// cluster would serve, the run asks with a probe (run/service_probe.h). So the intervals do not
-// depend on the number of clients, their rate or their timeouts.
+// A refused cas or lock is neither service nor its lack. Where the workload is too sparse to show
+// an outage, the run asks with probes (run/service_probe.h). They can prove one, but never end one.
 #pragma once
 
-#include <array>
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "orchestrator/evidence/run_events.h"
-#include "orchestrator/replay/incidents.h"
+#include "orchestrator/replay/outages.h"
 
 namespace replay {
 
+struct RequestClass {
+  std::string_view name;  // "writes"
+  std::string_view noun;  // "write"
+  bool reads = false;
+  std::string queue{};  // if each has a class of its own
+
+  std::string text() const;  // "fetches of q1"
+  friend auto operator<=>(const RequestClass&, const RequestClass&) = default;
+};
+// This one has the requests of all others. It shows an outage in which a client alternates.
+inline const RequestClass kOperations{"operations", "operation"};
+inline const RequestClass kWrites{"writes", "write"};
+inline const RequestClass kReads{"reads", "read", true};
+
+// Nothing if the operation shows no service.
+using Classifier = std::optional<RequestClass> (*)(const node::Operation&);
+std::optional<RequestClass> read_or_write(const node::Operation& operation);
+
 class Service {
  public:
-  // Each is also measured on its own, since a cluster without a quorum may still serve reads.
-  enum Requests : std::uint8_t { kWrites, kReads, kAny };
-
-  struct Outage : Interval {
-    evidence::Where where{};  // of its last request
-    raft::Duration length() const { return to - from; }
+  struct Sent : TimedRequest {
+    std::uint64_t attempts = 1;  // 0: the kind's own clerk has retried, unseen
+    raft::NodeId node{};         // of the latest attempt; 0: the outcome holds for all nodes
+    bool is_of_queue = false;
   };
-  struct Question {
-    Interval within{};
-    // If nobody asks for longer than this, nothing is known about that time.
-    raft::Duration max_pause{};
-    // Without these, an outage is the time that clients have waited. With them, it is the time in
-    // which these nodes were asked in vain: the wait for a lost request, or for an absent node,
-    // proves nothing about them.
-    std::optional<std::vector<raft::NodeId>> blamed{};
+  struct Series {
+    std::vector<Sent> requests;      // in the order of their ends
+    std::vector<Interval> refusals;  // long times in which the only answers were refusals
+    bool was_refused = false;        // since the last request
   };
 
   // A `precise` measure also counts the clients of steps, and keeps every operation in memory.
-  explicit Service(bool precise = false) : is_precise_(precise) {}
+  explicit Service(Classifier classifier = read_or_write, bool precise = false)
+      : classifier_(classifier), is_precise_(precise) {}
 
   void on_operation(const evidence::Operation& event);
   void on_fault(const evidence::FaultEvent& event);
 
-  // In their order.
-  std::vector<Outage> outages(Requests requests, const Question& question) const;
-  std::optional<raft::Time> last_success(Requests requests,
-                                         raft::Time by = raft::Time::max()) const;
-  // Whether answers kept coming later than their clients would wait: the cluster was slow, but not
-  // down.
-  bool was_overloaded(Requests requests, Interval within) const;
-  // The failed requests to resized queues, for which `outages` blames only the whole cluster.
-  std::size_t failures_of_resized_queues(Interval within) const;
   bool has_clients() const { return !open_.empty(); }
+  // Those that a client or a failed probe has used, the broadest first.
+  std::vector<RequestClass> classes() const;
+  // What the clients saw, and what the probes proved beyond that. `grace` is the service grace.
+  std::vector<Outage> outages(const RequestClass& of, Interval within, raft::Duration grace) const;
+  std::optional<raft::Time> last_success(const RequestClass& of,
+                                         raft::Time by = raft::Time::max()) const;
+
+  // The requests that were open at some time in between.
+  std::vector<Sent> requests(const RequestClass& of, Interval within) const;
+  std::vector<Interval> rests(const RequestClass& of, raft::Duration grace) const;
+  std::vector<Outage> outages_by_probes(const RequestClass& of, Interval within) const;
+  // Of answers that came later than their clients would wait; sorted.
+  std::vector<raft::Time> late_answers(const RequestClass& of, Interval within) const;
+  bool has_probes() const { return has_probes_; }
 
  private:
-  struct Request : Interval {
-    // Of a success: the end of the last of the quick successes that followed it.
-    std::optional<raft::Time> served_until{};
-    std::uint64_t attempts = 1;  // 0: the kind's own clerk has retried, unseen
-    raft::NodeId node{};         // of the latest attempt; 0: the outcome holds for all nodes
-    evidence::Where where{};
-    bool may_need_any_node = false;  // so its failure proves nothing about a majority
-  };
-  // The two come from different files. Each is in the order of the requests' ends.
-  struct Series {
-    std::vector<Request> of_clients;
-    std::vector<Request> of_probes;
-    std::vector<raft::Time> late_answers;
-    raft::Time served_at = raft::Time::min();  // last, by the history
-  };
   struct Open {
-    std::optional<raft::Time> since{};
-    Requests requests = kWrites;
+    raft::Time since{};
+    RequestClass of;
     bool has_clerk = false;
   };
-  // Only one client at a time administers a queue.
-  struct Queue {
-    bool is_being_resized = false;
-    bool is_being_deleted = false;
-    bool was_resized = false;       // since its creation
-    bool may_resize_later = false;  // by a request that got no answer
+  struct LateAnswer {
+    raft::Time at{};
+    std::optional<bool> reads;
   };
 
-  Open* open_of(const std::string& client);
-  void on_administration(const evidence::Operation& event);
-  bool may_be_resized(const std::string& queue) const;
-  void add(std::vector<Request>& all, const Request& request) const;
-  std::optional<Interval> time_in_vain(const Request& request, const Question& question) const;
+  void on_invoke(const evidence::Operation& event);
+  void add(Series& series, const Sent& request) const;
 
+  Classifier classifier_;
   bool is_precise_;
+  std::map<std::string, std::optional<Open>> open_;  // by client
+  std::map<RequestClass, Series> series_;
+  std::map<RequestClass, std::vector<TimedRequest>> failed_probes_;
+  std::vector<LateAnswer> late_answers_;
   bool has_probes_ = false;
-  std::uint64_t nodes_ = 0;
-  std::vector<Open> open_;
-  std::map<std::string, std::size_t> places_;  // in `open_`, if the measure is precise
-  std::array<Series, 3> series_;
-  std::map<std::string, Queue> queues_;
+
+  // These are about all requests, with or without a class.
+  std::size_t waiting_ = 0;
+  std::optional<raft::Time> idle_since_;
+  std::vector<Interval> silences_;  // the long ones
+  std::uint64_t invocations_ = 0;   // by the workload
+  Interval workload_time_{};
 };
 
 }  // namespace replay

@@ -194,7 +194,13 @@ std::string note_rows(const checks::Result& result) {
     out += padded("  note", kNameColumn) + hanging(note, kNameColumn) + '\n';
   // Other verdicts need the room for their evidence.
   if (result.verdict == Verdict::pass) {
-    for (const std::string& note : checks::suspension_notes(checks::ledger_of(result.checks)))
+    std::vector<std::string> notes = checks::suspension_notes(checks::ledger_of(result.checks));
+    for (const CheckResult& check : result.checks) {
+      // The rows "as documented" have these.
+      if (!check.documented.empty()) continue;
+      std::ranges::move(checks::allowance_notes(check.ledger), std::back_inserter(notes));
+    }
+    for (const std::string& note : notes)
       out += padded("  note", kNameColumn) + hanging(note, kNameColumn) + '\n';
   }
   for (const checks::Growth& growth : result.growth)

@@ -371,6 +371,11 @@ ConsoleLog::Line ConsoleLog::line_for(const evidence::TestEvent& test) {
   return {std::move(text), is_usual ? Colour::plain : Colour::bad};
 }
 
+ConsoleLog::Line ConsoleLog::line_for(const run::TargetResolved& target) {
+  if (!target.is_remarkable) return {};
+  return {fmt::format("{}: {}", target.word, evidence::names_of_nodes(target.nodes))};
+}
+
 ConsoleLog::Line ConsoleLog::line_for(const run::Finishing&) {
   print_step_without_effect();
   step_ = {};

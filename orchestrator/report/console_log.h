@@ -97,7 +97,7 @@ class ConsoleLog {
   Line line_for(const evidence::DiskEvent& disk);
   Line line_for(const run::StepFired& step);
   Line line_for(const evidence::Decided&) { return {}; }
-  Line line_for(const run::TargetResolved&) { return {}; }
+  Line line_for(const run::TargetResolved& target);
   Line line_for(const run::FaultStarted& fault);
   Line line_for(const run::FaultEnded& fault);
   Line line_for(const run::Expectation& expectation);
@@ -108,6 +108,7 @@ class ConsoleLog {
   Line line_for(const run::Stalled& stalled);
   Line line_for(const evidence::AnsweredLate&) { return {}; }
   Line line_for(const evidence::ServiceProbed&) { return {}; }
+  Line line_for(const evidence::LimitExtended&) { return {}; }
   Line line_for(const evidence::TestEvent& test);
   Line line_for(const run::RunEnded& ended);
   Line line_for(const evidence::LogsClosed&) { return {}; }

@@ -78,7 +78,31 @@ void add_ledger(proxy::JsonLine& line, const std::vector<checks::LedgerEntry>& l
     line.begin_object().field("rule", entry.rule).field("state", entry.state());
     line.field("judged", entry.judged);
     if (entry.is_suspended()) line.field("since", entry.since).field("reason", entry.reason);
+    if (!entry.allowed.empty()) {
+      line.begin_array("allowed");
+      for (const checks::Allowance& one : entry.allowed)
+        line.begin_object().field("what", one.what).field("count", one.count).end_object();
+      line.end_array();
+    }
     line.end_object();
+  }
+  line.end_array();
+}
+
+void add_outages(proxy::JsonLine& line, const checks::Operations& operations) {
+  if (!operations.longest_outage) return;
+  const auto add_fields = [&line](const checks::Outage& outage) {
+    line.field("seconds", outage.seconds).field("from", outage.from).field("fault", outage.fault);
+    line.field("class", outage.of);
+    if (!outage.queue.empty()) line.field("queue", outage.queue);
+    line.end_object();
+  };
+  line.begin_object("longest_outage");
+  add_fields(*operations.longest_outage);
+  line.begin_array("outages");
+  for (const checks::Outage& outage : operations.outages) {
+    line.begin_object();
+    add_fields(outage);
   }
   line.end_array();
 }
@@ -244,13 +268,7 @@ std::string result_json(const checks::Result& result) {
   add_points(line, result.points);
   add_growth(line, result.growth);
   add_test_cases(line, result.tests);
-  if (const auto& outage = result.operations.longest_outage) {
-    line.begin_object("longest_outage")
-        .field("seconds", outage->seconds)
-        .field("from", outage->from)
-        .field("fault", outage->fault)
-        .end_object();
-  }
+  add_outages(line, result.operations);
   if (const checks::WireCoverage& wire = result.operations.wire; !wire.is_absent()) {
     line.begin_object("wire").field("messages", wire.messages).field("decoded", wire.decoded);
     line.field("undecoded", wire.undecoded).field("problem", wire.problem).end_object();

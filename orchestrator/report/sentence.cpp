@@ -306,6 +306,9 @@ struct FaultSentence {
   std::string operator()(const evidence::ServiceProbed& e) const {
     return fmt::format("{} node serves a {}", e.served ? "a" : "no", e.reads ? "read" : "write");
   }
+  std::string operator()(const evidence::LimitExtended& e) const {
+    return node::node_name(e.node) + " gets more time, since it is receiving a snapshot";
+  }
   std::string operator()(const evidence::TestEvent& e) const { return evidence::sentence_of(e); }
   std::string operator()(const evidence::RunEnded& e) const {
     return fmt::format("end of the run: {}", evidence::words(name_of(e.reason)));

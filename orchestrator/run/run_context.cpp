@@ -71,8 +71,6 @@ void RunContext::record(RunEvent event) {
   if (const auto* fault = get_event<FaultStarted>(event)) fault_kinds_[fault->id] = fault->fault;
   if (const auto* probed = get_event<evidence::ServiceProbed>(event))
     measurements_.on_fault({{}, now_, {}, *probed});
-  if (const auto* late = get_event<evidence::AnsweredLate>(event))
-    measurements_.on_fault({{}, now_, {}, *late});
   out_.actions.push_back(Record{std::move(event)});
 }
 
@@ -295,10 +293,18 @@ bool RunContext::all_answered(std::uint64_t request) const {
 
 std::vector<raft::NodeId> RunContext::resolve(const scenario::Target& target, int step) {
   std::vector<raft::NodeId> nodes = run::resolve(target, view_, remembered_, random());
-  if (target.kind != scenario::Target::Kind::nodes &&
-      target.kind != scenario::Target::Kind::clients)
-    record(TargetResolved{
-        step, describe(target) + (guess_ && needs_leader(target) ? " (guessed)" : ""), nodes});
+  if (target.kind == scenario::Target::Kind::nodes ||
+      target.kind == scenario::Target::Kind::clients)
+    return nodes;
+  TargetResolved resolved{
+      step, describe(target) + (guess_ && needs_leader(target) ? " (guessed)" : ""), nodes};
+  const bool uses_queues =
+      scenario_.workload && scenario_.workload->type == workloads::type_named("queue");
+  if (needs_leader(target) && uses_queues && view_.groups().has_several()) {
+    resolved.word += " (of the main group, not the leader of a queue; see `leader_of`)";
+    resolved.is_remarkable = true;
+  }
+  record(std::move(resolved));
   return nodes;
 }
 

@@ -6,6 +6,7 @@
 #include "node/protocol/requests.h"
 #include "orchestrator/run/run_context.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/workloads/workload.h"
 
 namespace run {
 namespace {
@@ -54,11 +55,14 @@ void ServiceProbe::set_active(bool is_active) {
 void ServiceProbe::on_request(raft::NodeId node, const node::ClientRequest& request) {
   constexpr std::size_t kMaxOpen = 50'000;  // a node need not answer
   const node::OpKind kind = request.operation.kind;
-  if (!node::shows_service(kind)) return;
-  const bool reads = node::only_reads(request.operation);
+  const std::optional<replay::RequestClass> of = workloads::class_of(request.operation);
+  if (!of) return;
+  const bool reads = of->reads;
   if (open_.size() == kMaxOpen) open_.erase(open_.begin());
   open_.try_emplace({request.request, request.client}, Sent{reads, run_.now(), kind});
   if (run_.workload() == nullptr || !run_.workload()->has_client(request.client)) return;
+  // No probe resembles a fetch, and a broker need not have registers to read.
+  if (kind == node::OpKind::fetch) return;
   Requests& requests = requests_.at(reads ? 1 : 0);
   requests.kind = kind;
   // A queue may be deleted, or have its few replicas on the minority. So a probe must tell.

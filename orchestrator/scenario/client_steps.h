@@ -61,6 +61,8 @@ struct Threshold {
   double percentile = 0;
   Comparison comparison = Comparison::less;
   double limit = 0;  // a number for count, operations per second for rate, otherwise microseconds
+  std::string of{};  // of outages: their class; empty: any
+  std::string queue{};  // likewise
   bool is_duration() const { return statistic < Statistic::count; }
   friend bool operator==(const Threshold&, const Threshold&) = default;
 };

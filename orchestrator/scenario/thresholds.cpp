@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The key `thresholds`, and the notation of k6 for one threshold.
 #include <algorithm>
+#include <regex>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
+#include "orchestrator/workloads/workload.h"
 
 namespace scenario {
 namespace {
@@ -53,10 +56,39 @@ void read_threshold(const YamlNode& node, Threshold& threshold, bool of_times, R
   }
 }
 
-Value threshold_list(std::vector<Threshold>& field, bool of_times) {
-  return list<Threshold>(field, "thresholds", [of_times](Threshold& threshold) {
+// "writes", "fetches of q1" or "q1".
+void read_class(const YamlNode& node, const std::string& text, Threshold& threshold,
+                Reading& reading) {
+  const std::vector<std::string_view> classes = workloads::class_names();
+  static const std::regex kSelector(R"(([a-z]+)|(?:([a-z]+) +of +)?(q[0-9]+))");
+  std::smatch parts;
+  const bool is_selector = text.size() < 100 && std::regex_match(text, parts, kSelector);
+  if (is_selector) {
+    threshold.of = parts.str(1) + parts.str(2);
+    threshold.queue = parts.str(3);
+  }
+  if (is_selector && (threshold.of.empty() || std::ranges::count(classes, threshold.of) > 0))
+    return;
+  reading.fail(node.at,
+               fmt::format("after 'for', write one of {}, or a queue: 'q1', 'fetches of q1'",
+                           fmt::join(classes, ", ")));
+}
+
+void read_threshold_of_outages(const YamlNode& node, Threshold& threshold, Reading& reading) {
+  constexpr std::string_view kFor = " for ";
+  const std::size_t at = node.text.find(kFor);
+  YamlNode limit = node;
+  limit.text = node.text.substr(0, at);
+  read_threshold(limit, threshold, /*of_times=*/true, reading);
+  if (at != std::string::npos)
+    read_class(node, node.text.substr(at + kFor.size()), threshold, reading);
+}
+
+Value threshold_list(std::vector<Threshold>& field, bool of_times, bool of_outages = false) {
+  return list<Threshold>(field, "thresholds", [of_times, of_outages](Threshold& threshold) {
     Value value{.expected = "a threshold"};
-    value.read = [&threshold, of_times](const YamlNode& node, Reading& reading) {
+    value.read = [&threshold, of_times, of_outages](const YamlNode& node, Reading& reading) {
+      if (of_outages) return read_threshold_of_outages(node, threshold, reading);
       read_threshold(node, threshold, of_times, reading);
     };
     value.write = [&threshold] {
@@ -79,14 +111,18 @@ Value threshold_list(std::vector<Threshold>& field, bool of_times) {
 std::string threshold_text(const Threshold& threshold) {
   double limit = threshold.limit;
   double percentile = threshold.percentile;
-  return fmt::format("{} {} {}",
+  const std::string selector = threshold.of +
+                               (threshold.of.empty() || threshold.queue.empty() ? "" : " of ") +
+                               threshold.queue;
+  return fmt::format("{} {} {}{}",
                      threshold.statistic == Statistic::percentile
                          ? fmt::format("p({})", percent(percentile).write()->text)
                          : std::string(kStatistics[static_cast<std::size_t>(threshold.statistic)]),
                      kComparisons[static_cast<std::size_t>(threshold.comparison)],
                      threshold.is_duration()
                          ? duration_text(Duration(static_cast<Duration::rep>(limit)))
-                         : decimal(limit, 0, kHighestLimit).write()->text);
+                         : decimal(limit, 0, kHighestLimit).write()->text,
+                     selector.empty() ? "" : " for " + selector);
 }
 
 Value thresholds_value(Thresholds& field) {
@@ -94,7 +130,8 @@ Value thresholds_value(Thresholds& field) {
     f.optional("election_duration", threshold_list(field.election_duration, /*of_times=*/true));
     f.optional("latency", threshold_list(field.latency, /*of_times=*/true));
     f.optional("throughput", threshold_list(field.throughput, /*of_times=*/false));
-    f.optional("availability_gap", threshold_list(field.availability_gap, /*of_times=*/true));
+    f.optional("availability_gap",
+               threshold_list(field.availability_gap, /*of_times=*/true, /*of_outages=*/true));
     f.optional("memory", resource_limits(field.memory, /*in_bytes=*/true));
     f.optional("descriptors", resource_limits(field.descriptors, /*in_bytes=*/false));
     f.optional("threads", resource_limits(field.threads, /*in_bytes=*/false));

@@ -64,4 +64,24 @@ node::ReplyFields reply_of(const evidence::Operation& end) {
   return fields ? *std::move(fields) : node::ReplyFields{};
 }
 
+std::optional<replay::RequestClass> class_of(const node::Operation& operation) {
+  for (const Descriptor* workload : all()) {
+    const auto own = std::ranges::find(workload->classes, operation.kind, &OperationClass::kind);
+    if (own == workload->classes.end()) continue;
+    if (own->name.empty()) return std::nullopt;
+    return {{own->name, own->noun, own->reads, operation.key}};
+  }
+  return replay::read_or_write(operation);
+}
+
+std::vector<std::string_view> class_names() {
+  std::vector<std::string_view> all_names{replay::kOperations.name, replay::kWrites.name,
+                                          replay::kReads.name};
+  for (const Descriptor* workload : all()) {
+    for (const OperationClass& own : workload->classes)
+      if (!own.name.empty()) all_names.push_back(own.name);
+  }
+  return all_names;
+}
+
 }  // namespace workloads

@@ -11,6 +11,7 @@
 
 #include "node/protocol/requests.h"
 #include "orchestrator/evidence/run_events.h"
+#include "orchestrator/replay/service.h"
 #include "orchestrator/workloads/spec.h"
 #include "raft/random.h"
 
@@ -60,6 +61,15 @@ class OperationGenerator {
   virtual std::vector<node::Operation> reads_of_all() const { return {}; }
 };
 
+// How outages are measured for an operation that is no plain read or write.
+struct OperationClass {
+  node::OpKind kind{};
+  // Each key is a queue, with a class of this name. Empty: the operation shows no service.
+  std::string_view name{};
+  std::string_view noun{};
+  bool reads = false;
+};
+
 struct Descriptor {
   std::string_view name;      // of its `type`, and of its check
   std::string_view activity;  // completes "clients that ..."
@@ -70,6 +80,8 @@ struct Descriptor {
   Analysis (*check)(const Record&, const checks::Model&) = nullptr;
   bool cites_final_reads = false;     // so only the first line of a violation dates it
   bool has_isolation_levels = false;  // `check-history --consistency` may choose another
+
+  std::span<const OperationClass> classes{};
 
   // Its step of `kinds --verify`.
   struct Verification {
@@ -90,6 +102,10 @@ const Descriptor* named(std::string_view name);
 const Descriptor* of_type(WorkloadSpec::Type type);
 // Precondition: a descriptor has the name.
 WorkloadSpec::Type type_named(std::string_view name);
+
+// Nothing if the operation shows no service.
+std::optional<replay::RequestClass> class_of(const node::Operation& operation);
+std::vector<std::string_view> class_names();
 
 template <class Generator>
 std::unique_ptr<OperationGenerator> make(const WorkloadSpec& spec, unsigned nodes) {

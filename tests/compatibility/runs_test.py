@@ -240,14 +240,15 @@ class WireTestsAndResources(Case):
                 self.assertEqual((rules(now), now["numbers"]), (rules(stored), stored["numbers"]))
 
     def test_check_gives_the_stored_ledger(self):
-        """A later release may add rules."""
+        """A later release may add rules, and count them more finely."""
         states = set()
         for run, exit_code in self.runs_of(SEVENTH, SEVENTH_RUNS):
             with self.subTest(run=self.name_of(run)):
                 now = json.loads(self.squall(exit_code, f"check --json {self.name_of(run)}"))
                 entries = {entry["rule"]: entry for entry in now["ledger"]}
                 for entry in result_of(run)["ledger"]:
-                    self.assertEqual(entries.get(entry["rule"]), entry)
+                    for field in entry.keys() - {"judged"}:
+                        self.assertEqual(entries[entry["rule"]][field], entry[field], entry)
                     states.add(entry["state"])
         self.assertEqual(states, {"judged", "not_applicable", "suspended"})
 

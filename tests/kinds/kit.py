@@ -43,11 +43,12 @@ class Case(unittest.TestCase):
                                     f"steps: [{steps}]\n{rest}\n")
 
     def squall(self, exit_code, *arguments, says=""):
-        """Returns the output on one line."""
+        """Returns the output on one line. With None as the exit code, any verdict will do."""
         done = subprocess.run([SQUALL, *map(str, arguments)], cwd=self.folder, text=True,
                               env={**os.environ, "TMPDIR": str(self.folder)},
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        self.assertEqual(done.returncode, exit_code, done.stdout)
+        self.assertIn(done.returncode, [PASS, FAIL, UNKNOWN] if exit_code is None else [exit_code],
+                      done.stdout)
         output = " ".join(done.stdout.split())
         if says:
             self.assertRegex(output, says)

@@ -6,9 +6,11 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/clients/from_clients.h"
+#include "orchestrator/checks/liveness/asked_in_vain.h"
 #include "orchestrator/checks/liveness/obligations.h"
 #include "orchestrator/checks/servers/resignations.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/workloads/queue/resizes.h"
 
 namespace checks::from_clients {
 namespace {
@@ -20,11 +22,22 @@ const Rule kMostlyFails{"liveness.mostly_fails", Rule::timing, "Availability (se
 const Rule kEndlessElections{"liveness.endless_elections", Rule::timing, "Timing (section 5.6)",
                              "a healthy cluster keeps a steady leader."};
 
+constexpr std::string_view kOverloaded = "answers came later than the clients would wait";
+
+// One lost request, or one pause of the clients, proves nothing about the time until the next.
+raft::Duration proven_part(const replay::Outage& outage) {
+  return outage.length() - outage.longest_pause;
+}
+
 class AnswersCome final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
     const auto* step = std::get_if<evidence::StepFired>(&event.detail);
     if (step != nullptr && step->moves_leader) moves_.push_back(event.at);
+    const auto* probe = std::get_if<evidence::ServiceProbed>(&event.detail);
+    if ((probe != nullptr && probe->served) ||
+        std::holds_alternative<evidence::AnsweredLate>(event.detail))
+      has_served_unseen_ = true;
     note_start_up(event);
   }
 
@@ -34,9 +47,10 @@ class AnswersCome final : public Check {
       reconfigured_at_ = std::min(reconfigured_at_, event.at);
   }
 
+  void on_operation(const evidence::Operation& event) override { resizes_.on_operation(event); }
+
  private:
-  using Service = replay::Service;
-  static constexpr std::array kNouns{"write", "read", "operation"};
+  using Outages = std::vector<replay::Outage>;
 
   static double in_seconds(raft::Duration time) {
     return std::chrono::duration<double>(time).count();
@@ -57,24 +71,21 @@ class AnswersCome final : public Check {
       report(std::move(violation));
     const raft::Time until = suspend_where_unsound();
     raft::Duration degraded{};
-    std::size_t excused = 0;
     for (Obligation owed : obligations_in(run())) {
       owed.to = std::min(owed.to, until);
       if (owed.to <= owed.from) continue;
-      if (!owed.is_of_all) {
-        degraded = std::max(degraded, owed.to - owed.from);
-        excused += run().service().failures_of_resized_queues(owed);
-      }
+      if (!owed.is_of_all) degraded = std::max(degraded, owed.to - owed.from);
       judge_elections(owed);
       judge_service(owed);
     }
-    if (!run().service().last_success(Service::kAny) || until == run().incidents().start())
-      return {.applies = false};
+    const bool was_served = run().service().last_success(replay::kOperations) || has_served_unseen_;
+    if (!was_served || until == run().incidents().start()) return {.applies = false};
+    if (longest_ > run().incidents().service_grace() && longest_ <= patience())
+      ledger().allow(kUnavailable, "a longer outage, since the first start was slow too");
     return having_seen(
         fmt::format("while service was owed, clients waited at most {:.1f} s of the {:.1f} s "
                     "allowed; a majority owed it for up to {:.1f} s",
-                    in_seconds(longest_), in_seconds(patience()), in_seconds(degraded)) +
-        (excused == 0 ? "" : ", in which failed requests to resized queues were not judged"));
+                    in_seconds(longest_), in_seconds(patience()), in_seconds(degraded)));
   }
 
   // A server that was slow to serve after its first start may be as slow after each other one.
@@ -100,58 +111,117 @@ class AnswersCome final : public Check {
 
   // Only the broadest violation is reported.
   void judge_service(const Obligation& owed) {
-    constexpr std::array kAll{Service::kAny, Service::kWrites, Service::kReads};
-    for (const Service::Requests requests : kAll)
-      if (judge_outages(owed, requests)) return;
-    for (const Service::Requests requests : kAll)
-      if (judge_share(owed, requests)) return;
-  }
-
-  std::vector<Service::Outage> outages_in(const Obligation& owed,
-                                          Service::Requests requests) const {
-    return run().service().outages(requests, {owed, patience() / 4, owed.nodes});
-  }
-
-  // Returns whether it has found a violation.
-  bool judge_outages(const Obligation& owed, Service::Requests requests) {
-    const auto outages = outages_in(owed, requests);
-    if (owed.to - owed.from > patience() &&
-        (!outages.empty() || run().service().last_success(requests, owed.to) > owed.from)) {
+    std::vector<std::pair<replay::RequestClass, Outages>> all;
+    for (const replay::RequestClass& of : run().service().classes()) {
+      all.emplace_back(of, outages_by_clients(owed, of));
+      all.emplace_back(of, run().service().outages_by_probes(of, owed));
+      const bool was_asked = !all.back().second.empty() || !all[all.size() - 2].second.empty() ||
+                             run().service().last_success(of, owed.to) > owed.from;
+      if (!was_asked || owed.to - owed.from <= patience()) continue;
       ledger().count(kUnavailable);
       ledger().count(kMostlyFails);
     }
+    for (const auto& [of, outages] : all)
+      if (judge_lengths(owed, of, outages)) return;
+    for (const auto& [of, outages] : all)
+      if (judge_share(owed, of, outages)) return;
+  }
+
+  // Why the nodes that owe service may lack a quorum of the queue; empty if they have one.
+  std::string_view excuse_for_queue(const Obligation& owed, const std::string& queue,
+                                    replay::Interval time) const {
+    constexpr unsigned kMinReplicas = 3;
+    const bool has_all_copies =
+        owed.is_of_all && std::ranges::none_of(run().disks().harms(), [&](const auto& harm) {
+          return harm.is_damage() && harm.at <= time.to;
+        });
+    if (has_all_copies) return {};
+    if (resizes_.concern(queue, time)) return "failed requests to a resized queue";
+    const bool may_be_on_few_nodes = !owed.is_of_all && run().incidents().nodes() > kMinReplicas;
+    return may_be_on_few_nodes ? "failed requests to a queue that may be on absent nodes" : "";
+  }
+
+  Outages outages_by_clients(const Obligation& owed, const replay::RequestClass& of) {
+    const replay::Service& service = run().service();
+    const Asking asking{owed, run().incidents().nodes(), patience() / 4, service.has_probes()};
+    const std::vector<replay::Interval> rests = service.rests(of, patience());
+    const auto outages_among = [&](const std::vector<replay::Service::Sent>& requests) {
+      return replay::outages_of(asked_in_vain(requests, asking), rests);
+    };
+    const auto has_long_one = [this](const Outages& outages) {
+      return std::ranges::any_of(outages,
+                                 [this](const auto& one) { return proven_part(one) > patience(); });
+    };
+    std::vector<replay::Service::Sent> requests = service.requests(of, owed);
+    const Outages unexcused = outages_among(requests);
+
+    std::string_view excuse;
+    std::erase_if(requests, [&](const replay::Service::Sent& request) {
+      if (!request.is_of_queue || request.has_succeeded) return false;
+      const std::string_view own = excuse_for_queue(owed, of.queue, request);
+      if (!own.empty()) excuse = own;
+      return !own.empty();
+    });
+    const std::vector<raft::Time> late_answers = service.late_answers(of, owed);
+    if (excuse.empty() && late_answers.empty()) return unexcused;
+    // The server has served, although its client had given up.
+    for (const raft::Time late : late_answers)
+      requests.push_back({{{late, late}, true}});
+    Outages outages = outages_among(requests);
+    if (has_long_one(unexcused) && !has_long_one(outages))
+      ledger().allow(kUnavailable,
+                     excuse.empty() ? "an outage in which answers came late" : excuse);
+    return outages;
+  }
+
+  static std::string one_of(const replay::RequestClass& of) {
+    return std::string(of.noun) + (of.queue.empty() ? "" : " of " + evidence::in_quotes(of.queue));
+  }
+
+  // Returns whether it has found a violation.
+  bool judge_lengths(const Obligation& owed, const replay::RequestClass& of,
+                     const Outages& outages) {
     bool has_failed = false;
-    for (const Service::Outage& outage : outages) {
-      longest_ = std::max(longest_, outage.length());
-      if (outage.length() <= patience()) continue;
+    for (const replay::Outage& outage : outages) {
+      longest_ = std::max(longest_, proven_part(outage));
+      if (proven_part(outage) <= patience()) continue;
       has_failed = true;
-      found(kUnavailable, owed, outage, outage.where, outage.length() - patience(),
-            fmt::format("For {:.1f} s no {} succeeded", in_seconds(outage.length()),
-                        kNouns.at(requests)));
+      found(kUnavailable, owed, outage, outage.where, proven_part(outage) - patience(),
+            fmt::format("For {:.1f} s no {} succeeded", in_seconds(outage.length()), one_of(of)));
     }
     return has_failed;
   }
 
+  // The cluster was slow, but not down. A server that stalls gives its late answers in bursts, and
+  // each burst has one line.
+  bool was_overloaded(const replay::RequestClass& of, replay::Interval time) const {
+    constexpr std::chrono::seconds kMaxMeanGap{2};
+    return std::ssize(run().service().late_answers(of, time)) * kMaxMeanGap >= time.to - time.from;
+  }
+
   // Short outages add up. One failover can fill at most half of the window.
-  bool judge_share(const Obligation& owed, Service::Requests requests) {
-    const auto outages = outages_in(owed, requests);
+  bool judge_share(const Obligation& owed, const replay::RequestClass& of, const Outages& outages) {
     const raft::Duration window = 2 * patience();
     const raft::Duration limit = window * 7 / 10;
     raft::Duration lost{};
     auto first = outages.begin();
-    for (const Service::Outage& last : outages) {
-      for (lost += last.length(); first->to < last.to - window; ++first)
+    for (auto last = outages.begin(); last != outages.end(); ++last) {
+      for (lost += last->length(); first->to < last->to - window; ++first)
         lost -= first->length();
-      const replay::Interval time{std::max(first->from, last.to - window), last.to};
+      const replay::Interval time{std::max(first->from, last->to - window), last->to};
       const raft::Duration within = lost - (time.from - first->from);
       if (within <= limit) continue;
-      if (run().service().was_overloaded(requests, time)) {
-        suspend(kMostlyFails, time.from, "answers came later than the clients would wait");
+      const raft::Duration longest_pause =
+          std::ranges::max_element(first, last + 1, {}, &replay::Outage::longest_pause)
+              ->longest_pause;
+      if (within - longest_pause <= limit) continue;
+      if (was_overloaded(of, time)) {
+        suspend(kMostlyFails, time.from, kOverloaded);
         continue;
       }
-      found(kMostlyFails, owed, time, last.where, {},
+      found(kMostlyFails, owed, time, last->where, {},
             fmt::format("For {:.1f} s of {:.1f} s no {} succeeded", in_seconds(within),
-                        in_seconds(time.to - time.from), kNouns.at(requests)));
+                        in_seconds(time.to - time.from), one_of(of)));
       return true;
     }
     return false;
@@ -211,7 +281,7 @@ class AnswersCome final : public Check {
   void cite_harm_since_last_write(raft::Time outage, Violation& violation) const {
     constexpr std::size_t kMaxLines = 4;
     const raft::Time served =
-        run().service().last_success(Service::kWrites, outage).value_or(raft::Time{});
+        run().service().last_success(replay::kWrites, outage).value_or(raft::Time{});
     std::set<raft::NodeId> cited;
     for (const replay::DiskHistory::Harm& harm : run().disks().harms()) {
       if (harm.at + replay::Incidents::kLogDelay < served || !harm.is_before(outage) ||
@@ -225,6 +295,8 @@ class AnswersCome final : public Check {
   std::vector<raft::Time> moves_;                   // the steps that may have moved the leadership
   raft::Time reconfigured_at_ = raft::Time::max();  // by a kind that logs its configurations
   from_servers::Resignations resignations_;
+  workloads::queue::Resizes resizes_;
+  bool has_served_unseen_ = false;  // a probe, or a client that had given up
   raft::Duration longest_{};
   raft::Time all_ready_{};
   std::optional<raft::Time> first_step_;

@@ -316,7 +316,10 @@ class OnceInValues final : public ByValues {
         "Exactly once (section 8): a command takes effect at most once, and a failed one never.",
         read, parts);
   }
-  Conclusion conclude(const Ending&) override { return judged_reads(); }
+  Conclusion conclude(const Ending&) override {
+    ledger().count(kExtraEffect, reads_);
+    return judged_reads();
+  }
 };
 
 // Under a weaker model, the check `linearizable` leaves out some reads, and damage to a server's
@@ -357,6 +360,7 @@ class OnlyWrittenValues final : public ByValues {
 
   Conclusion conclude(const Ending&) override {
     Conclusion conclusion = judged_reads();
+    ledger().count(kUnwrittenValue, reads_);
     conclusion.tallies = {{kRepeated, writes()}};
     return conclusion;
   }
@@ -437,6 +441,8 @@ class SameEverywhere final : public ByValues {
     Conclusion conclusion;
     conclusion.tallies = {{kDiffer, reads_}};
     if (end.converged()) {
+      ledger().count(kNoService);
+      ledger().count({&kMemberDown, &kMemberBehind}, answering_.size());
       compare_repeated_reads();
       if (auto difference = from_servers::final_difference_of_members(run(), answering_, ended_at_))
         report(*std::move(difference));

@@ -129,9 +129,11 @@ class DiskFaultsTookEffect final : public Check {
       missed_ = fmt::format("the fault '{}' affected no call, so it tested nothing", fault.id);
     }
     const std::size_t all = lasting_.size() + strikes_.size();
-    return having_seen(
+    Conclusion conclusion = having_seen(
         fmt::format("{} of {} met a disk", effective, evidence::count(all, "disk fault")),
         missed_.empty() ? "" : missed_ + "; `may_not_match: true` allows this");
+    conclusion.judged = all;
+    return conclusion;
   }
 
   std::vector<Lasting> lasting_;

@@ -74,6 +74,7 @@ class Files final : public Check {
                                   : fmt::format("{} is missing", files.string());
       if (unknown.empty()) unknown = why;
     }
+    ledger().count({&kInvalidFiles, &kUnsafeRestart, &kWrongFiles}, nodes_);
     if (nodes_ == 0) return {{}, unknown, true};
     return having_seen(
         fmt::format("{}, {}, {}, {}", evidence::count(nodes_, "node"),

@@ -220,8 +220,7 @@ class ReplicasAgree final : public Check {
       if (findings.unknown.empty())
         findings.unknown = record_.gap_in_comparisons(run().incidents());
       const raft::Time moved_at = record_.last_advance();
-      if (run().service().last_success(replay::Service::kWrites) >
-          moved_at + run().incidents().grace())
+      if (run().service().last_success(replay::kWrites) > moved_at + run().incidents().grace())
         suspend(kReplicasDiffer, moved_at, "writes succeeded, but no replica's position advanced");
       return findings;
     }

@@ -142,6 +142,7 @@ class TestsPass final : public Check {
       release_cases(id);
     report_failures();
     if (commands_.empty()) return {{}, {}, false};
+    ledger().count(kTestExit, passed_);
     std::vector<std::string> missed;
     for (const auto& [message, has_held] : sometimes_) {
       if (!has_held) missed.push_back('\'' + message + '\'');

@@ -91,8 +91,8 @@ std::string clause(const scenario::GapCondition& c, const BoundCondition&) {
 
 ConditionResult judge(const scenario::GapCondition& c, const Facts& facts) {
   const RunContext& run = *facts.bound.run;
-  return judge_period(
-      percentile_of(run.measurements().gaps(run.moment(c.since)->at, run.now()), 100), c);
+  const Measurements::Gaps gaps = run.measurements().gaps({run.moment(c.since)->at, run.now()});
+  return judge_period(percentile_of(gaps.times, 100), c);
 }
 
 std::string clause(const scenario::CountCondition& c, const BoundCondition&) {

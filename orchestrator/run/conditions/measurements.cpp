@@ -14,9 +14,8 @@ namespace run {
 Measurements::Measurements(const scenario::Scenario& scenario)
     : is_needed_(scenario.thresholds.judge_times()),
       has_remote_clients_(scenario::has_remote_clients(scenario)),
-      max_pause_(scenario::promises_of(scenario).service_grace(
-                     scenario.cluster.settings.raft.election_timeout_max) /
-                 4) {
+      grace_(scenario::promises_of(scenario).service_grace(
+          scenario.cluster.settings.raft.election_timeout_max)) {
   for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
     for (const scenario::Condition* condition : scenario::conditions_of(*step)) {
       is_needed_ = is_needed_ || std::holds_alternative<scenario::LatencyCondition>(*condition) ||
@@ -54,17 +53,29 @@ Durations Measurements::latencies(raft::Time from) const {
   return all;
 }
 
-Durations Measurements::gaps(raft::Time from, raft::Time now) const {
-  Durations all;
-  using replay::Service;
-  for (const auto requests : {Service::kAny, Service::kWrites, Service::kReads}) {
-    // An outage of all requests is also one of the writes, and must not count again.
-    const raft::Duration known = all.empty() ? raft::Duration{} : std::ranges::max(all);
-    for (const Service::Outage& outage : service_.outages(requests, {{from, now}, max_pause_}))
-      if (outage.length() > known) all.push_back(outage.length());
+Measurements::Gaps Measurements::gaps(replay::Interval within,
+                                      const scenario::Threshold& threshold) const {
+  Gaps all;
+  raft::Duration longest{};
+  bool was_asked = false;
+  for (const replay::RequestClass& of : service_.classes()) {
+    const bool is_selected = (threshold.of.empty() || threshold.of == of.name) &&
+                             (threshold.queue.empty() || threshold.queue == of.queue);
+    if (!is_selected) continue;
+    was_asked = was_asked || !service_.requests(of, within).empty();
+    // An outage of all operations is also one of the writes, and must not count again.
+    const bool has_counted_all = threshold.of.empty() && threshold.queue.empty();
+    const raft::Duration known = has_counted_all ? longest : raft::Duration{};
+    for (const replay::Outage& outage : service_.outages(of, within, grace_)) {
+      if (outage.length() > known) all.times.push_back(outage.length());
+      if (outage.length() > longest) all.longest_of = of.text();
+      longest = std::max(longest, outage.length());
+    }
   }
-  if (all.empty()) all.push_back(now - from);
-  return all;
+  if (!all.times.empty()) return all;
+  if (was_asked) return {{raft::Duration{}}, {}};
+  if (threshold.of.empty() && threshold.queue.empty()) return {{within.to - within.from}, {}};
+  return {};
 }
 
 Durations Measurements::elections(raft::Time now) const {

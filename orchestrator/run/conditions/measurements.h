@@ -10,6 +10,7 @@
 #include "orchestrator/evidence/run_events.h"
 #include "orchestrator/replay/service.h"
 #include "orchestrator/run/view.h"
+#include "orchestrator/workloads/workload.h"
 
 namespace run {
 
@@ -29,8 +30,13 @@ class Measurements {
 
   // Of the operations that succeeded at or after `from`.
   Durations latencies(raft::Time from) const;
-  // The times without service between `from` and `now`. If nobody asked, that is all of it.
-  Durations gaps(raft::Time from, raft::Time now) const;
+  struct Gaps {
+    Durations times;
+    std::string longest_of;  // its class
+  };
+  // The outages of the class and the queue that the threshold names. If it names none and nobody
+  // asked, there is one that takes all the time.
+  Gaps gaps(replay::Interval within, const scenario::Threshold& threshold = {}) const;
   // The periods in which a quorum was connected and no connected node led. The last may last still.
   Durations elections(raft::Time now) const;
 
@@ -42,8 +48,8 @@ class Measurements {
 
   bool is_needed_;
   bool has_remote_clients_;  // a probe does not pass the faults of their links
-  raft::Duration max_pause_;
-  replay::Service service_{/*precise=*/true};
+  raft::Duration grace_;
+  replay::Service service_{workloads::class_of, /*precise=*/true};
   std::map<std::string, raft::Time> invoked_;  // the open operations, by client
   std::vector<Answer> answers_;
   Durations elections_;

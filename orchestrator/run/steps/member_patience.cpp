@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/run/steps/member_patience.h"
 
+#include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/run/conditions/watched.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
@@ -17,6 +18,8 @@ bool MemberPatience::is_exhausted(raft::NodeId node, raft::Duration waited, raft
     context.send(node, std::move(watch));
   }
   const bool is_receiving = context.view().at(node).snapshot_chunk_at >= context.now() - limit / 4;
+  if (is_receiving && waited >= limit && extended_.insert(node).second)
+    context.record(evidence::LimitExtended{node, std::string(checks::kMemberBehind.id)});
   return waited >= (is_receiving ? kLimitsPerTransfer * limit : limit);
 }
 

@@ -18,6 +18,7 @@ class MemberPatience {
 
  private:
   std::set<raft::NodeId> reporting_;
+  std::set<raft::NodeId> extended_;
 };
 
 }  // namespace run

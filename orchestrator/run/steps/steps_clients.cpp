@@ -285,7 +285,12 @@ std::vector<StepResult> judge_thresholds(const RunContext& context) {
   add("election_duration", all.election_duration, measured.elections(context.now()));
   add("latency", all.latency, measured.latencies(began));
   add("throughput", all.throughput, measured.latencies(began));
-  add("availability_gap", all.availability_gap, measured.gaps(began, context.now()));
+  for (const scenario::Threshold& threshold : all.availability_gap) {
+    const Measurements::Gaps gaps = measured.gaps({began, context.now()}, threshold);
+    add("availability_gap", std::array{threshold}, gaps.times);
+    if (!outcomes.back().met && !gaps.longest_of.empty())
+      outcomes.back().observed += "; the longest is an outage of " + gaps.longest_of;
+  }
   return outcomes;
 }
 

@@ -49,6 +49,7 @@ void list_fields(Io& io, checks::ActionCount& a) {
 template <class Io>
 void list_fields(Io& io, Recoveries& r) {
   io("seconds", r.longest.seconds)("from", r.longest.from)("fault", r.longest.fault);
+  io.optional("class", r.longest.of).optional("queue", r.longest.queue);
   io("seed", r.longest_seed)("counts", r.counts)("actions", r.actions);
   io("wire_messages", r.wire.messages)("wire_problem", r.wire.problem);
   io("decoded_bytes", r.wire.decoded)("undecoded_bytes", r.wire.undecoded);

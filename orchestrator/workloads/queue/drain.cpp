@@ -33,11 +33,20 @@ bool have_members_of(const node::RequestFields& change, const Replicas& replicas
   });
 }
 
+std::vector<std::string> digests_of(const Replicas& replicas) {
+  const auto names_members = [](const auto& one) { return !one.second.members.empty(); };
+  const bool are_members_known = std::ranges::any_of(replicas, names_members);
+  std::vector<std::string> digests;
+  for (const auto& one : replicas) {
+    const bool is_replica = are_members_known ? names_members(one) : !one.second.digest.empty();
+    if (is_replica) digests.push_back(one.second.digest);
+  }
+  return digests;
+}
+
 bool have_equal_content(const Replicas& replicas) {
-  std::set<std::string> digests;
-  for (const auto& [node, replica] : replicas)
-    if (!replica.members.empty()) digests.insert(replica.digest);
-  return digests.size() <= 1;
+  const std::vector<std::string> digests = digests_of(replicas);
+  return std::ranges::adjacent_find(digests, std::not_equal_to()) == digests.end();
 }
 
 void Drain::add(std::string name, Positions owed, node::RequestFields last_resize) {
@@ -100,6 +109,9 @@ Drain::Turn Drain::on_inspection(Queue& queue, const evidence::Operation& end) c
   if (end.phase == evidence::Operation::Phase::ok) queue.replicas[queue.node] = reply_of(end);
   queue.node = raft::NodeId{queue.node.value % nodes_ + 1};
   if (queue.node.value > 1) return Turn::goes_on;
+  constexpr int kMaxRoundsForSilentNode = 8;
+  ++queue.rounds;
+  if (queue.replicas.size() < nodes_ && queue.rounds < kMaxRoundsForSilentNode) return Turn::passes;
   const bool is_settled = have_equal_members(queue.replicas) &&
                           have_equal_content(queue.replicas) &&
                           have_members_of(queue.last_resize, queue.replicas);

@@ -21,6 +21,8 @@ using Replicas = std::map<raft::NodeId, node::ReplyFields>;  // of the nodes tha
 bool have_equal_members(const Replicas& replicas);
 // Whether they are as a confirmed `scale`, `remove_peer` or `add_peer` has left them.
 bool have_members_of(const node::RequestFields& change, const Replicas& replicas);
+// Of the nodes that have a replica. A driver that names no members tells that by its digest.
+std::vector<std::string> digests_of(const Replicas& replicas);
 bool have_equal_content(const Replicas& replicas);
 
 class Drain {
@@ -45,6 +47,7 @@ class Drain {
     std::vector<node::QueueDelivery> fetched{};
     raft::NodeId node{};  // for an ack or an inspection
     Replicas replicas{};
+    int rounds = 0;  // of inspections
   };
   enum class Turn : std::uint8_t { goes_on, passes, was_last };
 

@@ -32,9 +32,8 @@ class EndingOfQueue {
   void judge_service() {
     const std::vector<const Call*>& fetches = queue_.final_fetches;
     const auto failing = std::find_if(fetches.rbegin(), fetches.rend(), std::mem_fn(&Call::ok));
-    if (failing == fetches.rbegin() || !is_long(**failing.base(), *fetches.back()) ||
-        may_lack_quorum())
-      return;
+    if (failing == fetches.rbegin() || !is_long(**failing.base(), *fetches.back())) return;
+    if (may_lack_quorum()) return allow(kQueueStuck, "no fetch from " + weakened_name());
     report(kStuck, **failing.base(), *fetches.back(), "no fetch succeeded");
   }
 
@@ -46,6 +45,23 @@ class EndingOfQueue {
     for (const replay::Incidents::Outage& outage : record_.incidents.outages())
       if (is_impaired(outage)) all.erase(outage.node);
     return may_lack_quorum() ? Replicas() : all;
+  }
+
+  // A node that was asked in vain may have the replica that differs.
+  void note_uncompared() {
+    if (queue_.inspections.empty()) return;
+    if (may_lack_quorum()) return allow(kQueueCopiesDiffer, "no comparison of " + weakened_name());
+    const auto& outages = record_.incidents.outages();
+    const bool are_all_healthy =
+        std::ranges::none_of(outages, [this](const auto& one) { return is_impaired(one); });
+    for (raft::NodeId node{1}; node.value <= record_.incidents.nodes(); ++node) {
+      if (std::ranges::count(queue_.inspections, node, &Call::node) > 0) continue;
+      const std::string silence = fmt::format("{} never answered `inspect_queue` for {}",
+                                              node::node_name(node), quoted_name());
+      // A driver may need the other nodes for its answer.
+      if (are_all_healthy) analysis_.findings.unknown = silence + ", so not all were compared";
+      allow(kQueueCopiesDiffer, "that " + silence);
+    }
   }
 
   void judge(const Replicas& replicas) {
@@ -69,9 +85,8 @@ class EndingOfQueue {
     for (const auto& [node, replica] : replicas) {
       const std::string text =
           has_equal_members ? replica.digest : fmt::format("{}", fmt::join(replica.members, " "));
-      answers.push_back(
-          node::node_name(node) + " reports " +
-          (replica.members.empty() ? "no replica" : fmt::format("{:?}", text.substr(0, 200))));
+      answers.push_back(node::node_name(node) + " reports " +
+                        (text.empty() ? "no replica" : fmt::format("{:?}", text.substr(0, 200))));
     }
     report(
         has_equal_members ? kCopies : kMembers, first, last,
@@ -83,6 +98,12 @@ class EndingOfQueue {
 
  private:
   std::string quoted_name() const { return evidence::in_quotes(queue_.name); }
+  std::string weakened_name() const {
+    return quoted_name() + ", which was resized, and may lack a quorum";
+  }
+  void allow(const Rule& rule, std::string what) {
+    analysis_.findings.allowed.emplace_back(&rule, std::move(what));
+  }
   bool is_long(const Call& first, const Call& last) const {
     return last.ended.at - first.began.at >= record_.incidents.grace();
   }
@@ -133,11 +154,12 @@ void judge_endings(const std::map<std::string, QueueHistory>& queues, const Reco
     ending.judge_service();
     asked += queue.final_fetches.empty() ? 0U : 1U;
     const Replicas replicas = ending.replicas();
+    ending.note_uncompared();
     ending.judge(replicas);
     const auto has_members = [](const auto& one) { return !one.second.members.empty(); };
-    const auto has_digest = [](const auto& one) { return !one.second.digest.empty(); };
+    const auto has_content = [](const std::string& digest) { return !digest.empty(); };
     listed += std::ranges::count_if(replicas, has_members) > 1 ? 1U : 0U;
-    compared += std::ranges::count_if(replicas, has_digest) > 1 ? 1U : 0U;
+    compared += std::ranges::count_if(digests_of(replicas), has_content) > 1 ? 1U : 0U;
   }
   Findings& findings = analysis.findings;
   findings.tallies.insert(findings.tallies.end(),

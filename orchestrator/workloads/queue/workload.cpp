@@ -19,6 +19,16 @@ using node::OpKind, node::QueueChange;
 constexpr double kAbandonedPercent = 10;  // of the deliveries
 constexpr unsigned kMaxReplicas = 5;
 
+// A broker may well create and inspect a queue that takes and delivers no message.
+constexpr auto kQueueClasses = std::to_array<OperationClass>({
+    {OpKind::publish, "publishes", "publish"},
+    {OpKind::fetch, "fetches", "fetch", true},
+    {OpKind::create_queue},
+    {OpKind::ack},
+    {OpKind::administer},
+    {OpKind::inspect_queue},
+});
+
 class QueueGenerator final : public OperationGenerator {
  public:
   QueueGenerator(const WorkloadSpec& spec, unsigned nodes)
@@ -210,6 +220,7 @@ const Descriptor kQueue{
     .generator = make<queue::QueueGenerator>,
     .check = decide_queue,
     .cites_final_reads = true,
+    .classes = queue::kQueueClasses,
     .verification = {"a queue delivers each message until it is acknowledged",
                      "A message without an `ack` must return after `ttl_ms`, and `create_queue` "
                      "must succeed if the queue exists."}};

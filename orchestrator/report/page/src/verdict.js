@@ -41,6 +41,18 @@ function suspensionNotes(ledger) {
   });
 }
 
+function allowanceNotes(ledger) {
+  return ledger.filter(({allowed}) => allowed).map(({rule, allowed}) =>
+    `${rule} allowed ${allowed.slice(0, 3).map(({what, count}) => count > 1 ? `${what} (${grouped(count)} times)` : what).join("; ")}` +
+    (allowed.length > 3 ? `; and ${allowed.length - 3} more` : ""));
+}
+
+function outagesByClass(outages) {
+  const classes = outages.filter((outage) => outage.class !== "operations").sort((a, b) => b.seconds - a.seconds);
+  return classes.length > 1 && classes[0].seconds >= 0.1 &&
+    `By class: ${classes.map((outage) => `${outage.class}${outage.queue ? ` of ${outage.queue}` : ""} ${outage.seconds.toFixed(1)} s`).join(", ")}`;
+}
+
 export function verdictOf(panel) {
   const {result, data, violations, marks, duration: length} = panel.run;
   const {numbers, checks = []} = result;
@@ -51,7 +63,9 @@ export function verdictOf(panel) {
     ...checks.filter(({verdict}) => verdict === "unknown" && !violations.length).map(({name, message}) => `${name}: ${message}`),
     result.longest_outage?.seconds >= 0.1 && `Longest outage: ${result.longest_outage.seconds.toFixed(1)} s from ${result.longest_outage.from.toFixed(1)} s` +
       (result.longest_outage.fault && `, after ${result.longest_outage.fault}`),
+    outagesByClass(result.outages ?? []),
     ...suspensionNotes(result.ledger ?? []),
+    ...allowanceNotes(result.ledger ?? []),
     ...data.server_errors ?? [],
     ...(result.growth ?? []).map(({text}) => text.replace(/^./, (letter) => letter.toUpperCase())),
     ...checks.flatMap(({documented = []}) => documented).map(({count, of, what, detail}) =>

@@ -1,43 +1,92 @@
 // SPDX-License-Identifier: Apache-2.0
-// The intervals without service.
+// Outages, and what they prove about the nodes that owe service.
 #include "orchestrator/replay/service.h"
 
 #include <gtest/gtest.h>
 
-#include "node/protocol/requests.h"
+#include "orchestrator/checks/liveness/asked_in_vain.h"
+#include "orchestrator/checks/liveness/voters.h"
+#include "orchestrator/workloads/queue/resizes.h"
+#include "orchestrator/workloads/workload.h"
+#include "raft/random.h"
 
 namespace service_intervals {
 namespace {
 
 using namespace std::chrono_literals;
-using node::ClientError, node::OpKind, replay::Service;
+using node::ClientError, node::OpKind, replay::kReads, replay::kWrites;
 using Phase = evidence::Operation::Phase;
 using Seconds = std::vector<std::pair<std::int64_t, std::int64_t>>;
 
+raft::Time at(int second) {
+  return raft::Time{} + std::chrono::seconds(second);
+}
+
+Seconds in_seconds(const std::vector<replay::Outage>& outages) {
+  Seconds found;
+  for (const replay::Outage& one : outages)
+    found.emplace_back(one.from / 1s, one.to / 1s);
+  return found;
+}
+
+replay::TimedRequest failure(int from, int to) {
+  return {{at(from), at(to)}};
+}
+replay::TimedRequest success(int from, int to) {
+  return {{at(from), at(to)}, true};
+}
+
+TEST(Outages, follow_the_example_of_the_header) {
+  const std::vector<replay::Interval> rests{{at(28), at(40)}};
+  const auto outages =
+      replay::outages_of({success(0, 1), failure(3, 4), failure(6, 11), success(12, 16),
+                          success(18, 19), failure(26, 28), failure(40, 42), success(45, 46)},
+                         rests);
+  EXPECT_EQ(in_seconds(outages),
+            (Seconds{{0, 1}, {3, 16}, {18, 19}, {26, 28}, {40, 42}, {45, 46}}));
+  EXPECT_EQ(outages.at(1).longest_pause, 2s);
+}
+
+TEST(Outages, of_a_stuck_request_end_at_each_success_of_another) {
+  EXPECT_EQ(in_seconds(replay::outages_of({failure(0, 9), success(3, 3), success(5, 5)}, {})),
+            (Seconds{{0, 3}, {3, 5}, {5, 9}}));
+}
+
+TEST(Outages, cover_each_wait_and_no_success) {
+  raft::Random random(1);
+  for (int draw = 0; draw < 500; ++draw) {
+    std::vector<replay::TimedRequest> requests;
+    for (int i = 0; i < 8; ++i) {
+      const int from = static_cast<int>(random.below(40));
+      requests.push_back(
+          {{at(from), at(from + static_cast<int>(random.below(8)))}, random.below(2) == 0});
+    }
+    const auto outages = replay::outages_of(requests, {});
+    const auto is_out_at = [&outages](raft::Time time) {
+      return std::ranges::any_of(
+          outages, [time](const auto& one) { return one.from < time && time < one.to; });
+    };
+    for (const replay::TimedRequest& request : requests) {
+      ASSERT_FALSE(request.has_succeeded && is_out_at(request.to)) << draw;
+      for (raft::Time time = request.from + 500ms; time < request.to; time += 1s)
+        ASSERT_TRUE(is_out_at(time)) << draw;
+    }
+  }
+}
+
 class ServiceIntervals : public testing::Test {
  protected:
-  ServiceIntervals() {
-    evidence::RunStarted started;
-    started.nodes = 3;
-    fault(0, started);
-  }
-
-  static raft::Time at(int second) { return raft::Time{} + std::chrono::seconds(second); }
-
-  template <class Detail>
-  void fault(int second, const Detail& detail) {
-    evidence::FaultEvent event;
-    event.at = at(second);
-    event.detail = detail;
-    service_.on_fault(event);
+  void probe(int second, bool served) {
+    service_.on_fault({{}, at(second + 1), {}, evidence::ServiceProbed{false, at(second), served}});
   }
   // A request to n1.
-  void ask(int from, int to, OpKind kind, std::optional<ClientError> error = {}) {
+  void ask(int from, int to, OpKind kind, std::optional<ClientError> error = {},
+           const std::string& key = "q1") {
     evidence::Operation event;
     event.client = "c1";
     event.op = kind;
     event.node = {1};
-    event.key = "q1";
+    event.key = key;
     if (kind == OpKind::txn)
       event.value = node::text_of(kind, node::RequestFields{.txn = {{true, "k", "v"}}});
     event.at = at(from);
@@ -47,37 +96,22 @@ class ServiceIntervals : public testing::Test {
     event.error = error;
     service_.on_operation(event);
   }
-  void administer(const std::string& queue, node::QueueChange change,
-                  std::optional<Phase> outcome = Phase::ok) {
-    evidence::Operation event;
-    event.op = OpKind::administer;
-    event.key = queue;
-    event.value = node::text_of(event.op, node::RequestFields{.count = 2, .change = change});
-    service_.on_operation(event);
-    if (!outcome) return;
-    event.phase = *outcome;
-    event.value.clear();
-    service_.on_operation(event);
-  }
   void refuse_each_second(int from, int to, OpKind kind = OpKind::put,
                           ClientError error = ClientError::not_leader) {
     for (int second = from; second <= to; ++second)
       ask(second, second, kind, error);
   }
-  Seconds outages(Service::Requests requests,
-                  std::vector<raft::NodeId> blamed = {{1}, {2}, {3}}) const {
-    Seconds found;
-    for (const Service::Outage& one :
-         service_.outages(requests, {{at(0), at(100)}, 2s, std::move(blamed)}))
-      if (one.length() > 0s) found.emplace_back((one.from - at(0)) / 1s, (one.to - at(0)) / 1s);
-    return found;
+  Seconds outages(const replay::RequestClass& of) const {
+    return in_seconds(service_.outages(of, {at(0), at(100)}, 8s));
   }
-  std::size_t excused(int from, int to) const {
-    return service_.failures_of_resized_queues({at(from), at(to)});
+  Seconds writes_in_vain(std::vector<raft::NodeId> nodes) const {
+    const checks::Obligation owed{{at(0), at(100)}, nodes, nodes.size() == 3};
+    return in_seconds(replay::outages_of(
+        checks::asked_in_vain(service_.requests(kWrites, owed), {owed, 3, 2s, true}), {}));
   }
 
  private:
-  Service service_;
+  replay::Service service_{workloads::class_of};
 };
 
 TEST_F(ServiceIntervals, end_at_a_success_and_where_nobody_asks) {
@@ -85,66 +119,97 @@ TEST_F(ServiceIntervals, end_at_a_success_and_where_nobody_asks) {
   ask(6, 6, OpKind::put);
   refuse_each_second(7, 9);
   refuse_each_second(30, 32);
-  EXPECT_EQ(outages(Service::kWrites), (Seconds{{1, 5}, {7, 9}, {30, 32}}));
+  EXPECT_EQ(outages(kWrites), (Seconds{{1, 5}, {7, 9}, {30, 32}}));
 }
 
 TEST_F(ServiceIntervals, of_writes_go_on_beside_a_read) {
   refuse_each_second(1, 5);
   ask(6, 6, OpKind::get);
   refuse_each_second(7, 9);
-  EXPECT_EQ(outages(Service::kWrites), (Seconds{{1, 9}}));
-  EXPECT_EQ(outages(Service::kReads), Seconds{});
+  EXPECT_EQ(outages(kWrites), (Seconds{{1, 9}}));
+  EXPECT_EQ(outages(kReads), Seconds{});
 }
 
 TEST_F(ServiceIntervals, count_aborted_transactions_but_no_refused_cas) {
+  refuse_each_second(0, 0);
   refuse_each_second(1, 9, OpKind::cas, ClientError::mismatch);
   refuse_each_second(10, 19, OpKind::txn, ClientError::mismatch);
-  EXPECT_EQ(outages(Service::kWrites), (Seconds{{10, 19}}));
+  EXPECT_EQ(outages(kWrites), (Seconds{{10, 19}}));
 }
 
-TEST_F(ServiceIntervals, of_a_resized_queue_blame_only_the_whole_cluster) {
-  administer("q1", node::QueueChange::purge);
-  administer("q2", node::QueueChange::scale);
-  refuse_each_second(1, 5, OpKind::publish);
-  administer("q1", node::QueueChange::scale);
-  refuse_each_second(11, 15, OpKind::publish);
-  EXPECT_EQ(outages(Service::kWrites), (Seconds{{1, 5}, {11, 15}}));
-  EXPECT_EQ(outages(Service::kWrites, {{1}, {2}}), (Seconds{{1, 5}}));
-
-  // The majority still owes its answers to the probes.
-  for (int second = 31; second <= 35; ++second)
-    fault(second + 1, evidence::ServiceProbed{false, at(second), false});
-  EXPECT_EQ(outages(Service::kWrites, {{1}, {2}}), (Seconds{{1, 5}, {31, 35}}));
+TEST_F(ServiceIntervals, of_one_queue_go_on_beside_all_else) {
+  for (int second = 1; second <= 9; ++second) {
+    ask(second, second, OpKind::publish, ClientError::not_leader);
+    ask(second, second, OpKind::publish, {}, "q2");
+    ask(second, second, OpKind::create_queue);
+    ask(second, second, OpKind::fetch);
+  }
+  EXPECT_EQ(outages({"publishes", "publish", false, "q1"}), (Seconds{{1, 9}}));
+  EXPECT_EQ(outages({"publishes", "publish", false, "q2"}), Seconds{});
+  EXPECT_EQ(outages({"fetches", "fetch", true, "q1"}), Seconds{});
 }
 
-TEST_F(ServiceIntervals, blame_a_majority_for_a_queue_that_has_its_first_size_for_certain) {
+TEST_F(ServiceIntervals, are_proven_by_probes_but_never_ended) {
+  refuse_each_second(1, 9);
+  probe(4, true);
+  for (int second = 20; second < 25; ++second)
+    probe(second, false);
+  probe(25, true);
+  probe(30, false);
+  EXPECT_EQ(outages(kWrites), (Seconds{{1, 9}, {20, 25}, {30, 31}}));
+}
+
+TEST_F(ServiceIntervals, blame_nodes_only_for_what_was_sent_to_them) {
+  refuse_each_second(1, 9);
+  ask(10, 30, OpKind::put, ClientError::not_leader);
+  EXPECT_EQ(outages(kWrites), (Seconds{{1, 30}}));
+  EXPECT_EQ(writes_in_vain({{1}, {2}}), (Seconds{{1, 10}}));
+  EXPECT_EQ(writes_in_vain({{2}, {3}}), Seconds{});
+}
+
+TEST(Resizes, concern_a_queue_unless_it_has_its_first_size_for_certain) {
+  using node::QueueChange;
+  workloads::queue::Resizes resizes;
   int second = 0;
-  const auto is_blamed_after = [&](node::QueueChange change, std::optional<Phase> outcome) {
-    second += 10;
-    const std::size_t before = outages(Service::kWrites, {{1}, {2}}).size();
-    administer("q1", change, outcome);
-    refuse_each_second(second, second + 1, OpKind::publish);
-    const bool is_blamed = outages(Service::kWrites, {{1}, {2}}).size() > before;
-    EXPECT_EQ(excused(second, second + 5), is_blamed ? 0U : 2U);
-    return is_blamed;
+  const auto is_resized_after = [&](QueueChange change, std::optional<Phase> outcome) {
+    evidence::Operation event;
+    event.at = at(second += 10);
+    event.op = OpKind::administer;
+    event.key = "q1";
+    event.value = node::text_of(event.op, node::RequestFields{.count = 2, .change = change});
+    resizes.on_operation(event);
+    event.phase = outcome.value_or(Phase::invoke);
+    if (outcome) resizes.on_operation(event);
+    EXPECT_FALSE(resizes.concern("q2", {at(0), at(1000)}));
+    return resizes.concern("q1", {at(second + 1), at(second + 2)});
   };
-  EXPECT_TRUE(is_blamed_after(node::QueueChange::scale, Phase::fail));
-  EXPECT_FALSE(is_blamed_after(node::QueueChange::remove_peer, Phase::ok));
-  EXPECT_FALSE(is_blamed_after(node::QueueChange::scale, Phase::fail));
-  EXPECT_FALSE(is_blamed_after(node::QueueChange::remove, Phase::fail));
-  EXPECT_TRUE(is_blamed_after(node::QueueChange::remove, Phase::ok));
-  EXPECT_FALSE(is_blamed_after(node::QueueChange::scale, std::nullopt));
+  EXPECT_FALSE(is_resized_after(QueueChange::purge, Phase::ok));
+  EXPECT_FALSE(is_resized_after(QueueChange::scale, Phase::fail));
+  EXPECT_TRUE(is_resized_after(QueueChange::remove_peer, Phase::ok));
+  EXPECT_TRUE(is_resized_after(QueueChange::scale, Phase::fail));
+  EXPECT_TRUE(is_resized_after(QueueChange::remove, Phase::fail));
+  EXPECT_FALSE(is_resized_after(QueueChange::remove, Phase::ok));
+  EXPECT_TRUE(is_resized_after(QueueChange::scale, std::nullopt));
   // A request without an answer may still resize the next queue of that name.
-  EXPECT_FALSE(is_blamed_after(node::QueueChange::scale, Phase::info));
-  EXPECT_FALSE(is_blamed_after(node::QueueChange::remove, Phase::ok));
+  EXPECT_TRUE(is_resized_after(QueueChange::scale, Phase::info));
+  EXPECT_TRUE(is_resized_after(QueueChange::remove, Phase::ok));
 }
 
-TEST_F(ServiceIntervals, blame_a_majority_only_when_it_was_asked) {
-  ask(1, 20, OpKind::put, ClientError::not_leader);
-  EXPECT_EQ(outages(Service::kWrites, {{2}, {3}}), Seconds{});
-  for (int second = 2; second < 15; ++second)
-    fault(second + 1, evidence::ServiceProbed{false, at(second), false});
-  EXPECT_EQ(outages(Service::kWrites, {{2}, {3}}), (Seconds{{2, 14}}));
+TEST(Voters, are_those_of_the_committed_configuration) {
+  const evidence::NamedMembers before{{{1}, {2}}, {{3}}};
+  const evidence::NamedMembers after{{{1}, {2}, {3}}, {}};
+  checks::Voters voters({{1}, {2}, {3}}, true);
+  for (const raft::NodeId node : after.voters)
+    voters.on_named(node, before);
+  voters.on_named({2}, after);
+  EXPECT_FALSE(voters.is_majority({{2}, {3}}, {}));
+  voters.on_named({1}, after);
+  EXPECT_TRUE(voters.is_majority({{2}, {3}}, {}));
+  EXPECT_FALSE(voters.is_majority({{2}, {3}}, {{3}}));
+  EXPECT_FALSE(voters.is_majority({{3}}, {}));
+  // A node cannot vote for one that it has never heard of.
+  voters.on_named({3}, {{{1}}, {{3}}});
+  EXPECT_FALSE(voters.is_majority({{2}, {3}}, {}));
 }
 
 }  // namespace

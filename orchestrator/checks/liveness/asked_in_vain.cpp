@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/liveness/asked_in_vain.h"
+
+#include <algorithm>
+
+namespace checks {
+namespace {
+
+using Sent = replay::Service::Sent;
+
+bool has_met_them(const Sent& request, const Asking& asking) {
+  if (asking.owed.is_of_all) return true;
+  if (request.attempts == 0) return false;
+  const bool has_tried_all = request.node == raft::NodeId{} || request.attempts > asking.nodes;
+  return has_tried_all ||
+         (request.attempts == 1 && std::ranges::count(asking.owed.nodes, request.node) > 0);
+}
+
+// The times in which the request was sent, again and again.
+std::vector<replay::Interval> times_of_asking(const Sent& request, const Asking& asking) {
+  const raft::Duration length = request.to - request.from;
+  // A few attempts are the normal way to the leader.
+  const bool has_found_its_way =
+      request.has_succeeded && request.attempts <= 2 * asking.nodes && length <= asking.short_wait;
+  if (has_found_its_way || !has_met_them(request, asking)) return {};
+  if (request.attempts == 0) return {request};
+  const raft::Duration attempt = length / static_cast<std::int64_t>(request.attempts);
+  const raft::Time last_sent = request.to - attempt;
+  // In a run without probes, the wait for a request that was sent in time is the only evidence.
+  // A fetch never causes a probe, so their absence says nothing about a queue.
+  const bool is_only_evidence = !asking.has_probes && !request.is_of_queue &&
+                                asking.owed.is_of_all && last_sent >= asking.owed.from &&
+                                attempt > asking.short_wait / 2;
+  if (is_only_evidence) return {request};
+  if (attempt <= asking.short_wait) return {{request.from, last_sent}};
+  return {{request.from, request.from}, {last_sent, last_sent}};
+}
+
+}  // namespace
+
+std::vector<replay::TimedRequest> asked_in_vain(const std::vector<Sent>& requests,
+                                                const Asking& asking) {
+  std::vector<replay::TimedRequest> selected;
+  std::vector<raft::Time> successes;
+  for (const Sent& request : requests) {
+    if (!request.has_succeeded) continue;
+    selected.push_back({{request.to, request.to}, true, request.served_for, request.where});
+    successes.push_back(request.to);
+  }
+  std::ranges::sort(successes);
+  for (const Sent& request : requests) {
+    for (replay::Interval time : times_of_asking(request, asking)) {
+      time = {std::max(time.from, asking.owed.from), std::min(time.to, asking.owed.to)};
+      // One request that is stuck while others succeed is no outage of the cluster.
+      const auto success = std::ranges::upper_bound(successes, time.from);
+      const bool is_overtaken = success != successes.end() && *success <= time.to;
+      if (is_overtaken) time.to = *success - raft::Duration(1);
+      if (time.from <= time.to) selected.push_back({time, false, {}, request.where});
+    }
+  }
+  return selected;
+}
+
+}  // namespace checks
