@@ -167,7 +167,8 @@ std::string encode_one(const TestReport& report) {
   writer.field("id", report.id).field("what", name_of(report.what));
   writer.field("name", report.test.name).field("outcome", name_of(report.test.outcome));
   writer.field("output", report.test.output).field("reached_no_node", report.reached_no_node);
-  writer.field("idle_us", report.idle_us);
+  writer.field("idle_us", report.idle_us).field("retry", report.test.is_retry);
+  writer.field("took_us", report.test.took_us).field("ended_us", report.test.ended_us);
   return writer.field("assertion", report.assertion).field("text", report.text).finish();
 }
 
@@ -489,7 +490,8 @@ FromNode read_from_node(Reader& in) {
         in.text("assertion"),
         in.text("text"),
         in.flag("reached_no_node"),
-        {in.text("name"), in.one_of("outcome", TestCase::Outcome::failed), in.text("output")},
+        {in.text("name"), in.one_of("outcome", TestCase::Outcome::failed), in.text("output"),
+         in.number("took_us"), in.number("ended_us"), in.flag("retry")},
         in.number("idle_us")};
   }
   if (type == "wire_seen") {

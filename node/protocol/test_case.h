@@ -15,7 +15,10 @@ struct TestCase {
 
   std::string name{};
   Outcome outcome = Outcome::passed;
-  std::string output{};  // shortened; it begins with the failure's message, if there is one
+  std::string output{};        // shortened; it begins with the failure's message, if there is one
+  std::uint64_t took_us = 0;   // 0: unknown
+  std::uint64_t ended_us = 0;  // on the run's monotonic clock; 0: its runner told of it only later
+  bool is_retry = false;       // its runner has repeated it after a failure
 };
 
 constexpr std::array<std::string_view, 3> words_of(TestCase::Outcome) {

@@ -7,8 +7,8 @@
 namespace node {
 
 std::string test_runner_of(const std::vector<std::string>& command) {
-  constexpr std::array kRunners{"pytest", "unittest", "go",    "cargo",
-                                "npm",    "make",     "prove", "bats"};
+  constexpr std::array kRunners{"pytest", "unittest", "go",    "cargo", "npm", "make",
+                                "prove",  "bats",     "ctest", "jest",  "mvn"};
   std::string name = command.at(0).substr(command[0].rfind('/') + 1);
   name.erase(name.find_last_not_of("0123456789.-") + 1);
   const auto is_plain_flag = [](const std::string& word) {
@@ -16,6 +16,7 @@ std::string test_runner_of(const std::vector<std::string>& command) {
   };
   const auto next = std::find_if_not(command.begin() + 1, command.end(), is_plain_flag);
   if (name == "python" && command.end() - next > 1 && *next == "-m") name = next[1];
+  if (name == "npx" && next != command.end() && *next == "jest") name = *next;
   if (name == "go" && (command.size() < 2 || command[1] != "test")) return {};
   return std::ranges::count(kRunners, name) > 0 ? name : "";
 }

@@ -32,7 +32,7 @@ void RunFacts::on_fault(const evidence::FaultEvent& event) {
     if (test->report.what != node::TestNews::case_ended) return;
     const node::TestCase& one = test->report.test;
     node::TestCase& known = tests_.try_emplace(one.name, one).first->second;
-    if (one.outcome >= known.outcome) known = one;
+    if (one.outcome >= known.outcome || one.is_retry) known = one;
   }
 }
 

@@ -447,6 +447,9 @@ void write(JsonLine& line, const TestEvent& e) {
     line.field("name", test.name)
         .field("outcome", name_of(test.outcome))
         .field("output", test.output);
+  if (e.report.test.took_us > 0) line.field("took_us", e.report.test.took_us);
+  if (e.report.test.ended_us > 0) line.field("ended_us", e.report.test.ended_us);
+  if (e.report.test.is_retry) line.field("retry", true);
   if (e.report.idle_us > 0) line.field("idle_us", e.report.idle_us);
   if (e.report.reached_no_node) line.field("reached_no_node", true);
   if (!e.report.assertion.empty()) line.field("assertion", e.report.assertion);
@@ -459,6 +462,9 @@ void read(Fields& f, TestEvent& e) {
   if (e.report.what == node::TestNews::case_ended) {
     e.report.test = {.name = f.text("name"), .output = f.text("output")};
     squall::read_value(f, "outcome", e.report.test.outcome);
+    if (f.has("took_us")) e.report.test.took_us = f.number("took_us");
+    if (f.has("ended_us")) e.report.test.ended_us = f.number("ended_us");
+    e.report.test.is_retry = f.has("retry") && f.flag("retry");
   }
   if (f.has("idle_us")) e.report.idle_us = f.number("idle_us");
   e.report.reached_no_node = f.has("reached_no_node") && f.flag("reached_no_node");

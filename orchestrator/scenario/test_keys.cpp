@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 #include <set>
+#include <sstream>
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -137,6 +138,11 @@ squall::Result<void> check_program_of_test(const std::string& program, bool stat
   if (first.starts_with("#!") && first.ends_with('\r'))
     return squall::Error{
         fmt::format("the test {0} has Windows line ends (CRLF): dos2unix {0}", program)};
+  std::string interpreter;
+  if (first.starts_with("#!")) std::istringstream(first.substr(2)) >> interpreter;
+  if (interpreter.starts_with('/') && !is_program(interpreter))
+    return squall::Error{
+        fmt::format("the interpreter of the test {} does not exist: {}", program, interpreter)};
   return {};
 }
 

@@ -22,7 +22,7 @@ bool needs_project(const std::vector<std::string>& command, const std::filesyste
   if (runner == "go")
     return !has(
         [](const std::string& word) { return word.ends_with(".go") || word.starts_with("-C"); });
-  if (runner == "npm" || runner == "cargo" || runner == "make") {
+  if (runner == "npm" || runner == "cargo" || runner == "make" || runner == "mvn") {
     return !has([](const std::string& word) {
       return std::ranges::any_of(
           std::array{"-C", "-f", "--file", "--directory", "--prefix", "--manifest-path"},
@@ -38,6 +38,7 @@ bool needs_project(const std::vector<std::string>& command, const std::filesyste
     constexpr std::array kFlagsWithPaths{"-c",          "--ignore",  "--deselect", "--junitxml",
                                          "--junit-xml", "--rootdir", "--cov"};
     if (std::ranges::count(kFlagsWithPaths, *std::prev(&word)) > 0) return false;
+    if (runner == "jest" && word.find("=/") != word.npos) return true;
     return word.starts_with('/') || word.starts_with('~') || word.find("{here}") != word.npos ||
            word == "--pyargs" || exists(word);
   };

@@ -5,7 +5,7 @@ import shutil
 import subprocess
 import xml.etree.ElementTree as ElementTree
 
-from kit import FAIL, HERE, PASS, SQUALL, needs_namespaces
+from kit import FAIL, HERE, PASS, SQUALL, UNKNOWN, needs_namespaces
 from server_kit import CounterCase
 
 GRAMMAR = """grammar: one restart
@@ -64,3 +64,36 @@ class Suites(CounterCase):
                         "--test", PYTEST + " checks/test_counter.py::test_adds")
             (test,) = json.loads(self.text_of("result.json"))["tests"]
             self.assertEqual(test["outcome"], "passed")
+
+    def outcomes_of(self, exit_code, command):
+        self.squall(exit_code, "run", "--simulate", self.scenario("kind.yaml", "sleep: 10ms", ""),
+                    "--test-timeout", "5s", "--test", command)
+        tests = json.loads(self.text_of("result.json")).get("tests", [])
+        return {test["name"]: test["outcome"] for test in tests}
+
+    def test_a_failure_stands_if_the_runner_then_hangs(self):
+        self.write("test_hang.py", "import time\ndef test_a(): assert 0\n"
+                                   "def test_b(): time.sleep(99)\n")
+        self.assertEqual(self.outcomes_of(FAIL, PYTEST + " test_hang.py"),
+                         {"test_hang.test_a": "failed"})
+        self.assertEqual(self.outcomes_of(FAIL, "SQUALL_PROJECT=. sh -c 'cp old.xml r.xml; sleep 9'"),
+                         {"old": "failed"})
+        self.outcomes_of(UNKNOWN, "sleep 9")
+
+    def test_a_doubtful_result_is_no_pass(self):
+        for exit_code, script in [(PASS, 'echo "<testsuite/>" >r.xml'),
+                                  (UNKNOWN, 'echo "<testsuite>" >r.xml'),
+                                  (UNKNOWN, ": >junit.xml"), (UNKNOWN, "echo test a ... FAILED")]:
+            with self.subTest(script):
+                self.outcomes_of(exit_code, f"bash -c 'echo >/dev/tcp/n1/7000; {script}'")
+
+    def test_the_copy_has_environments_and_built_programs(self):
+        programs = [".venv/bin/check", "target/debug/check"]
+        for name in [*programs, ".venv/pyvenv.cfg", "target/CACHEDIR.TAG",
+                     "target/.rustc_info.json"]:
+            (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.folder / name).write_text("#!/bin/bash\necho >/dev/tcp/n1/7000\n")
+            (self.folder / name).chmod(0o755)
+        self.outcomes_of(PASS, f"SQUALL_PROJECT=. sh -ec '{'; '.join(programs)}; "
+                               "rm -r .venv/* target/*'")
+        self.assertTrue(all((self.folder / name).exists() for name in programs))

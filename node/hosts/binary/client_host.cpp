@@ -62,19 +62,22 @@ class ClientHost final : public Host {
 
   void on_go() override {}
   void on_requests(std::vector<ClientRequest>& /*requests*/) override {}
-  void on_maintain(const Maintain& order) override { tests_.start(order); }
+  void on_maintain(const Maintain& order) override {
+    if (order.command.empty()) return tests_.give_up(order.id, now_.mono);
+    tests_.start(order);
+  }
 
   void on_wake() override {
     const unsigned readable = poller_.readable();
     if ((readable & kPacketsBit) != 0 || pump_.has_deferred()) pump_.forward(now_);
-    if ((readable & kTestsBit) != 0) tests_.read();
+    if ((readable & kTestsBit) != 0) tests_.read(now_.mono);
   }
 
   void on_step_end() override {
     if (now_.mono >= pulse_at_) {
       pulse_at_ = now_.mono + kPulse;
       pump_.retransmit(now_);
-      tests_.read_assertions();
+      tests_.read_files(now_.mono);
     }
     const bool needs_pulse = pump_.needs_pulse() || !tests_.is_idle();
     kind_wake_at_ = needs_pulse ? std::optional(pulse_at_) : std::nullopt;

@@ -28,6 +28,8 @@ class TestsPass final : public Check {
     if (const auto* test = std::get_if<evidence::TestEvent>(&event.detail)) on_test(event, *test);
     if (const auto* ended = std::get_if<evidence::RunEnded>(&event.detail))
       is_complete_ = ended->reason == evidence::RunEnded::Reason::completed;
+    if (!has_faults_ && std::holds_alternative<evidence::StepFired>(event.detail))
+      calm_until_ = event.at;
     const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
     if (fault != nullptr || std::holds_alternative<evidence::NodeKilled>(event.detail)) {
       has_faults_ = true;
@@ -54,6 +56,7 @@ class TestsPass final : public Check {
     std::string account;
     evidence::Where where;
     raft::Time at;
+    std::optional<raft::Time> ended{};  // of a test within a suite, if its runner told at once
   };
 
   // A `run` step may be harmless, so it counts only in a run that has nothing else.
@@ -77,17 +80,10 @@ class TestsPass final : public Check {
         if (!report.reached_no_node) last_contact_ = event.at - raft::Duration(report.idle_us);
         return;
       case News::failed:
-        if (failed_cases_.contains(report.id)) return;
+        if (!failed_cases_[report.id].empty()) return;
         return found(kTestExit, test.command, event, test);
       case News::case_ended:
-        highest_outcome_ = std::max(highest_outcome_, std::optional(report.test.outcome));
-        if (report.test.outcome != node::TestCase::Outcome::failed) return;
-        std::erase_if(failed_cases_[report.id],
-                      [&](const Failure& one) { return one.detail == report.test.name; });
-        failed_cases_[report.id].push_back({&kTestExit, report.test.name,
-                                            evidence::failure_of(report.test), event.where,
-                                            event.at});
-        return;
+        return on_case(event, test);
       case News::assertion_failed:
         return found(kTestAssertion, report.assertion, event, test);
       case News::sometimes_missed:
@@ -104,6 +100,31 @@ class TestsPass final : public Check {
         unmodelled_ = evidence::sentence_of(test);
         return;
     }
+  }
+
+  void on_case(const evidence::FaultEvent& event, const evidence::TestEvent& news) {
+    const node::TestCase& test = news.report.test;
+    node::TestCase::Outcome& highest = highest_outcomes_[news.command];
+    highest = std::max(highest, test.outcome);
+    const bool has_failed = test.outcome == node::TestCase::Outcome::failed;
+    if (!has_failed && !test.is_retry) return;
+    std::vector<Failure>& failures = failed_cases_[news.report.id];
+    std::erase_if(failures, [&](const Failure& one) { return one.detail == test.name; });
+    if (!has_failed) return;
+    failures.push_back({&kTestExit, test.name, evidence::failure_of(test), event.where, event.at});
+    if (test.ended_us > 0) failures.back().ended = raft::Time(test.ended_us);
+  }
+
+  bool precedes_faults(const Failure& failure) const {
+    return failure.ended && *failure.ended < calm_until_ &&
+           !run().incidents().promises().members_may_change;
+  }
+
+  bool are_all_skipped() const {
+    return std::ranges::all_of(commands_, [this](const std::string& command) {
+      return highest_outcomes_.contains(command) &&
+             highest_outcomes_.at(command) == node::TestCase::Outcome::skipped;
+    });
   }
 
   // A change of the members disturbs clients too, though it is no fault.
@@ -128,9 +149,10 @@ class TestsPass final : public Check {
   }
 
   void report_failures() {
-    const std::string_view when = is_calm() ? "Without any fault" : "Under faults";
     for (const Failure& failure : std::exchange(unreported_, {})) {
-      report({.broken = {is_calm() ? kTestWithoutFaults : *failure.rule, failure.detail},
+      const bool was_calm = is_calm() || precedes_faults(failure);
+      const std::string_view when = was_calm ? "Without any fault" : "Under faults";
+      report({.broken = {was_calm ? kTestWithoutFaults : *failure.rule, failure.detail},
               .account = fmt::format("{}, {}", when, failure.account),
               .lines = {failure.where},
               .seen = failure.at});
@@ -161,8 +183,7 @@ class TestsPass final : public Check {
     if (!running_.empty())
       return fmt::format("the run ended before the test {} did", running_.begin()->second);
     if (!is_complete_) return "the run ended before all tests had their turn";
-    if (highest_outcome_ == node::TestCase::Outcome::skipped && commands_.size() == 1)
-      return "the suite skipped all its tests";
+    if (are_all_skipped()) return "the suite skipped all its tests";
     const Disturbances faults = disturbances();
     if (faults.met == 0 && faults.begun > 0) {
       return "the tests had ended before the first fault began. Let them run longer, or begin a "
@@ -191,7 +212,8 @@ class TestsPass final : public Check {
   std::string unjudged_;                    // the first reason
   std::string unmodelled_;                  // the last such behaviour
   std::optional<raft::Time> last_contact_;  // of a test that passed, with a node
-  std::optional<node::TestCase::Outcome> highest_outcome_;
+  std::map<std::string, node::TestCase::Outcome> highest_outcomes_;  // by command
+  raft::Time calm_until_{};  // when the step of the first fault began
   bool has_faults_ = false;
   std::vector<Failure> unreported_;
   std::map<std::uint64_t, std::vector<Failure>> failed_cases_;  // by the run of their command

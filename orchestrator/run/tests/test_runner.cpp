@@ -59,14 +59,11 @@ void TestRunner::on_disk_report(const node::DiskReport& report) {
 
 void TestRunner::run_due() {
   if (!is_host_ready_ || has_given_up_) return;
-  for (const auto& [id, one] : running_) {
+  for (auto& [id, one] : running_) {
     if (!has_deadlines() || run_.now() < deadline_of(one)) continue;
-    return on_report(
-        {id,
-         node::TestNews::unfinished,
-         {},
-         fmt::format("it still ran after {} without faults; --test-timeout gives it more time",
-                     scenario::duration_text(tests_.timeout))});
+    if (one.is_overdue) return on_report({id, node::TestNews::unfinished});
+    one.is_overdue = true;
+    return run_.send(node::kClientHost, node::Maintain{id, {}, {}});
   }
   if (stage_ == Stage::closing && composer_.is_idle()) {
     enter(Stage::last);
@@ -102,14 +99,22 @@ void TestRunner::enter(Stage stage) {
 }
 
 raft::Time TestRunner::deadline_of(const Running& one) const {
-  return std::max(one.since, stage_began_) + tests_.timeout;
+  constexpr std::chrono::seconds kTimeToReadReports{30};
+  return std::max(one.since, stage_began_) + tests_.timeout +
+         (one.is_overdue ? kTimeToReadReports : raft::Duration{});
 }
 
 void TestRunner::on_report(const node::TestReport& report) {
   const auto one = running_.find(report.id);
   if (one == running_.end()) return;  // its time was up
   const std::size_t command = one->second.command;
-  run_.record(evidence::TestEvent{tests_.commands.at(command).name(), report});
+  evidence::TestEvent event{tests_.commands.at(command).name(), report};
+  if (one->second.is_overdue && report.what == node::TestNews::unfinished) {
+    event.report.text =
+        fmt::format("it still ran after {} without faults; --test-timeout gives it more time",
+                    scenario::duration_text(tests_.timeout));
+  }
+  run_.record(std::move(event));
   has_failed_ = has_failed_ || report.what == node::TestNews::failed ||
                 report.what == node::TestNews::assertion_failed;
   if (!node::ends_test(report.what)) return;

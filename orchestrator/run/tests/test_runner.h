@@ -42,6 +42,7 @@ class TestRunner {
   struct Running {
     std::size_t command = 0;
     raft::Time since{};
+    bool is_overdue = false;  // the host was asked for the results so far
   };
 
   void enter(Stage stage);

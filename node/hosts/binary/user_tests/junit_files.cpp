@@ -2,14 +2,29 @@
 #include "node/hosts/binary/user_tests/junit_files.h"
 
 #include <fstream>
-#include <iterator>
 #include <set>
 
 namespace node {
 
-TestCases JunitFiles::read_new(const std::filesystem::path& folder) {
+namespace {
+
+// A report that was cut off before its first element has only its name to go by.
+bool is_stub_of_report(const std::filesystem::path& path) {
+  std::string start(100, '\0');
+  std::ifstream file(path);
+  file.read(start.data(), std::ssize(start));
+  const bool has_element =
+      file.good() || start.find("</") != start.npos || start.find("/>") != start.npos;
+  const std::string name = path.filename();
+  return !has_element &&
+         std::ranges::any_of(std::array{"TEST-", "pytest", "junit", "report", "result"},
+                             [&name](const char* word) { return name.find(word) != name.npos; });
+}
+
+}  // namespace
+
+JunitReport JunitFiles::read_new(const std::filesystem::path& folder, bool may_still_write) {
   namespace fs = std::filesystem;
-  constexpr std::uintmax_t kMaxReportBytes = 64 << 20;
   std::set<fs::path> changed;  // sorted, so that a seed repeats
   std::error_code gone;
   for (fs::recursive_directory_iterator
@@ -20,14 +35,22 @@ TestCases JunitFiles::read_new(const std::filesystem::path& folder) {
         !file->is_regular_file(gone))
       continue;
     const std::pair stamp(file->last_write_time(gone), file->file_size(gone));
-    if (std::exchange(seen_[file->path()], stamp) != stamp && stamp.second <= kMaxReportBytes)
-      changed.insert(file->path());
+    if (seen_[file->path()] != stamp) changed.insert(file->path());
+    seen_[file->path()] = stamp;
   }
-  TestCases all;
+  JunitReport all;
   for (const fs::path& path : changed) {
     std::ifstream file(path);
-    if (const auto cases = read_junit_report(std::string(std::istreambuf_iterator<char>(file), {})))
-      all.insert(all.end(), cases->begin(), cases->end());
+    JunitReport report = read_junit_report(file);
+    if (is_stub_of_report(path)) report.problem = "it is empty or cut off";
+    if (!report.problem.empty() && may_still_write) {
+      seen_.erase(path);
+      continue;
+    }
+    if (!report.problem.empty())
+      all.problem = path.lexically_relative(folder).string() + ": " + report.problem;
+    for (TestCase& test : report.cases)
+      hold_test(all.cases, std::move(test));
   }
   return all;
 }

@@ -1,13 +1,63 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <climits>
+#include "node/hosts/binary/user_tests/junit_report.h"
+
+#include <charconv>
+#include <map>
 #include <memory>
+#include <optional>
 
 #include <expat.h>
+#include <fmt/format.h>
 
-#include "node/hosts/binary/user_tests/suite_output.h"
+#include "node/protocol/log_record.h"
 
 namespace node {
 namespace {
+
+// Runners copy control characters from a test's output, although XML forbids them. It allows DEL.
+constexpr char kEscapeInXml = '\x7f';
+constexpr std::size_t kMaxXmlReference = 12;
+
+char allowed_in_xml(char byte) {
+  if (byte == '\x1b') return kEscapeInXml;
+  const bool is_control =
+      static_cast<unsigned char>(byte) < ' ' && byte != '\t' && byte != '\n' && byte != '\r';
+  return is_control ? ' ' : byte;
+}
+
+// They come as bytes, or as "&#27;" and "&#x1B;".
+std::string without_xml_controls(std::string_view piece) {
+  std::string clean;
+  while (!piece.empty()) {
+    if (piece.starts_with("&#")) {
+      const bool is_hex = piece.starts_with("&#x");
+      unsigned code = ' ';
+      const char* end =
+          std::from_chars(piece.begin() + (is_hex ? 3 : 2), piece.end(), code, is_hex ? 16 : 10)
+              .ptr;
+      const char byte = code < ' ' ? static_cast<char>(code) : ' ';
+      if (end != piece.end() && *end == ';' && allowed_in_xml(byte) != byte) {
+        clean += allowed_in_xml(byte);
+        piece = {end + 1, piece.end()};
+        continue;
+      }
+    }
+    clean += allowed_in_xml(piece.front());
+    piece.remove_prefix(1);
+  }
+  return clean;
+}
+
+// It does not end within a character reference.
+std::string next_xml_piece(std::istream& xml) {
+  std::string piece(std::size_t{1} << 20, '\0');
+  xml.read(piece.data(), std::ssize(piece));
+  piece.resize(static_cast<std::size_t>(xml.gcount()));
+  char byte = 0;
+  for (std::size_t more = 0; more < kMaxXmlReference && xml.peek() != '&' && xml.get(byte); ++more)
+    piece += byte;
+  return piece;
+}
 
 // Expat lists names and values in turn.
 std::string xml_attribute(const char** attributes, std::string_view name) {
@@ -17,38 +67,88 @@ std::string xml_attribute(const char** attributes, std::string_view name) {
   return {};
 }
 
-struct JunitReading {
+class JunitReading {
+ public:
   void on_start(std::string_view element, const char** attributes) {
     if (root.empty()) root = element;
-    if (element == "testcase") {
-      const std::string group = xml_attribute(attributes, "classname");
-      cases.push_back({(group.empty() ? "" : group + '.') + xml_attribute(attributes, "name")});
-      is_in_case = true;
-      return;
+    const bool fails = element == "failure" || element == "error";
+    if (element == "testsuite") suites_.push_back({xml_attribute(attributes, "name"), {}});
+    if (element == "testcase") return begin_case(attributes);
+    if (!open_ && fails) {
+      hold_test(cases_, {"suite " + suites_.back().name, TestCase::Outcome::failed,
+                         xml_attribute(attributes, "message")});
     }
-    if (!is_in_case) return;
-    TestCase& test = cases.back();
-    if (element == "failure" || element == "error") test.outcome = TestCase::Outcome::failed;
-    if (element == "skipped" && test.outcome != TestCase::Outcome::failed)
-      test.outcome = TestCase::Outcome::skipped;
+    if (!open_) return;
+    if (fails) open_->outcome = TestCase::Outcome::failed;
+    if (element == "skipped" && !is_failure(*open_)) open_->outcome = TestCase::Outcome::skipped;
+    if (element == "skipped" && xml_attribute(attributes, "type") == "todo") may_fail_ = true;
+    if (element == "flakyFailure" || element == "flakyError") open_->is_retry = true;
     on_text(xml_attribute(attributes, "message") + '\n');
   }
 
+  void on_end(std::string_view element) {
+    if (element == "testcase") end_case();
+    if (element == "testsuite") suites_.pop_back();
+  }
+
   void on_text(std::string_view text) {
-    if (!is_in_case) return;
-    std::string& output = cases.back().output;
-    if (!output.empty() || text.find_first_not_of(" \t\n") != text.npos)
-      add_test_output(output, text);
+    if (open_ && (!open_->output.empty() || text.find_first_not_of(" \t\n") != text.npos))
+      add_test_output(open_->output, text);
+  }
+
+  // A test that was cut off may have been about to fail, so only a failure counts.
+  TestCases finish() {
+    if (open_ && is_failure(*open_)) end_case();
+    return std::move(cases_);
   }
 
   std::string root;
-  TestCases cases;
-  bool is_in_case = false;
+
+ private:
+  struct Suite {
+    std::string name;
+    std::multimap<std::string, std::size_t> failures;  // their places in `cases_`
+  };
+
+  void begin_case(const char** attributes) {
+    end_case();
+    const std::string group = xml_attribute(attributes, "classname");
+    const std::string status = xml_attribute(attributes, "status");
+    open_ =
+        TestCase{.name = (group.empty() ? "" : group + '.') + xml_attribute(attributes, "name"),
+                 .took_us = test_duration_us(leading_number(xml_attribute(attributes, "time")))};
+    if (status == "disabled" || status == "notrun") open_->outcome = TestCase::Outcome::skipped;
+    may_fail_ = false;
+  }
+
+  void end_case() {
+    if (!open_) return;
+    TestCase test = *std::move(open_);
+    open_.reset();
+    std::ranges::replace(test.output, kEscapeInXml, '\x1b');
+    test.output = without_colours(test.output);
+    if (may_fail_) test.outcome = TestCase::Outcome::skipped;
+    auto& failures = suites_.back().failures;
+    if (test.outcome == TestCase::Outcome::passed && failures.contains(test.name)) {
+      test.is_retry = true;
+      while (const auto attempt = failures.extract(test.name))
+        cases_.at(attempt.mapped()) = test;
+      return;
+    }
+    const std::size_t place = cases_.size();
+    hold_test(cases_, test);
+    if (is_failure(test) && place < cases_.size()) failures.emplace(test.name, place);
+  }
+
+  std::vector<Suite> suites_{1};  // the open ones; the first stands for the document
+  TestCases cases_;
+  std::optional<TestCase> open_;
+  bool may_fail_ = false;
 };
 
 }  // namespace
 
-std::optional<TestCases> read_junit_report(std::string_view xml) {
+JunitReport read_junit_report(std::istream& xml) {
   const std::unique_ptr<XML_ParserStruct, decltype(&XML_ParserFree)> parser(
       XML_ParserCreate(nullptr), XML_ParserFree);
   JunitReading reading;
@@ -58,17 +158,28 @@ std::optional<TestCases> read_junit_report(std::string_view xml) {
                                static_cast<JunitReading*>(self)->on_start(element, attributes);
                              });
   XML_SetEndElementHandler(parser.get(), [](void* self, const char* element) {
-    if (std::string_view(element) == "testcase")
-      static_cast<JunitReading*>(self)->is_in_case = false;
+    static_cast<JunitReading*>(self)->on_end(element);
   });
   XML_SetCharacterDataHandler(parser.get(), [](void* self, const char* text, int size) {
     static_cast<JunitReading*>(self)->on_text({text, static_cast<std::size_t>(size)});
   });
-  const bool is_whole =
-      xml.size() <= INT_MAX &&
-      XML_Parse(parser.get(), xml.data(), static_cast<int>(xml.size()), XML_TRUE) == XML_STATUS_OK;
-  if (!is_whole || !reading.root.starts_with("testsuite")) return std::nullopt;
-  return std::move(reading.cases);
+  const bool is_utf16 = xml.peek() >= 0xfe;
+  if (!is_utf16) xml >> std::ws;
+  for (;;) {
+    const std::string piece =
+        is_utf16 ? next_xml_piece(xml) : without_xml_controls(next_xml_piece(xml));
+    const bool is_last = !xml.good();
+    const bool is_valid = XML_Parse(parser.get(), piece.data(), static_cast<int>(piece.size()),
+                                    is_last ? XML_TRUE : XML_FALSE) == XML_STATUS_OK;
+    const bool is_report = reading.root.empty() ? piece.find("<testsuite") != piece.npos
+                                                : reading.root.starts_with("testsuite");
+    if (!is_report) return {};
+    if (!is_valid) {
+      return {reading.finish(), fmt::format("line {}: {}", XML_GetCurrentLineNumber(parser.get()),
+                                            XML_ErrorString(XML_GetErrorCode(parser.get())))};
+    }
+    if (is_last) return {reading.finish(), {}};
+  }
 }
 
 }  // namespace node

@@ -2,6 +2,7 @@
 #include "node/hosts/binary/user_tests/project_copy.h"
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <stdexcept>
 
@@ -20,6 +21,20 @@ bool has_any_file(const fs::path& folder, std::initializer_list<const char*> nam
   std::error_code unreadable;
   return std::ranges::any_of(
       names, [&](const char* name) { return fs::exists(folder / name, unreadable); });
+}
+
+// Sorted, so that a seed repeats.
+std::set<fs::path> children_of_folder(const fs::path& folder) {
+  return {fs::directory_iterator(folder, fs::directory_options::skip_permission_denied),
+          fs::directory_iterator()};
+}
+
+bool is_python_environment(const fs::path& folder) {
+  return has_any_file(folder, {"pyvenv.cfg", "conda-meta"});
+}
+
+bool is_cargo_target(const fs::path& folder) {
+  return has_any_file(folder, {"CACHEDIR.TAG"}) && has_any_file(folder, {".rustc_info.json"});
 }
 
 // Runners look upwards for their settings, and a Go module may replace one with `../api`. So the
@@ -73,9 +88,7 @@ std::string ProjectCopy::in_copy(const std::string& word) const {
 
 void ProjectCopy::list(const fs::path& folder) {
   entries_.push_back({Entry::Type::folder, folder});
-  const std::set<fs::path> all(
-      fs::directory_iterator(root_ / folder, fs::directory_options::skip_permission_denied), {});
-  for (const fs::path& original : all) {
+  for (const fs::path& original : children_of_folder(root_ / folder)) {
     const fs::path path = folder / original.filename();
     if (fs::is_symlink(original)) {
       const fs::path target =
@@ -84,6 +97,8 @@ void ProjectCopy::list(const fs::path& folder) {
       entries_.push_back({Entry::Type::link, path,
                           is_inside ? target.lexically_relative(original.parent_path()) : target});
     } else if (fs::is_directory(original)) {
+      if (is_python_environment(original)) list_environment(path);
+      if (is_cargo_target(original)) list_cargo_products(path);
       if (!is_left_out(original)) list(path);
     } else if (fs::is_regular_file(original) && ::access(original.c_str(), R_OK) == 0) {
       entries_.push_back({Entry::Type::file, path, {}, fs::last_write_time(original)});
@@ -97,12 +112,41 @@ void ProjectCopy::list(const fs::path& folder) {
   }
 }
 
+// Its scripts name their own folder, so a copy would not be used anyway. Only its subfolders are
+// links: `venv --clear` then removes those, and not the user's files.
+void ProjectCopy::list_environment(const fs::path& folder) {
+  entries_.push_back({Entry::Type::folder, folder});
+  for (const fs::path& original : children_of_folder(root_ / folder)) {
+    const fs::path path = folder / original.filename();
+    if (fs::is_directory(original)) entries_.push_back({Entry::Type::link, path, original});
+    if (fs::is_regular_file(original))
+      entries_.push_back({Entry::Type::file, path, {}, fs::last_write_time(original)});
+  }
+}
+
+// The programs that tests may run, without the gigabytes that they were built from.
+void ProjectCopy::list_cargo_products(const fs::path& folder) {
+  constexpr std::array kIntermediate{"deps", "build", "incremental", ".fingerprint", "doc", "tmp"};
+  entries_.push_back({Entry::Type::folder, folder});
+  for (const fs::path& original : children_of_folder(root_ / folder)) {
+    const fs::path path = folder / original.filename();
+    if (fs::is_symlink(original) || ::access(original.c_str(), R_OK | X_OK) != 0) continue;
+    if (fs::is_directory(original)) {
+      if (std::ranges::count(kIntermediate, original.filename().native()) == 0)
+        list_cargo_products(path);
+    } else if (fs::is_regular_file(original) &&
+               product_bytes_ + fs::file_size(original) <= kMaxProjectBytes) {
+      entries_.push_back({Entry::Type::file, path, {}, fs::last_write_time(original)});
+      product_bytes_ += fs::file_size(original);
+    }
+  }
+}
+
 bool ProjectCopy::is_left_out(const fs::path& folder) const {
   std::error_code unreadable;
   return folder.filename() == ".git" || folder.filename() == "__pycache__" ||
-         fs::equivalent(folder, runs_, unreadable) ||
-         has_any_file(folder, {"CACHEDIR.TAG", "pyvenv.cfg", "conda-meta", "latest/faults.jsonl",
-                               "nodes/n1.jsonl"});
+         fs::equivalent(folder, runs_, unreadable) || is_python_environment(folder) ||
+         has_any_file(folder, {"CACHEDIR.TAG", "latest/faults.jsonl", "nodes/n1.jsonl"});
 }
 
 }  // namespace node

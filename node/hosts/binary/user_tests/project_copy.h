@@ -35,6 +35,8 @@ class ProjectCopy {
     std::filesystem::file_time_type changed{};
   };
   void list(const std::filesystem::path& folder);
+  void list_environment(const std::filesystem::path& folder);
+  void list_cargo_products(const std::filesystem::path& folder);
   bool is_left_out(const std::filesystem::path& folder) const;
 
   const std::filesystem::path root_;
@@ -42,6 +44,7 @@ class ProjectCopy {
   const std::filesystem::path runs_;
   std::vector<Entry> entries_;  // each after its folder
   std::uintmax_t bytes_ = 0;
+  std::uintmax_t product_bytes_ = 0;
 };
 
 }  // namespace node

@@ -2,10 +2,31 @@
 #include "node/hosts/binary/user_tests/runner_settings.h"
 
 #include <algorithm>
+#include <fstream>
 
 #include "node/protocol/test_command.h"
+#include "pytest_plugin.h"
 
 namespace node {
+namespace {
+
+// pytest finds it by its entry point. Unlike `-p`, that cannot break a Python which ignores
+// PYTHONPATH.
+void offer_pytest_plugin(Variables& environment, const std::filesystem::path& results) {
+  const std::filesystem::path folder = results.parent_path() / "plugins";
+  const std::filesystem::path metadata = folder / "squall_pytest-1.dist-info";
+  if (!std::filesystem::exists(metadata)) {
+    std::filesystem::create_directories(metadata);
+    std::ofstream(folder / "squall_pytest.py") << kPytestPlugin;
+    std::ofstream(metadata / "METADATA") << "Name: squall_pytest\nVersion: 1\n";
+    std::ofstream(metadata / "entry_points.txt") << "[pytest11]\nsquall = squall_pytest\n";
+  }
+  std::string& path = environment["PYTHONPATH"];
+  path += (path.empty() ? "" : ":") + folder.string();
+  environment["SQUALL_PYTEST_EVENTS"] = results / kPytestEvents;
+}
+
+}  // namespace
 
 void set_up_runner(WatchedProcess::Plan& plan, const std::filesystem::path& results,
                    const Variables& exported) {
@@ -17,11 +38,13 @@ void set_up_runner(WatchedProcess::Plan& plan, const std::filesystem::path& resu
   environment.merge(toolchain_variables(exported));
   // The user's own flags follow these, and so override them.
   std::vector<std::string>& words = plan.command;
+  if (runner == "pytest" || runner == "make") offer_pytest_plugin(environment, results);
   if (runner == "pytest") {
+    // This moves the cache. `-o cache_dir` is an error where the cache plugin is turned off.
+    environment.try_emplace("TOX_ENV_DIR", results);
     const auto module = std::ranges::find(words, runner);
     words.insert((module == words.end() || module[-1] != "-m" ? words.begin() : module) + 1,
-                 {"--junitxml=" + (results / "pytest.xml").string(), "-o", "junit_logging=all",
-                  "-o", "cache_dir=" + (results / "cache").string()});
+                 {"--junitxml=" + (results / "pytest.xml").string(), "-o", "junit_logging=all"});
   }
   // Go's -C must come first.
   if (runner == "go" && (words.size() == 2 || !words[2].starts_with("-C")))

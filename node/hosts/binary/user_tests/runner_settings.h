@@ -8,6 +8,9 @@
 
 namespace node {
 
+// The file in `results` to which pytest appends the result of each test.
+inline constexpr const char* kPytestEvents = "pytest.events";
+
 // Makes the runner report each test, and keep its caches out of the user's tree. It may write to
 // `results`. `exported` is the user's environment.
 void set_up_runner(WatchedProcess::Plan& plan, const std::filesystem::path& results,

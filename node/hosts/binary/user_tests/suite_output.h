@@ -1,61 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the result of each test from the output of a suite: `go test -json`, TAP and JUnit XML.
+// Collects the results of one command's tests from its output and its reports.
+//
+// A failure in TAP, Go's events or JUnit XML stands, unless the runner's own retry passes. The text
+// for people counts only if those have nothing to say. It then names the failures of a command that
+// has failed or hangs, and casts doubt on one that exits with 0, as `cargo test | tee log` does.
 #pragma once
 
-#include <cstdint>
-#include <map>
-#include <optional>
 #include <set>
-#include <string>
-#include <string_view>
-#include <utility>
-#include <vector>
 
-#include "node/protocol/test_case.h"
+#include "node/hosts/binary/user_tests/go_events.h"
+#include "node/hosts/binary/user_tests/plain_results.h"
+#include "node/hosts/binary/user_tests/tap_stream.h"
 
 namespace node {
 
-using TestCases = std::vector<TestCase>;
-
-// The lines that one command prints.
 class SuiteOutput {
  public:
+  enum class End : std::uint8_t { passed, failed, cut_off };
+
   // Returns the line as people should read it; empty if it is only for programs.
-  std::string on_line(const std::string& line);
-  // Call it after the last line.
-  void on_end(bool has_failed);
+  std::string on_line(const std::string& line, std::uint64_t now_us);
+  void on_report(TestCases cases);
+  // Call it after the last line and report.
+  void on_end(End end);
   // The results since the last call.
   TestCases take_results() { return std::exchange(results_, {}); }
 
-  // The plain summaries of pytest, unittest, Go and Cargo name these. They only label a failure
-  // that the exit code has shown.
-  const TestCases& named_failures() const { return named_failures_; }
-  // Its tests often share a name, so a second result for one is no retry.
-  bool is_tap() const { return is_tap_; }
-  // TAP has bailed out, or has another number of tests than its plan.
-  bool is_incomplete() const { return is_tap_ && (has_bailed_out_ || planned_ != tap_tests_); }
+  bool has_failure() const { return !failing_.empty(); }
+  bool is_incomplete() const { return tap_.is_incomplete(); }
+  // A test that only the text of a passing command calls failed; empty if there is none.
+  const std::string& doubtful_test() const { return doubtful_test_; }
 
  private:
-  std::optional<std::string> on_go_event(const std::string& line);
-  void end_go_test(const std::string& name, TestCase::Outcome outcome);
-  void on_tap_line(std::string_view line);
-  void release_tap(std::size_t kept);
+  void add(TestCases cases);
 
+  GoEvents go_;
+  TapStream tap_;
+  PlainResults plain_;
   TestCases results_;
-  TestCases named_failures_;
-  std::map<std::string, std::string> go_output_;  // of the tests that run
-  std::set<std::string> go_failures_;
-  TestCases tap_;  // held until the output proves to be TAP, and the last one for its diagnostics
-  std::optional<std::uint64_t> planned_;
-  std::uint64_t tap_tests_ = 0;
-  bool is_tap_ = false;
-  bool has_bailed_out_ = false;
+  std::set<std::string> failing_;
+  std::string doubtful_test_;
+  bool has_results_ = false;
+  bool has_retries_ = false;
 };
-
-// Nothing unless the text is a whole JUnit report.
-std::optional<TestCases> read_junit_report(std::string_view xml);
-
-// Appends to the output of a test. A long one keeps its start and its end.
-void add_test_output(std::string& output, std::string_view more);
 
 }  // namespace node

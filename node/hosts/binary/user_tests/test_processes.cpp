@@ -7,10 +7,8 @@
 #include <fmt/ranges.h>
 
 #include "node/hosts/binary/packets/packet.h"
-#include "node/hosts/binary/user_tests/runner_settings.h"
 #include "node/hosts/binary/user_tests/sdk_assertion.h"
 #include "node/protocol/exit_codes.h"
-#include "node/protocol/test_command.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
@@ -82,8 +80,16 @@ void TestProcesses::move_into_project(WatchedProcess::Plan& plan, const std::str
   if (is_new) reports_.read_new(plan.folder);  // those of earlier days
 }
 
-void TestProcesses::read() {
-  running_.remove_if([this](Running& one) { return read_from(one); });
+void TestProcesses::read(raft::Time now) {
+  for (auto one = running_.begin(); one != running_.end();)
+    one = read_from(*one, now) ? running_.erase(one) : std::next(one);
+}
+
+void TestProcesses::give_up(std::uint64_t id, raft::Time now) {
+  read_files(now);
+  for (Running& one : running_)
+    end_suite(one, SuiteOutput::End::cut_off);
+  report_({id, TestNews::unfinished});
 }
 
 void TestProcesses::on_answer_of_node() {
@@ -91,9 +97,18 @@ void TestProcesses::on_answer_of_node() {
     one.has_reached_node = true;
 }
 
-void TestProcesses::read_assertions() {
-  for (Running& one : running_)
+void TestProcesses::read_files(raft::Time now) {
+  for (Running& one : running_) {
     report_assertions(one.id, one.assertions.new_lines());
+    read_events(one, now);
+  }
+}
+
+void TestProcesses::read_events(Running& one, raft::Time now) {
+  for (const std::string& event : one.events.new_lines())
+    one.suite.on_line(event, static_cast<std::uint64_t>(now.count()));
+  // A later test may hang, and must not take these results with it.
+  report_cases(one);
 }
 
 void TestProcesses::kill_all() {
@@ -102,40 +117,61 @@ void TestProcesses::kill_all() {
   commands_.site().print(output_.finish());
 }
 
-bool TestProcesses::read_from(Running& one) {
+bool TestProcesses::read_from(Running& one, raft::Time now) {
   const std::string prefix = fmt::format("{} #{}: ", one.name, one.id);
   for (const std::string& printed : one.process.read().log_lines) {
-    const std::string line = one.suite.on_line(printed);
+    const std::string line = one.suite.on_line(printed, static_cast<std::uint64_t>(now.count()));
     if (line.empty()) continue;
     one.tail.add(line + '\n');
     log_(prefix + line, prefix.size());
     commands_.site().print(output_.admit(prefix + line + '\n'));
   }
   const std::optional<Program::End>& end = one.process.program().end();
-  if (end) one.suite.on_end(news_of(*end) == TestNews::failed);
-  // A later test may hang, and must not take these results with it.
-  report_cases(one, one.suite.take_results());
+  read_events(one, now);
   if (end) report_end(one, *end);
   return end.has_value();
+}
+
+std::string TestProcesses::end_suite(Running& one, SuiteOutput::End end) {
+  const bool shares_folder = std::ranges::count(running_, one.folder, &Running::folder) > 1;
+  JunitReport of_user = reports_.read_new(one.folder, shares_folder);
+  JunitReport ordered = reports_.read_new(one.assertions.path().parent_path());
+  one.suite.on_report(std::move(of_user.cases));
+  one.suite.on_report(std::move(ordered.cases));
+  one.suite.on_end(end);
+  report_cases(one);
+  return of_user.problem.empty() ? ordered.problem : of_user.problem;
+}
+
+// Of a command that has exited with 0; empty if it passes.
+std::string TestProcesses::why_no_pass(const Running& one) {
+  if (one.suite.is_incomplete()) return "its TAP output does not have the tests of its plan";
+  const bool may_hide_exit_code = one.runner.empty() || one.runner == "make" || one.runner == "npm";
+  if (!may_hide_exit_code || one.suite.doubtful_test().empty()) return {};
+  return fmt::format(
+      "it exited with 0, but printed that {} failed. If a pipe hides the runner's exit code, set "
+      "-o pipefail",
+      squall::first_bytes(one.suite.doubtful_test(), kMaxMessageBytes));
 }
 
 void TestProcesses::report_end(Running& one, const Program::End& end) {
   const AssertionFiles::Contents contents = files_.close(one.assertions.path());
   report_assertions(one.id, contents.lines);
   if (contents.may_be_overwritten) report_({one.id, TestNews::overwritten_assertions});
-  report_cases(one, reports_.read_new(one.folder));
-  report_cases(one, reports_.read_new(one.assertions.path().parent_path()));
 
   TestReport report{one.id, news_of(end)};
-  if (report.what == TestNews::failed && !one.has_failed_test)
-    report_cases(one, one.suite.named_failures());
-  if (!one.failing.empty()) report.what = TestNews::failed;
+  SuiteOutput::End how = SuiteOutput::End::cut_off;
+  if (report.what == TestNews::passed) how = SuiteOutput::End::passed;
+  if (report.what == TestNews::failed) how = SuiteOutput::End::failed;
+  const std::string unreadable = end_suite(one, how);
+  const std::string doubt =
+      unreadable.empty() ? why_no_pass(one) : "squall cannot read all of its report " + unreadable;
+  if (one.suite.has_failure()) report.what = TestNews::failed;
   if (report.what != TestNews::passed) {
     report.text = fmt::format("it ended with {}{}", end.text(),
-                              one.has_failed_test ? "" : one.tail.first_and_last_lines());
-  } else if (one.suite.is_incomplete()) {
-    report = {
-        one.id, TestNews::unfinished, {}, "its TAP output does not have the tests of its plan"};
+                              one.suite.has_failure() ? "" : one.tail.first_and_last_lines());
+  } else if (!doubt.empty()) {
+    report = {one.id, TestNews::unfinished, {}, doubt};
   } else {
     report.reached_no_node = !one.has_reached_node;
   }
@@ -143,16 +179,13 @@ void TestProcesses::report_end(Running& one, const Program::End& end) {
 }
 
 // A repeated command reports each outcome of a test only once.
-void TestProcesses::report_cases(Running& one, TestCases cases) {
-  for (TestCase& test : cases) {
-    const bool has_failed = test.outcome == TestCase::Outcome::failed;
-    one.has_failed_test = one.has_failed_test || has_failed;
-    if (has_failed) one.failing.insert(test.name);
-    if (test.outcome == TestCase::Outcome::passed && !one.suite.is_tap())
-      one.failing.erase(test.name);
+void TestProcesses::report_cases(Running& one) {
+  for (TestCase& test : one.suite.take_results()) {
+    const bool is_decisive = is_failure(test) || test.is_retry;
     test.name.resize(squall::first_bytes(test.name, kMaxMessageBytes).size());
-    if (reported_cases_.size() >= kMaxReportedCases * (has_failed ? 2 : 1)) continue;
-    if (reported_cases_.emplace(test.outcome, test.name).second || has_failed)
+    if (reported_cases_.size() >= kMaxReportedCases * (is_decisive ? 2 : 1)) continue;
+    const bool is_new = reported_cases_.emplace(one.name, test.outcome, test.name).second;
+    if (is_new || is_decisive)
       report_({.id = one.id, .what = TestNews::case_ended, .test = std::move(test)});
   }
 }

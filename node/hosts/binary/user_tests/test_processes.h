@@ -16,7 +16,10 @@
 #include "node/hosts/binary/user_tests/assertion_files.h"
 #include "node/hosts/binary/user_tests/junit_files.h"
 #include "node/hosts/binary/user_tests/project_copy.h"
+#include "node/hosts/binary/user_tests/runner_settings.h"
+#include "node/hosts/binary/user_tests/suite_output.h"
 #include "node/protocol/protocol.h"
+#include "node/protocol/test_command.h"
 
 namespace node {
 
@@ -40,11 +43,13 @@ class TestProcesses {
   void tell_of_nodes(bool has_host_names);
   // `order.action` is the name of the command.
   void start(const Maintain& order);
-  void read();
+  void read(raft::Time now);
+  // The command's time is up, and the run ends. Reports what all commands have found so far.
+  void give_up(std::uint64_t id, raft::Time now);
   // A packet does not show its process, so it counts for all commands that run.
   void on_answer_of_node();
-  // An SDK writes to a file, which no poll watches.
-  void read_assertions();
+  // The SDKs and pytest write to files, which no poll watches.
+  void read_files(raft::Time now);
   bool is_idle() const { return running_.empty(); }
   void kill_all();
 
@@ -55,26 +60,32 @@ class TestProcesses {
         : id(order.id),
           name(order.action),
           folder(plan.folder),
+          runner(test_runner_of(plan.command)),
           assertions(file),
+          events(file.parent_path() / kPytestEvents),
           process(plan, poller, bit) {}
 
     std::uint64_t id;
     std::string name;
     std::filesystem::path folder;
+    std::string runner;
     FollowedFile assertions;
+    FollowedFile events;
     WatchedProcess process;
     SuiteOutput suite;
     OutputTail tail;  // as people read it
-    bool has_failed_test = false;
-    std::set<std::string> failing;  // the tests that no retry has passed
     bool has_reached_node = false;
   };
 
   void move_into_project(WatchedProcess::Plan& plan, const std::string& project);
   // Returns true if the command has ended.
-  bool read_from(Running& one);
+  bool read_from(Running& one, raft::Time now);
+  void read_events(Running& one, raft::Time now);
+  // Returns why a report could not be read; else nothing.
+  std::string end_suite(Running& one, SuiteOutput::End end);
+  static std::string why_no_pass(const Running& one);
   void report_end(Running& one, const Program::End& end);
-  void report_cases(Running& one, TestCases cases);
+  void report_cases(Running& one);
   void report_assertions(std::uint64_t id, const std::vector<std::string>& lines);
 
   const ServerCommands& commands_;
@@ -89,7 +100,8 @@ class TestProcesses {
   std::list<Running> running_;
   std::set<std::pair<TestNews, std::string>> reported_;  // with the message of the assertion
   JunitFiles reports_;
-  std::set<std::pair<TestCase::Outcome, std::string>> reported_cases_;
+  // The command, the outcome and the test.
+  std::set<std::tuple<std::string, TestCase::Outcome, std::string>> reported_cases_;
   OutputLimit output_;
 };
 

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the results of tests in the text that pytest, unittest, Go, Cargo, CTest, Jest and Surefire
+// print for people. That text never fails a command that exits with 0 (suite_output.h).
+#pragma once
+
+#include "node/hosts/binary/user_tests/test_cases.h"
+
+namespace node {
+
+class PlainResults {
+ public:
+  // `line` has no colour codes.
+  void on_line(std::string_view line, std::uint64_t now_us);
+  const TestCases& results() const { return results_; }
+
+ private:
+  TestCases results_;
+  bool is_in_failed_jest_file_ = false;
+};
+
+}  // namespace node
