@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/crash_reports.h"
 #include "node/protocol/log_record.h"
 #include "proxy/wire/utf8.h"
 
@@ -167,6 +168,14 @@ std::string_view last_assertion(const Lines& lines) {
   return found == lines.rend() ? std::string_view{} : *found;
 }
 
+// Such a line is the cause only if no log line follows it: some assertions merely warn.
+std::string_view assertion_before_dump(const Lines& lines) {
+  const auto found = std::find_if(lines.rbegin(), lines.rend(), [](std::string_view line) {
+    return is_failed_assertion(line) || read_log_record(line).level;
+  });
+  return found != lines.rend() && is_failed_assertion(*found) ? *found : std::string_view{};
+}
+
 constexpr std::string_view kGoRace = "WARNING: DATA RACE";
 
 // A program may panic through its logger, whose frames all its panics would share.
@@ -280,6 +289,7 @@ std::string place_of_crash(std::string_view tail) {
   const std::string plain = without_colours(tail);
   const Lines lines = lines_up_to_crash(plain);
   std::string place = place_of_go_crash(tail);
+  if (const auto report = crash_report_in(lines_with_text(plain))) place = report->place;
   for (const auto find : {trimmed_go_place, python_place, java_or_node_place}) {
     if (place.empty() && !lines.empty()) place = find(lines);
   }
@@ -295,9 +305,11 @@ std::string cause_of_crash(std::string_view tail) {
   const bool by_sanitizer = summary < lines.size() && has_part(lines[summary], "Sanitizer");
   const Lines telling = by_sanitizer ? Lines{lines[summary]} : lines_up_to_crash(plain);
   std::string cause = telling.empty() ? "" : cause_above_stack(telling);
+  if (const auto report = crash_report_in(lines)) cause = report->cause;
   const bool is_panic = by_sanitizer || begins_with_any(cause, {"panic: ", "fatal error: "});
-  if (const std::string_view assertion = last_assertion(lines); !is_panic && !assertion.empty())
-    cause = assertion;
+  for (const std::string_view assertion : {assertion_before_dump(lines), last_assertion(lines)}) {
+    if (!is_panic && !assertion.empty()) cause = assertion;
+  }
   return std::string(squall::first_bytes(cause, kMaxCauseBytes));
 }
 

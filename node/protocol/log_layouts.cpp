@@ -6,6 +6,8 @@
 #include <cctype>
 #include <string>
 
+#include "node/protocol/crash_reports.h"
+
 namespace node {
 namespace {
 
@@ -46,6 +48,19 @@ constexpr auto kLogLayouts = std::to_array<LogLayout>({
     {"sanitizers", "==%9==%L: ", "==71==ERROR: AddressSanitizer: heap-use-after-free",
      LogLevel::error},
     {"Ceph", "*** Caught signal ", "*** Caught signal (Segmentation fault) **", LogLevel::error},
+    {"Erlang",
+     "=CRASH REPORT=", "=CRASH REPORT==== 2-Jan-2030::03:04:05.000006 ===", LogLevel::error},
+    {"JVM", "# A fatal error ", "# A fatal error has been detected", LogLevel::error},
+    {"JVM", "# There is insufficient ", "# There is insufficient memory", LogLevel::error},
+    {"JVM", "Terminating due to ", "Terminating due to java.lang.OutOfMemoryError",
+     LogLevel::error},
+    {"Node.js", "%~Error [ERR_", "AssertionError [ERR_ASSERTION]: no leader", LogLevel::error},
+    {"Python", "  + Exception Group ", "  + Exception Group Traceback", LogLevel::error},
+    {"Python", "Fatal Python error: ", "Fatal Python error: Aborted", LogLevel::error},
+    {"Rust", "fatal runtime error: ", "fatal runtime error: stack overflow", LogLevel::error},
+    {"Zig", "thread %9 panic: ", "thread 71 panic: integer overflow", LogLevel::error},
+    {"Zig", "Segmentation fault at ", "Segmentation fault at address 0x0", LogLevel::error},
+    {"Zig", "/%~.zig:%9:%9: 0x", "/src/log.zig:7:5: 0x1044179 in append (db)", LogLevel::error},
 });
 
 // `levels` has a digit for each of the `marks`.
@@ -162,7 +177,7 @@ std::optional<LogLevel> level_of_plain_line(std::string_view line) {
   for (const LogLayout& layout : kLogLayouts) {
     if (const auto level = level_by_layout(layout, line)) return level;
   }
-  return std::nullopt;
+  return is_failed_assertion(line) ? std::optional(LogLevel::error) : std::nullopt;
 }
 
 std::optional<LogLevel> level_of_letter(char letter) {
@@ -173,7 +188,7 @@ bool continues_log_record(std::string_view line) {
   line = line.substr(0, kMaxLogHeadBytes);
   for (const std::string_view shape :
        {" ", "\t", "Caused by", "goroutine %9 ", "created by ", "[signal ", "panic(",
-        "stack backtrace", "note: ", "During handling of ", "The above exception ", "*** ", "#%9 ",
+        "stack backtrace", "note: ", "During handling of ", "The above exception ", "*** ", "#",
         "%9-%~ DETAIL:  ", "%9-%~ HINT:  ", "%9-%~ CONTEXT:  ", "%9-%~ STATEMENT:  "}) {
     if (match_shape(shape, line, LogLevel::info)) return true;
   }

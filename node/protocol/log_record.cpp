@@ -62,7 +62,7 @@ std::optional<LogLevel> level_of_field(const nlohmann::json& value) {
 std::optional<LogLevel> log_level_from(std::string_view word) {
   constexpr std::array<std::string_view, kLogLevels.size()> kSpellings{
       " debug debu dbg trace trac trc ", " info inf information notice ", " warn wrn warning ",
-      " error erro eror err severe crit critical fatal fata ftl panic pani dpanic alert emer "
+      " error erro eror err severe crit critical fatal fata fatl ftl panic pani dpanic alert emer "
       "emerg "};
   std::string wanted = " ";
   for (const char c : word)
@@ -88,6 +88,11 @@ std::string without_colours(std::string_view text) {
 
 LogRecord LogReader::read(std::string_view line) {
   LogRecord record = read_log_record(line);
+  // Node.js points at the source of an uncaught exception, and then prints that.
+  if (!record.level && follows_caret_ && !line.starts_with(' ') && continues_log_record(line))
+    record.level = LogLevel::error;
+  if (!line.empty())
+    follows_caret_ = line.ends_with('^') && line.find_first_not_of(" \t^") == line.npos;
   if (!record.level && (expects_more_ || continues_log_record(line))) record.level = previous_;
   previous_ = record.level;
   expects_more_ = line.ends_with(':');

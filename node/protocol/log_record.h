@@ -35,6 +35,7 @@ class LogReader {
  private:
   std::optional<LogLevel> previous_;
   bool expects_more_ = false;
+  bool follows_caret_ = false;
 };
 
 }  // namespace node

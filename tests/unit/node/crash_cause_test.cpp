@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "node/protocol/log_record.h"
+
 namespace node {
 namespace {
 
@@ -10,6 +12,41 @@ TEST(CrashCause, is_the_last_line_if_there_is_no_stack) {
   EXPECT_EQ(cause_of_crash("starting\nout of luck\r\n\n"), "out of luck");
   EXPECT_EQ(cause_of_crash("  indented\n"), "  indented");
   EXPECT_EQ(cause_of_crash(" \n"), "");
+}
+
+// Shortened from the output of OpenJDK 17, Node.js 20, Python 3.11 and Zig.
+TEST(CrashCause, is_found_in_the_report_of_each_runtime) {
+  const std::array<std::string, 3> samples[] = {
+      {"# A fatal error has been detected by the Java Runtime Environment:\n#\n#  SIGSEGV (0xb) at "
+       "pc=0x7f3, pid=1\n# JRE version: 17\n# V  [libjvm.so+0xed2f94]  Unsafe_PutLong+0x124\n#\n",
+       "SIGSEGV in Unsafe_PutLong+0x124", ""},
+      {"FATAL ERROR: Reached heap limit\n----- Native stack trace -----\n\n 9: 0x15 [node]\n10: "
+       "0x19  [node]\n",
+       "FATAL ERROR: Reached heap limit", ""},
+      {"AssertionError [ERR_ASSERTION]: Expected:\n\n1 !== 2\n\n    at f (/a.js:1:19) "
+       "{\n}\n\nNode.js v20.20.2\n",
+       "AssertionError [ERR_ASSERTION]: Expected:", "/a.js:1:19"},
+      {"Fatal Python error: Aborted\n\nCurrent thread 0x7f (most recent call first):\n  <no Python "
+       "frame>\n",
+       "Fatal Python error: Aborted", ""},
+      {"  + Exception Group Traceback (most recent call last):\n  | ExceptionGroup: errors\n  "
+       "+-+---------------- 1 ----------------\n    | Traceback (most recent call last):\n    |   "
+       "File \"/a.py\", line 5, in apply\n    | KeyError: 7\n    "
+       "+------------------------------------\n",
+       "KeyError: 7", "/a.py:5"},
+      {"Error: cannot replay\n\nCaused by:\n    0: damaged\n    1: checksum\n",
+       "Error: cannot replay", ""},
+      {"thread 7 panic: reached unreachable code\n/zig/std/debug.zig:559:14: 0x10 in assert "
+       "(std.zig)\n    unreachable;\n    ^\n/a.zig:1:83: 0x11 in main (a.zig)\n",
+       "panic: reached unreachable code", "/a.zig:1"},
+      {"log.c:88: DB_ASSERT(a <= b) failed\ncounter:0\n", "log.c:88: DB_ASSERT(a <= b) failed",
+       ""}};
+  for (const auto& [report, cause, place] : samples) {
+    EXPECT_EQ(cause_of_crash("INFO up\n" + report), cause);
+    EXPECT_EQ(place_of_crash("INFO up\n" + report), place) << cause;
+    EXPECT_EQ(read_log_record(report.substr(0, report.find('\n'))).level, LogLevel::error) << cause;
+    EXPECT_EQ(cause_of_crash(report + "INFO goes on\ndouble free\n"), "double free");
+  }
 }
 
 TEST(CrashCause, is_no_routine_line) {
