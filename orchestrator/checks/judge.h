@@ -40,6 +40,15 @@ struct Confirmation {
   unsigned runs = 0;
 };
 
+// One fact on the way to a server's failure (report/why/). No verdict depends on it.
+struct Clue {
+  std::string id;       // "lagging"; docs/reference/wire.md lists them
+  raft::NodeId node;    // that it is about; may be none
+  raft::Duration at{};  // since the start of the run
+  evidence::Where line{};
+  std::string text{};
+};
+
 struct Result {
   Verdict verdict = Verdict::unknown;
   std::vector<CheckResult> checks;  // first those of the scenario, in the order of check_names()
@@ -54,7 +63,8 @@ struct Result {
   Operations operations{};
   std::vector<node::TestCase> tests{};  // of the user's suites, by name
   PointCounts points{};
-  std::string system{};  // for people: "etcd 3.4.23"; empty for squall-node
+  std::string system{};     // for people: "etcd 3.4.23"; empty for squall-node
+  std::vector<Clue> why{};  // in the order of time
 };
 
 enum class Depth : std::uint8_t {

@@ -12,6 +12,7 @@
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/numbers.h"
 #include "orchestrator/report/result.h"
+#include "orchestrator/report/why/why.h"
 #include "orchestrator/text/printable.h"
 
 namespace commands {
@@ -25,6 +26,7 @@ checks::Result judge_again(const std::filesystem::path& folder, checks::Depth de
   };
   add("result", report::contradiction_in_result(folder, result));
   add("scenario", engine::contradiction_in_scenario(folder));
+  result.why = report::why::clues_for(result, folder);
   return result;
 }
 

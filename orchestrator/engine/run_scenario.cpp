@@ -30,6 +30,7 @@
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/result.h"
+#include "orchestrator/report/why/why.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_size.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -230,6 +231,14 @@ void run_and_judge(const ResolvedScenario& resolved, const ScenarioRunOptions& o
   run.exit_code = signal != 0 ? kSignalled + signal : exit_code_of(run.result.verdict);
 }
 
+// The verdict is on disk by now, so nothing here can lose it.
+void add_clues(FinishedRun& run, report::ConsoleLog& console) try {
+  run.result.why = report::why::clues_for(run.result, run.folder);
+  if (!run.result.why.empty()) report::write_result(run.folder, run.result);
+} catch (const std::exception& error) {
+  console.warn(fmt::format("warning: the failure was not explained: {}", error.what()));
+}
+
 enum class Logs : std::uint8_t { in_files, in_memory };
 
 FinishedRun run_once(const ResolvedScenario& resolved, const ScenarioRunOptions& options, Logs logs,
@@ -330,6 +339,7 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
     pack_kept_folder(run, interrupts);
     return run;
   }
+  if (run.exit_code == kFail) add_clues(run, console);
   if (run.exit_code == kFail && options.keep != Keep::never && !run.folder.empty())
     draw_failure(run, console);
   // The signal may have come after the cluster had stopped.

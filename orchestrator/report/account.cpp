@@ -208,6 +208,14 @@ std::string note_rows(const checks::Result& result) {
   return out;
 }
 
+std::string clue_rows(const checks::Result& result) {
+  std::string out = result.why.empty() ? "" : "  Why, from the servers' messages:\n";
+  for (const checks::Clue& clue : result.why)
+    out += fmt::format("{:9.3f}  {}\n", std::chrono::duration<double>(clue.at).count(),
+                       hanging(clue.text, kNameColumn));
+  return out;
+}
+
 std::string documented_rows(const std::vector<checks::Amount>& amounts) {
   std::string out;
   for (const checks::Amount& amount : amounts)
@@ -274,6 +282,8 @@ std::string short_account(const checks::Result& result, const std::filesystem::p
   rest += note_rows(result) + numbers_text(result.numbers);
   const auto room = [&] { return std::max(most, kLeastAccount) - lines_in(out) - lines_in(rest); };
   out += abridged(first.message, room() - kLeastExcerpt, kLeastExcerpt);
+  // The clues say more than the lines that happen to precede the failure.
+  if (!result.why.empty()) return out + clue_rows(result) + rest;
   if (!folder.empty() && room() > 1) out += excerpt_in(room(), first, folder);
   return out + rest;
 }
@@ -309,7 +319,7 @@ std::string full_account(const checks::Result& result, const std::filesystem::pa
     if (!check.message.empty()) out += indented(check.message, kNameColumn);
     if (excerpts) out += excerpts->text_for(check);
   }
-  return out;
+  return result.why.empty() ? out : out + '\n' + clue_rows(result);
 }
 
 Reason reason_for(const checks::Result& result, const std::filesystem::path& folder) {

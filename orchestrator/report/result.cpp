@@ -105,6 +105,29 @@ void add_outages(proxy::JsonLine& line, const checks::Operations& operations) {
     add_fields(outage);
   }
   line.end_array();
+  line.begin_array("recoveries");
+  for (auto [fault, times] : operations.recoveries) {
+    std::ranges::sort(times);
+    line.begin_object().field("fault", fault).field("count", times.size());
+    line.field("median_ms", times.at((times.size() - 1) / 2))
+        .field("max_ms", times.back())
+        .end_object();
+  }
+  line.end_array();
+}
+
+void add_clues(proxy::JsonLine& line, const std::vector<checks::Clue>& clues) {
+  if (clues.empty()) return;
+  line.begin_array("why");
+  for (const checks::Clue& clue : clues) {
+    line.begin_object().field("clue", clue.id);
+    if (clue.node != raft::NodeId{}) line.field("node", node::node_name(clue.node));
+    line.field("at", std::chrono::duration<double>(clue.at).count()).field("text", clue.text);
+    line.field("file", evidence::file_name(clue.line.file))
+        .field("line", clue.line.line)
+        .end_object();
+  }
+  line.end_array();
 }
 
 void add_test_cases(proxy::JsonLine& line, const std::vector<node::TestCase>& tests) {
@@ -268,6 +291,7 @@ std::string result_json(const checks::Result& result) {
   add_points(line, result.points);
   add_growth(line, result.growth);
   add_test_cases(line, result.tests);
+  add_clues(line, result.why);
   add_outages(line, result.operations);
   if (const checks::WireCoverage& wire = result.operations.wire; !wire.is_absent()) {
     line.begin_object("wire").field("messages", wire.messages).field("decoded", wire.decoded);

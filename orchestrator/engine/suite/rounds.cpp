@@ -12,6 +12,7 @@
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
+#include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_time.h"
@@ -119,6 +120,11 @@ std::vector<RunRecord::Proof> proofs_of(const BrokenRules& broken, const checks:
                           ? ""
                           : fmt::format("{}:{}", evidence::file_name(own.lines.front().file),
                                         own.lines.front().line)});
+    const auto cause = std::ranges::find_if(
+        result.why, [](const checks::Clue& clue) { return clue.node != raft::NodeId{}; });
+    if (proofs.size() > 1 || rule.rule != checks::kUnmet.id || cause == result.why.end()) continue;
+    proofs.back().message.insert(0, cause->text + ' ');
+    proofs.back().clue = cause->id;
   }
   return proofs;
 }

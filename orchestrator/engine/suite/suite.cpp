@@ -65,7 +65,7 @@ struct WorkerReport {
     for (checks::BrokenRule& broken : run.broken)
       all.insert(all.end(), {&broken.rule, &broken.detail});
     for (RunRecord::Proof& proof : run.proofs)
-      all.insert(all.end(), {&proof.message, &proof.where});
+      all.insert(all.end(), {&proof.message, &proof.where, &proof.clue});
     for (node::TestCase& test : run.tests)
       all.insert(all.end(), {&test.name, &test.output});
     return all;

@@ -43,7 +43,8 @@ struct RunRecord {
   // The evidence for each of `broken`.
   struct Proof {
     std::string message;
-    std::string where;  // the first wrong line: "nodes/n2.jsonl:15"
+    std::string where;   // the first wrong line: "nodes/n2.jsonl:15"
+    std::string clue{};  // of an unmet expectation: the id of its cause
   };
   std::vector<Proof> proofs{};
   std::string system{};  // "etcd 3.4.23"

@@ -138,7 +138,8 @@ std::vector<Group> causes_of(const RunRecord& run) {
     checks::BrokenRule broken = run.broken[i];
     // The detail is the text of a step, which tells scenarios apart and not causes.
     if (broken.rule == checks::kUnmet.id) broken.detail.clear();
-    const std::string signature = signature_of(broken);
+    const std::string& clue = run.proofs.at(i).clue;
+    const std::string signature = signature_of(broken) + (clue.empty() ? "" : " (" + clue + ')');
     if (std::ranges::count(causes, signature, &Group::signature) > 0) continue;
     causes.push_back({.verdict = TrialVerdict::fail,
                       .signature = signature,

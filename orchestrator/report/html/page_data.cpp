@@ -46,6 +46,10 @@ PageData::PageData(std::string_view result, const PageOptions& options) : option
   json::JsonRecord record;
   if (!record.parse(result)) return;
   result_ = result.substr(0, result.rfind('}') + 1);
+  for (auto clue = record.root().field("why").first(); clue; clue = clue.next()) {
+    if (const auto file = evidence::file_from(clue.field("file").text().value_or("")))
+      proof_.insert({*file, static_cast<std::uint32_t>(clue.field("line").number().value_or(0))});
+  }
   for (auto check = record.root().field("checks").first(); check; check = check.next()) {
     bool is_first = true;
     for (auto line = check.field("lines").first(); line; line = line.next()) {
@@ -218,6 +222,15 @@ void PageData::on(const evidence::FaultEvent& event) {
         if constexpr (requires { detail.late_us; }) mark.field("late_us", detail.late_us);
       },
       event.detail);
+  if (const auto* news = std::get_if<evidence::TestEvent>(&event.detail)) {
+    const node::TestCase& test = news->report.test;
+    mark.field("number", news->report.id).field("what", name_of(news->report.what));
+    if (news->report.what == node::TestNews::case_ended)
+      mark.field("name", printable(test.name))
+          .field("outcome", name_of(test.outcome))
+          .field("took", test.took_us);
+    if (test.ended_us > 0) mark.field("ended", (raft::Time(test.ended_us) - *start_).count());
+  }
   if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
     mark.field("fault", fault->fault).field("lasts", fault->traits().lasts());
     mark.field("holds_up", fault->traits().holds_up());

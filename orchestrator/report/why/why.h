@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// Explains a server's failure from its decoded messages: who is stuck and at what, or how a read
+// came to miss a write. A clue states what the messages show, and does not guess at the server's
+// code.
+#pragma once
+
+#include <filesystem>
+
+#include "orchestrator/report/why/trace.h"
+
+namespace report::why {
+
+// For the first failure of a finished run. Empty if the wire has nothing to add.
+Clues clues_for(const checks::Result& result, const std::filesystem::path& folder);
+
+// A group that has made no progress from `from` to the end of the trace.
+struct Stall {
+  const Trace& trace;
+  const Group& group;
+  Time from{};
+
+  // Whether a healthy node would have acted by now on what happened then.
+  bool is_long_ago(Time then) const { return trace.now - then > trace.election_timeout; }
+  // The running leader of the highest term that a majority can reach; may be none.
+  NodeId leader() const;
+};
+
+Clues explain_stall(const Stall& stall);
+void explain_elections(const Stall& stall, Clues& clues);
+void explain_replication(const Stall& stall, Clues& clues);
+
+// `cited` are the lines that prove a stale read or a lost write.
+Clues explain_missed_write(const Trace& trace, const Group& group,
+                           const std::vector<evidence::Where>& cited);
+
+}  // namespace report::why
