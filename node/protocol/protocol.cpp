@@ -225,6 +225,7 @@ std::string encode_one(const Answer& answer) {
     return writer.field("outcome", "ok").finish();
   writer.field("outcome", "refused").field("reason", raft::name_of(answer.refusal));
   if (answer.refusal == raft::Proposal::Refusal::not_leader) writer.field("leader", answer.leader);
+  if (!answer.text.empty()) writer.field("server_text", answer.text);
   return writer.finish();
 }
 
@@ -354,6 +355,7 @@ Answer read_answer(Reader& in) {
   if (outcome == "refused") {
     answer.refusal = in.one_of("reason", raft::Proposal::Refusal::invalid);
     answer.leader = in.node_or_none("leader");
+    if (in.has("server_text")) answer.text = in.text("server_text");
   } else if (outcome != "ok") {
     in.fail("outcome is neither ok nor refused");
   }

@@ -208,6 +208,7 @@ struct Answer {
   std::uint64_t id = 0;
   raft::Proposal::Refusal refusal = raft::Proposal::Refusal::none;
   raft::NodeId leader;  // not_leader: the leader, or 0 if unknown
+  std::string text{};   // a server's own words for its refusal
 };
 
 // Ends the node's TCP connections to other nodes with a reset at both ends.

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "node/protocol/exit_codes.h"
+#include "node/protocol/log_record.h"
 #include "node/protocol/rpc_texts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
@@ -99,6 +100,8 @@ Severity severity_of(std::string_view line) {
        "unable", "exceed", "invalid", "corrupt", "no space",  "out of"});
   static constexpr auto kInfos =
       std::to_array<std::string_view>({"info", "inf]", "debug", "dbg", "i | ", "d | "});
+  if (node::read_log_record(line).level.value_or(node::LogLevel::warn) < node::LogLevel::warn)
+    return Severity::info;
   const std::string lower = lower_case(line);
   const std::size_t error = first_word_of(kErrors, lower);
   const std::size_t info = first_word_of(kInfos, lower);

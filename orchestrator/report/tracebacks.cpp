@@ -36,6 +36,25 @@ class TracebackReader {
     if (open_ && continues(line)) return;
     finish();
     if (found_.size() >= kMaxFound) return;
+    // Go's servers recover from the panic of a handler, and log it.
+    for (const std::string_view start :
+         {"panic serving ", "panic: ", "panic recovered", "recovered from panic"}) {
+      const std::size_t at = line.find(start);
+      if (at == line.npos || line.starts_with("driver: ")) continue;
+      return found_.push_back({.node = event.node,
+                               .incarnation = event.incarnation,
+                               .at = event.at,
+                               .lines = std::string(line.substr(at))});
+    }
+    // Java and Node.js log an exception that they have caught, and then its frames.
+    const std::string above = std::exchange(previous_, line);
+    if ((line.starts_with("\tat ") || line.starts_with("    at ")) && names_bug(above)) {
+      open_ = Traceback{.node = event.node,
+                        .incarnation = event.incarnation,
+                        .at = event.at,
+                        .lines = fmt::format("{}\n{}\n", above, line)};
+      return;
+    }
     for (const std::string_view start : {kThread, kPython, std::string_view("thread '")}) {
       const std::size_t at = line.find(start);
       const bool begins_line = at == 0 || (at != line.npos && line.find(": ") + 2 == at);
@@ -60,6 +79,14 @@ class TracebackReader {
   static constexpr std::string_view kThread = "Exception in thread ";
   static constexpr std::string_view kPython = "Traceback (most recent call last):";
 
+  // Any fault causes exceptions about sockets and timeouts.
+  static bool names_bug(std::string_view line) {
+    return std::ranges::any_of(
+        std::array{"NullPointer", "OutOfBounds", "IllegalState", "ConcurrentModification",
+                   "ClassCast", "AssertionError", "TypeError", "ReferenceError", "RangeError"},
+        [line](const char* name) { return line.find(name) != line.npos; });
+  }
+
   bool continues(std::string_view line) {
     constexpr std::size_t kMaxBytes = 1 << 16;
     Traceback& open = open_.value();
@@ -77,6 +104,7 @@ class TracebackReader {
 
   std::vector<Traceback>& found_;
   std::optional<Traceback> open_;
+  std::string previous_;
 };
 
 }  // namespace

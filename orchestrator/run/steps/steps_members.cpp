@@ -9,6 +9,7 @@
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "proxy/wire/utf8.h"
 
 namespace run {
 namespace {
@@ -61,9 +62,11 @@ class LeaderRequest : public RunningStep {
                              answer.refusal == Refusal::none && !accepted_ &&
                              context.wire() != nullptr;
     if ((answer.id != request_ && !is_late_yes) || !resolved_) return;
-    last_answer_ =
-        fmt::format("; {} answered: {}", node::node_name(from),
-                    answer.refusal == Refusal::none ? "accepted" : name_of(answer.refusal));
+    constexpr std::size_t kMaxQuotedBytes = 200;
+    std::string words = answer.refusal == Refusal::none ? "accepted" : name_of(answer.refusal);
+    if (!answer.text.empty())
+      words = fmt::format("\"{}\"", squall::first_bytes(answer.text, kMaxQuotedBytes));
+    last_answer_ = fmt::format("; {} answered: {}", node::node_name(from), words);
     if (answer.refusal == Refusal::none) {
       accepted_ = true;
       configuration_before_ = asked->second;

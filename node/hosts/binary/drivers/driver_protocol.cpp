@@ -211,7 +211,10 @@ DriverReply DriverProtocol::read_error(const Pending& pending, const DriverJson&
   if (pending.type == "replica") return {DriverSample{{pending.id}}, error};
   if (pending.type == "action")
     return {Maintained{pending.id, Maintained::Outcome::failed, error}, error};
-  if (pending.client.empty()) return {Answer{pending.id, refusal_of_error(code), {}}, error};
+  if (pending.client.empty()) {
+    const std::string words = text.is_string() ? text.get<std::string>() : "error " + number.dump();
+    return {Answer{pending.id, refusal_of_error(code), {}, words}, error};
+  }
   auto outcome = outcome_of_driver_error(code, pending.op);
   const auto* failure = std::get_if<ClientError>(&outcome);
   if (failure == nullptr || *failure == ClientError::mismatch) error.clear();
