@@ -14,7 +14,8 @@ void add_log_filters(CLI::App* logs, report::LogWords& words) {
                             const std::string& help) {
     logs->add_option(name, list, help)->delimiter(',')->type_name(type)->allow_extra_args(false);
   };
-  add_list("--node", words.nodes, "NODES", "only these nodes: n1,n2");
+  add_list("--node", words.nodes, "NODES",
+           "only these nodes, incarnations or processes: n1,n2.3,n3/sentinel");
   add_list("--event", words.events, "EVENTS", "only these events: role_changed,applied");
   add_list("--just", words.just, "TOPICS",
            fmt::format("only these topics: {}", fmt::join(report::topic_names(), ", ")));

@@ -61,6 +61,14 @@ Choice LogFilter::choose(const LogEvent& event, const Narrator& narrator) const 
   return choose(*std::get<const evidence::Operation*>(event));
 }
 
+bool LogFilter::has(raft::NodeId node, std::uint32_t incarnation, std::string_view printed) const {
+  if (parts.empty()) return nodes.empty() || nodes.contains(node);
+  return std::ranges::any_of(parts, [&](const Part& part) {
+    return part.node == node && (part.incarnation == 0 || part.incarnation == incarnation) &&
+           (part.process.empty() || printed.starts_with(part.process + ": "));
+  });
+}
+
 bool LogFilter::allows(Topic topic, std::string_view event) const {
   return (topics.empty() || topics.contains(topic)) && (events.empty() || events.contains(event));
 }
@@ -68,9 +76,11 @@ bool LogFilter::allows(Topic topic, std::string_view event) const {
 Choice LogFilter::choose(const evidence::NodeEvent& event) const {
   const bool is_wanted = messages && !std::holds_alternative<evidence::WireTotals>(event.detail);
   if (event.is_of_wire() && !is_wanted && !events.contains(event.name)) return Choice::no;
+  const auto* printed = std::get_if<evidence::Printed>(&event.detail);
   const bool chosen =
-      (nodes.empty() || nodes.contains(event.node)) && (!term || belongs_to(*term, event)) &&
-      (client.empty() || is_about(event, client)) && allows(topic_of(event), event.name);
+      has(event.node, event.incarnation, printed ? printed->text : std::string_view()) &&
+      (!term || belongs_to(*term, event)) && (client.empty() || is_about(event, client)) &&
+      allows(topic_of(event), event.name);
   return chosen ? Choice::yes : Choice::no;
 }
 
@@ -83,9 +93,9 @@ Choice LogFilter::choose(const evidence::FaultEvent& event) const {
 }
 
 Choice LogFilter::choose(const evidence::Operation& event) const {
-  const bool chosen =
-      (nodes.empty() || nodes.contains(event.node)) && (!term || event.term == *term) &&
-      (client.empty() || event.client == client) && allows(Topic::client, name_of(event.phase));
+  const bool chosen = has(event.node) && (!term || event.term == *term) &&
+                      (client.empty() || event.client == client) &&
+                      allows(Topic::client, name_of(event.phase));
   return chosen ? Choice::yes : Choice::no;
 }
 
@@ -98,10 +108,9 @@ Choice LogFilter::choose(const evidence::NetworkEvent& event, const Narrator& na
   if (!messages) return Choice::no;
   if (std::holds_alternative<evidence::Capped>(event.detail)) return Choice::yes;
   const auto* message = std::get_if<evidence::MessageEvent>(&event.detail);
-  const bool chosen =
-      message && (nodes.empty() || nodes.contains(message->src) || nodes.contains(message->dst)) &&
-      (!term || narrator.term_of(message->src) == *term) && client.empty() &&
-      allows(Topic::net, event.name);
+  const bool chosen = message && (has(message->src, message->incarnation) || has(message->dst)) &&
+                      (!term || narrator.term_of(message->src) == *term) && client.empty() &&
+                      allows(Topic::net, event.name);
   return chosen ? Choice::yes : Choice::no;
 }
 

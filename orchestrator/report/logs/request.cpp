@@ -38,14 +38,31 @@ squall::Error unknown(std::string_view kind, const std::string& word,
 
 squall::Result<void> read_nodes(const LogWords& words, const std::vector<raft::NodeId>& all,
                                 LogRequest& request) {
-  for (const std::string& name : words.nodes) {
+  std::vector<LogFilter::Part> parts;
+  for (const std::string& word : words.nodes) {
+    const std::string name = word.substr(0, word.find_first_of("./"));
     const auto node = node::host_from_name(name);
     if (!node || std::find(all.begin(), all.end(), *node) == all.end()) {
       return squall::Error{fmt::format("the run has no node '{}'; its nodes are {}", name,
                                        evidence::names_of_nodes(all))};
     }
     request.filter.nodes.insert(*node);
+    LogFilter::Part part{*node};
+    std::string_view rest = std::string_view(word).substr(name.size());
+    if (rest.starts_with('.')) {
+      const char* end = std::from_chars(rest.begin() + 1, rest.end(), part.incarnation).ptr;
+      if (part.incarnation > 0) rest = {end, rest.end()};
+    }
+    if (rest.starts_with('/')) part.process = rest.substr(1);
+    if (!rest.empty() && part.process.empty())
+      return squall::Error{fmt::format(
+          "'{}' is no incarnation such as n2.3, and no process such as n2/sentinel", word)};
+    parts.push_back(part);
   }
+  const auto is_narrow = [](const LogFilter::Part& part) {
+    return part.incarnation > 0 || !part.process.empty();
+  };
+  if (std::ranges::any_of(parts, is_narrow)) request.filter.parts = parts;
   return {};
 }
 
