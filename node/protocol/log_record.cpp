@@ -86,6 +86,22 @@ std::string without_colours(std::string_view text) {
   return plain.append(text);
 }
 
+std::string message_in_line(std::string_view line) {
+  const LogRecord record = read_log_record(line);
+  if (record.message) return *record.message;
+  const bool has_head = record.level || line.find_first_of("0123456789") <= 1;
+  for (std::string_view rest = line; has_head && !rest.empty();) {
+    const std::string_view word = rest.substr(0, rest.find_first_of(" \t|"));
+    const bool is_of_head =
+        word.size() <= 1 || word.starts_with('[') ||
+        std::ranges::count_if(word, [](char c) { return c >= '0' && c <= '9'; }) > 1 ||
+        log_level_from(word.substr(0, word.find(':')));
+    if (!is_of_head) return std::string(rest);
+    rest.remove_prefix(std::min(word.size() + 1, rest.size()));
+  }
+  return std::string(line);
+}
+
 LogRecord LogReader::read(std::string_view line) {
   LogRecord record = read_log_record(line);
   // Node.js points at the source of an uncaught exception, and then prints that.

@@ -26,6 +26,8 @@ struct LogRecord {
 // `line` has no colour codes.
 LogRecord read_log_record(std::string_view line);
 std::string without_colours(std::string_view text);
+// The line without the time, level and PID before its first word, or without its other fields.
+std::string message_in_line(std::string_view line);
 
 // Reads the lines of one process in order, and gives a stack trace the level of the line before it.
 class LogReader {

@@ -43,9 +43,11 @@ class Conservation final : public Check {
     const std::string dropped = evidence::grouped(all.dropped_in_all().messages);
     const std::string delivered = evidence::grouped(all.delivered.messages);
     Conclusion conclusion = having_seen(
-        capped_ ? fmt::format("{}, {} dropped, the first {} delivered", copies, dropped, delivered)
-                : fmt::format("{} sent, {}, {} dropped", evidence::grouped(all.sent.messages),
-                              copies, dropped));
+        capped_ && all.delivered.messages == 0 ? fmt::format("{}, {} dropped", copies, dropped)
+        : capped_
+            ? fmt::format("{}, {} dropped, the first {} delivered", copies, dropped, delivered)
+            : fmt::format("{} sent, {}, {} dropped", evidence::grouped(all.sent.messages), copies,
+                          dropped));
     conclusion.judged = links_.size();
     return conclusion;
   }

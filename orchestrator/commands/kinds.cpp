@@ -18,6 +18,18 @@
 namespace commands {
 namespace {
 
+// Java is installed for many reasons, so it does not show that its server is.
+std::string missing_classes(const scenario::NodeKind& kind) {
+  for (const std::string& word : kind.command) {
+    const std::string first = word.substr(0, word.find(':'));
+    const bool is_jar =
+        first.starts_with('/') && first.ends_with(".jar") && first.find('{') == first.npos;
+    if (std::error_code none; is_jar && !std::filesystem::exists(first, none))
+      return first + " is missing";
+  }
+  return {};
+}
+
 std::string kind_text(const scenario::NodeKind& kind) {
   std::string text =
       report::indented(kind.name + (kind.description.empty() ? "" : ": ") + kind.description, 0);
@@ -26,8 +38,9 @@ std::string kind_text(const scenario::NodeKind& kind) {
     text += fmt::format("  {:12}{}\n", name,
                         report::hanging(fmt::format("{}", fmt::join(words, ", ")), 14));
   };
-  const std::string missing =
+  std::string missing =
       kind.program().argument.empty() ? scenario::why_unavailable(kind, false) : "";
+  if (missing.empty()) missing = missing_classes(kind);
   row("runs", {!missing.empty()                    ? "not here: " + missing
                : scenario::runs_in_simulator(kind) ? "on processes and simulated"
                                                    : "on processes"});

@@ -163,7 +163,7 @@ void ConsoleLog::clients(const run::Counts& counts, raft::Duration since_start) 
   if (counts.ok + counts.fail + counts.info == 0) return;  // the run may have no clients
   const double rate =
       static_cast<double>(counts.ok - printed_counts_.ok) / seconds(since_start - printed_at_);
-  show_progress(fmt::format("{:7.2f}  clients: {} ok ({:.0f}/s), {} failed, {} unknown",
+  show_progress(fmt::format("{:7.2f}  clients: {} ok ({:.0f}/s), {} without effect, {} unknown",
                             seconds(since_start), counts.ok, rate, counts.fail, counts.info));
   if (!style_.redraw) progress_interval_ = since_start;
   printed_counts_ = counts;
@@ -247,7 +247,7 @@ void ConsoleLog::print_kept() {
   if (left_out_ > 0) {
     prose(
         coloured(Colour::faint,
-                 fmt::format("    ...  {} more {}, see 'squall logs --just fault'\n",
+                 fmt::format("    ...  {} more {}, see 'squall logs --just step,fault'\n",
                              evidence::grouped(left_out_), evidence::plural(left_out_, "event"))));
   }
   for (const std::string& line : kept_)
@@ -267,7 +267,8 @@ void ConsoleLog::add_to_group(std::string subject, const std::string& verb, Step
   std::string name = pop_name(effect);
   if (group_.verb != verb || !name.empty()) print_group();
   if (group_.subjects.empty()) group_ = {std::move(name), {}, verb, colour, now_};
-  group_.subjects.push_back(std::move(subject));
+  if (std::ranges::count(group_.subjects, subject) == 0)
+    group_.subjects.push_back(std::move(subject));
 }
 
 std::string ConsoleLog::pop_name(Step::Effect effect) {
@@ -325,6 +326,11 @@ ConsoleLog::Line ConsoleLog::line_for(const run::StepFired& step) {
 ConsoleLog::Line ConsoleLog::line_for(const run::FaultStarted& fault) {
   // A kill starts no fault that could be healed: killed nodes have a line of their own.
   if (node::process_fault(fault.fault) != nullptr) return {};
+  if (!fault.process.empty()) {
+    // When it ends on one node, it is logged anew for the others.
+    const std::size_t before = std::exchange(down_[fault.id], fault.targets).size();
+    if (fault.targets.size() < before) return {};
+  }
   if (!fault.action.empty()) {
     actions_.insert(fault.id);
     return {pop_name(step_.effect) + fault_text(fault), Colour::strong};
@@ -353,6 +359,10 @@ ConsoleLog::Line ConsoleLog::line_for(const run::Expectation& expectation) {
   }
   std::string where = expectation.number > 0 ? fmt::format("step {}", expectation.number) : "end";
   if (expectation.line > 0) where += fmt::format(", line {}", expectation.line);
+  // The verdict repeats it in full.
+  if (expectation.observed.size() > kPageWidth &&
+      expectation.about == evidence::Expectation::About::time)
+    return {fmt::format("{}NOT as expected ({}): {}", name, where, expectation.text), Colour::bad};
   return {fmt::format("{}NOT as expected ({}): {}; observed: {}", name, where, expectation.text,
                       expectation.observed),
           Colour::bad};

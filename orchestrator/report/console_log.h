@@ -6,6 +6,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -116,9 +117,10 @@ class ConsoleLog {
 
   ConsoleStyle style_;
   std::set<std::string> actions_;  // the ids of those that run; their end is no heal
-  std::set<std::string> tests_;    // the lines about them so far: a command may run many times
-  std::vector<Step> steps_;        // step N is steps_[N - 1], as the interpreter counts them
-  Step step_;                      // the current one
+  std::map<std::string, std::vector<raft::NodeId>> down_;  // by the id of a fault of one process
+  std::set<std::string> tests_;  // the lines about them so far: a command may run many times
+  std::vector<Step> steps_;      // step N is steps_[N - 1], as the interpreter counts them
+  Step step_;                    // the current one
   raft::Duration step_at_{};
   raft::Duration now_{};  // of the event that is being shown
   Group group_;

@@ -76,6 +76,7 @@ struct TopicOfFault {
   Topic operator()(const evidence::FaultStarted&) const { return Topic::fault; }
   Topic operator()(const evidence::FaultEnded&) const { return Topic::fault; }
   Topic operator()(const evidence::DiskEvent& e) const {
+    if (e.report.effect == node::DiskEffect::held) return Topic::timer;
     return node::is_only_traced(e.report.effect) ? Topic::disk : Topic::fault;
   }
   Topic operator()(const evidence::Stalled&) const { return Topic::error; }

@@ -25,6 +25,10 @@ void find_faults_before_failure(const scenario::Scenario& scenario, FinishedRun&
   const workloads::Descriptor* workload = workloads::named(first->name);
   std::vector<evidence::Where> lines = first->lines;
   if (workload != nullptr && workload->cites_final_reads && !lines.empty()) lines.resize(1);
+  // A wrong message is wrong at once, whatever later line shows what it lacked.
+  if (!lines.empty() && lines.front().file > evidence::Where::kNodes &&
+      run.result.operations.wire.messages > 0)
+    lines.resize(1);
   const BegunFaults begun = faults_before(run.folder, lines);
   run.faults.emplace(begun.names.begin(), begun.names.end());
   for (const std::string& caveat :

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/log_record.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/text/printable.h"
 
@@ -98,7 +99,7 @@ struct ShortWords {
   std::string operator()(const evidence::Stalled& e) const {
     return fmt::format("{} ms late", e.late_us / 1000);
   }
-  std::string operator()(const evidence::Printed& e) const { return e.text; }
+  std::string operator()(const evidence::Printed& e) const { return node::message_in_line(e.text); }
   std::string operator()(const evidence::MessageSent& e) const {
     return fmt::format(">{} {}", e.to, e.type);
   }

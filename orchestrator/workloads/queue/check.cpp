@@ -199,7 +199,8 @@ class QueueDecision {
           message.deliveries, [ack](const Sighting& one) { return ack->precedes(*one.call); });
       if (again == message.deliveries.end()) continue;
       add(kUnacked, message, fmt::format("was in {}, after {}", shown(*again), shown(*ack)),
-          {again->call, ack}, ack);
+          {again->call, ack}, ack)
+          .subject_at = ack->ended.at;
     }
   }
 
@@ -220,7 +221,8 @@ class QueueDecision {
         continue;
       }
       add(kRevived, message, fmt::format("was in {}, after {}", shown(delivery), shown(*removal)),
-          {delivery.call, removal, message.known.call}, removal);
+          {delivery.call, removal, message.known.call}, removal)
+          .subject_at = removal->ended.at;
       break;
     }
     judged_[kRevived] += was_removed ? 1U : 0U;
