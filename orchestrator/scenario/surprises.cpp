@@ -62,6 +62,31 @@ void find_idle_restarts(const YamlNode& steps, Reading& found) {
   }
 }
 
+// "latency 4s becomes 8s, sleep 1s becomes 2s"
+std::string stretched_times(const YamlNode& root, unsigned factor) {
+  std::set<std::string> told;
+  std::string text;
+  for (const char* part : {"steps", "workload", "network", "finish"}) {
+    if (root.find(part) == nullptr) continue;
+    visit_tree(*root.find(part), [&](const YamlNode& node) {
+      const std::size_t dots = node.text.find("..");
+      const auto time_of = [](const std::string& word) {
+        return parse_duration(word, Duration::zero(), std::chrono::hours(1000));
+      };
+      const auto first = time_of(node.text.substr(0, dots));
+      const auto last = dots == std::string::npos ? first : time_of(node.text.substr(dots + 2));
+      if (!first || !last || *last == Duration::zero() || is_among(node.key, "name value key id"))
+        return;
+      const std::string one =
+          fmt::format("{} {} becomes {}{}", node.key, node.text,
+                      *first == *last ? "" : duration_text(*first * factor) + "..",
+                      duration_text(*last * factor));
+      if (told.insert(one).second) text += (text.empty() ? "" : ", ") + one;
+    });
+  }
+  return text;
+}
+
 void find_stretched_limits(const YamlNode& root, const Scenario& scenario, Reading& found) {
   if (scenario.scaled_by.value_or(1) == 1 || root.find("scaled_by") != nullptr ||
       std::ranges::count(scenario.needs, "time_scale") > 0)
@@ -75,6 +100,11 @@ void find_stretched_limits(const YamlNode& root, const Scenario& scenario, Readi
     if (is_among(node.key, "elapsed gap latency") && node.find("at_most") != nullptr)
       warn(node, "and so is this limit");
   });
+  const YamlNode* cluster = root.find("cluster");
+  if (cluster != nullptr && cluster->find("kind") != nullptr) {
+    const std::string times = stretched_times(root, *scenario.scaled_by);
+    if (!times.empty()) warn(*cluster->find("kind"), "so " + times);
+  }
   const YamlNode* given = root.find("thresholds");
   if (given == nullptr || given->children.empty()) return;
   const auto read_with = [given](unsigned factor) {
