@@ -7,6 +7,7 @@
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/search/campaign/shards.h"
+#include "orchestrator/search/campaign/soak_glance.h"
 #include "orchestrator/search/campaign/soak_reports.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/search/campaign/trials.h"
@@ -48,6 +49,7 @@ int merge(const MergeOptions& options) {
   outcome.exit_code =
       engine::worse(search::summarize(all, options.coverage, console), outcome.trouble_code);
   console.prose(options.known.unused_text(all.broken_rules()));
+  console.prose(search::verdict_lines(all, outcome.exit_code));
   const bool are_written = search::write_reports(options.reports, outcome, console);
   return are_written || outcome.exit_code != engine::kPass ? outcome.exit_code
                                                            : engine::kHarnessError;

@@ -112,6 +112,7 @@ Command declare_soak(CLI::App& soak) {
       ->check(any_seed());
   soak.add_flag("--guided", o->guided, "mutate scenarios that reach new coverage")
       ->excludes("--vary");
+  soak.add_flag("--details", o->details, "end with all figures and the coverage tables");
   add("--coverage", o->coverage, "FILE", "write the coverage as JSON");
   add("--junit", o->reports.junit, "FILE", "write a JUnit report");
   add("--markdown", o->reports.markdown, "FILE", "write a Markdown summary");

@@ -78,6 +78,8 @@ Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
   for (const Sometimes& one : trial.sometimes)
     add_sometimes(sometimes, one);
   if (!trial.workload.empty()) ++workloads[trial.workload];
+  for (const std::string& trait : trial.cluster)
+    ++clusters[trait];
   for (const Documented& amount : trial.documented)
     add_to_documented(documented, amount);
   for (const auto& [resource, text] : trial.growth)
@@ -106,6 +108,8 @@ void Campaign::merge(const Campaign& other) {
     coverage[point] += number;
   for (const auto& [workload, number] : other.workloads)
     workloads[workload] += number;
+  for (const auto& [trait, number] : other.clusters)
+    clusters[trait] += number;
   for (const Documented& amount : other.documented)
     add_to_documented(documented, amount);
   recoveries.add(other.recoveries);

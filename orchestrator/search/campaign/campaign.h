@@ -67,6 +67,7 @@ struct Trial {
   EventCounts events{};
   std::vector<Sometimes> sometimes{};
   std::vector<node::TestCase> tests{};
+  std::vector<std::string> cluster{};  // its traits: "4 nodes", "no pre-vote"
 
   bool fails_with(const checks::BrokenRule& rule) const;
 };
@@ -99,8 +100,9 @@ struct Campaign {
   std::vector<Documented> documented;              // sorted
   std::map<std::string, std::string> growth;  // by resource: its text in the first seed with one
   Recoveries recoveries;
-  EventCounts events;                // empty unless the nodes are servers
-  std::vector<Sometimes> sometimes;  // sorted
+  EventCounts events;                             // empty unless the nodes are servers
+  std::vector<Sometimes> sometimes;               // sorted
+  std::map<std::string, std::uint64_t> clusters;  // how many seeds had each trait
 
   // Adds the next seed. Returns its group, valid until the next call, or null if it passed.
   Group* add(const Lineage& lineage, const Trial& trial);

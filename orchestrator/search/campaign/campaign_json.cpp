@@ -77,7 +77,7 @@ void list_fields(Io& io, Trial& t) {
   io("broken", t.broken)("known", t.is_known)("stuck", t.stuck);
   io("random_offsets", t.random_offsets)("growth", t.growth);
   io("recoveries", t.recoveries)("options", t.options)("events", t.events);
-  io("sometimes", t.sometimes)("tests", t.tests);
+  io("sometimes", t.sometimes)("tests", t.tests)("cluster", t.cluster);
 }
 
 template <class Io>
@@ -96,7 +96,7 @@ void list_fields(Io& io, Campaign& c) {
   io("groups", c.groups)("coverage", c.coverage)("corpus", c.corpus)("planned", c.planned);
   io.optional("workloads", c.workloads).optional("documented", c.documented);
   io.optional("growth", c.growth).optional("recoveries", c.recoveries).optional("events", c.events);
-  io.optional("sometimes", c.sometimes);
+  io.optional("sometimes", c.sometimes).optional("clusters", c.clusters);
 }
 
 struct FieldWriter {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/evidence/describe.h"
 
@@ -69,11 +70,8 @@ bool Recoveries::has_broken_action() const {
   });
 }
 
-std::vector<std::string> Recoveries::facts() const {
-  std::vector<std::string> all;
-  if (longest.seconds > 0)
-    all.push_back(fmt::format("longest outage: {} (seed {})", longest.text(), longest_seed));
-  std::string times;
+std::vector<std::string> Recoveries::times_by_fault() const {
+  std::multimap<std::uint64_t, std::string, std::greater<>> by_worst;
   for (auto first = counts.begin(), end = first; first != counts.end(); first = end) {
     std::uint64_t total = 0;
     for (; end != counts.end() && end->fault == first->fault; ++end)
@@ -81,20 +79,40 @@ std::vector<std::string> Recoveries::facts() const {
     auto median = first;
     for (std::uint64_t seen = median->count; 2 * seen < total; seen += median->count)
       ++median;
-    times += fmt::format("{}{} {:g}/{:g}", times.empty() ? "" : ", ", first->fault,
-                         static_cast<double>(median->ms) / 1000,
-                         static_cast<double>((end - 1)->ms) / 1000);
+    const std::uint64_t worst = (end - 1)->ms;
+    by_worst.emplace(
+        worst, fmt::format("{} {:g}/{:g}", first->fault, static_cast<double>(median->ms) / 1000,
+                           static_cast<double>(worst) / 1000));
   }
-  if (!times.empty()) all.push_back("seconds to recover, median/worst: " + times);
+  std::vector<std::string> times;
+  times.reserve(by_worst.size());
+  for (const auto& [worst, text] : by_worst)
+    times.push_back(text);
+  return times;
+}
+
+std::vector<std::string> Recoveries::facts() const {
+  std::vector<std::string> all;
+  if (longest.seconds > 0)
+    all.push_back(fmt::format("longest outage: {} (seed {})", longest.text(), longest_seed));
+  if (!counts.empty())
+    all.push_back(
+        fmt::format("seconds to recover, median/worst: {}", fmt::join(times_by_fault(), ", ")));
   std::string untried;
   for (const auto& [name, count] : actions) {
-    if (count.tried == 0)
-      untried += (untried.empty() ? "" : ", ") + name;
-    else if (count.worked == 0)
-      all.push_back(count.text(name));
+    if (count.tried == 0) untried += (untried.empty() ? "" : ", ") + name;
   }
   if (!untried.empty()) all.push_back(fmt::format("of the actions, {} never ran", untried));
-  if (!wire.is_absent()) all.push_back(wire.text());
+  if (!wire.is_absent() && wire.problem.empty()) all.push_back(wire.text());
+  return all;
+}
+
+std::vector<std::string> Recoveries::notes() const {
+  std::vector<std::string> all;
+  for (const auto& [name, count] : actions) {
+    if (count.tried > 0 && count.worked == 0) all.push_back(count.text(name));
+  }
+  if (!wire.problem.empty()) all.push_back(wire.text());
   for (const auto& [reason, rules] : suspended) {
     std::string names;
     for (const auto& [rule, seeds] : rules)

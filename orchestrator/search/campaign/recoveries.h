@@ -26,8 +26,11 @@ struct Recoveries {
   void add(const Recoveries& more);
   // Whether an action has never worked, although it had its chances.
   bool has_broken_action() const;
-  // For the summary.
+  // "kill 0.2/1.4": the median and the worst in seconds. The worst fault comes first.
+  std::vector<std::string> times_by_fault() const;
+  // For the summary. The notes are what a reader of a pass must not miss.
   std::vector<std::string> facts() const;
+  std::vector<std::string> notes() const;
 };
 
 }  // namespace search

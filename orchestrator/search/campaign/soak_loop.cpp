@@ -22,6 +22,7 @@
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/campaign/calibration.h"
 #include "orchestrator/search/campaign/failure.h"
+#include "orchestrator/search/campaign/soak_glance.h"
 #include "orchestrator/search/campaign/soak_grammar.h"
 #include "orchestrator/search/campaign/soak_reports.h"
 #include "orchestrator/search/campaign/soak_text.h"
@@ -139,10 +140,11 @@ class Soak {
       if (const int signal = investigate(scenario, trial, options_, console_))
         exit_code_ = engine::kSignalled + signal;
     }
-    const int verdict =
-        summarize(campaign_, options_.coverage, console_, campaign_.seeds > 0 || !is_one_run());
-    if (!unchecked.empty()) console_.prose('\n' + report::indented(unchecked, 0));
-    if (!doubt_.empty()) console_.prose('\n' + report::indented(doubt_, 0));
+    const int verdict = summarize(
+        campaign_, options_.coverage, console_,
+        {.has_totals = campaign_.seeds > 0 || !is_one_run(), .has_details = options_.details});
+    if (!unchecked.empty()) console_.prose(report::indented(unchecked, 0));
+    if (!doubt_.empty()) console_.prose(report::indented(doubt_, 0));
     if (is_one_run() && campaign_.seeds > 0 && verdict != engine::kFail)
       console_.prose(reading_text(last_kept_));
     report_once();
@@ -155,6 +157,9 @@ class Soak {
       console_.prose("Interrupted. The same command with --resume continues it.\n");
     if (campaign_.finished && campaign_.seeds == 0) console_.warn("This shard has no seeds.");
     const int code = exit_code_with(verdict);
+    using Colour = report::ConsoleLog::Colour;
+    console_.prose(console_.coloured(code == engine::kPass ? Colour::good : Colour::bad,
+                                     verdict_lines(campaign_, code)));
     return code == engine::kPass && reports_written_ == false ? engine::kHarnessError : code;
   }
 

@@ -28,6 +28,7 @@ struct SoakOptions : SearchOptions {
   Shard shard;
   bool resume = false;
   bool no_shrink = false;
+  bool details = false;
   std::filesystem::path coverage;  // the file to write it to
   ReportFiles reports;
 };

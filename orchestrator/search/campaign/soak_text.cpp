@@ -12,6 +12,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/search/campaign/soak_glance.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
 
@@ -106,6 +107,25 @@ std::string documented_fact(const Documented& sum, std::uint64_t seeds) {
   if (sum.count == 0) return text;
   return fmt::format("{}, in {} of {}; the most in seed {}", text, evidence::grouped(sum.seeds),
                      evidence::count(seeds, "seed"), sum.most_seed);
+}
+
+// The most important first.
+std::vector<std::string> notes_of(const Campaign& campaign) {
+  std::vector<std::string> notes = under_faults_facts(campaign.activity);
+  if (notes.size() == 1) notes.clear();  // there is no warning
+  for (const auto& [resource, growth] : campaign.growth)
+    notes.push_back(growth);
+  if (std::string late = untested_faults_fact(campaign.activity); !late.empty())
+    notes.push_back(std::move(late));
+  for (const Documented& sum : campaign.documented) {
+    if (sum.count > 0) notes.push_back(documented_fact(sum, campaign.seeds));
+  }
+  std::ranges::move(campaign.recoveries.notes(), std::back_inserter(notes));
+  for (const Sometimes& one : campaign.sometimes) {
+    if (!one.has_held)
+      notes.push_back(fmt::format("no seed reached the assertion '{}'", one.message));
+  }
+  return notes;
 }
 
 // The reason has only the first sentences of the message.
@@ -302,7 +322,7 @@ std::string interrupted_text(std::uint64_t seed, const Trial& trial) {
 
 std::string reading_text(const std::string& folder) {
   if (folder.empty()) return {};
-  return fmt::format("\nits logs: {0} logs {1}\nits page: {0} report {1}\n", engine::program(),
+  return fmt::format("its logs: {0} logs {1}\nits page: {0} report {1}\n", engine::program(),
                      engine::shell_quoted_path(folder));
 }
 
@@ -380,19 +400,14 @@ std::vector<std::string> facts_of(const Campaign& campaign) {
   if (campaign.seeds == 0) return {};
   const std::array<std::string, 2> activity = activity_lines(campaign.activity);
   std::vector<std::string> facts = under_faults_facts(campaign.activity);
+  if (facts.size() > 1) facts.clear();  // the notes have it, with its warning
   facts.insert(facts.begin(), activity.begin(), activity.end());
   std::ranges::move(campaign.recoveries.facts(), std::back_inserter(facts));
   if (!campaign.workloads.empty()) facts.push_back(workloads_fact(campaign));
-  for (const Documented& sum : campaign.documented)
-    facts.push_back(documented_fact(sum, campaign.seeds));
-  for (const auto& [resource, growth] : campaign.growth)
-    facts.push_back(growth);
-  if (std::string late = untested_faults_fact(campaign.activity); !late.empty())
-    facts.push_back(std::move(late));
-  for (const Sometimes& one : campaign.sometimes) {
-    if (!one.has_held)
-      facts.push_back(fmt::format("no seed reached the assertion '{}'", one.message));
+  for (const Documented& sum : campaign.documented) {
+    if (sum.count == 0) facts.push_back(documented_fact(sum, campaign.seeds));
   }
+  std::ranges::move(notes_of(campaign), std::back_inserter(facts));
   return facts;
 }
 
@@ -425,12 +440,14 @@ int exit_code_of(const Campaign& campaign) {
 }
 
 int summarize(const Campaign& campaign, const std::filesystem::path& coverage,
-              report::ConsoleLog& console, bool shows_totals) {
-  if (shows_totals) {
-    console.prose(
-        console.coloured(Colour::strong, '\n' + report::indented(totals_text(campaign), 0)));
-  }
-  console.prose(facts_and_reach(campaign) + groups_table(campaign.groups, console));
+              report::ConsoleLog& console, SummaryParts parts) {
+  if (!campaign.groups.empty()) console.prose("\n");
+  if (parts.has_totals)
+    console.prose(console.coloured(Colour::strong, report::indented(totals_text(campaign), 0)));
+  // An action that never worked makes the soak unknown, and the reader needs all of that.
+  const bool has_details = parts.has_details || campaign.recoveries.has_broken_action();
+  console.prose(has_details ? facts_and_reach(campaign) : glance_at(campaign, notes_of(campaign)));
+  console.prose(groups_table(campaign.groups, console));
   console.json(totals_json(campaign));
   const int verdict = exit_code_of(campaign);
   if (coverage.empty()) return verdict;

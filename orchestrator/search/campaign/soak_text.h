@@ -57,9 +57,14 @@ std::string seeds_text(const Group& group);
 // The exit code for the seeds that the campaign counts. Known failures do not change it.
 int exit_code_of(const Campaign& campaign);
 
+struct SummaryParts {
+  bool has_totals = true;
+  bool has_details = true;
+};
+
 // Prints the totals, the coverage and the groups, and writes the coverage to a file unless its path
 // is empty. Returns the exit code.
 int summarize(const Campaign& campaign, const std::filesystem::path& coverage,
-              report::ConsoleLog& console, bool shows_totals = true);
+              report::ConsoleLog& console, SummaryParts parts = {});
 
 }  // namespace search

@@ -174,6 +174,17 @@ Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& list
   return trial;
 }
 
+std::vector<std::string> traits_of_cluster(const scenario::Scenario& scenario) {
+  std::vector<std::string> traits{evidence::count(scenario.cluster.nodes, "node")};
+  const auto& settings = scenario.cluster.settings;
+  const auto is_set = [&settings](const char* name) {
+    return std::ranges::count(scenario::kind_of(settings).settings, name) > 0;
+  };
+  if (is_set("pre_vote") && !settings.raft.pre_vote) traits.emplace_back("no pre-vote");
+  if (is_set("check_quorum") && !settings.raft.check_quorum) traits.emplace_back("no quorum check");
+  return traits;
+}
+
 // The newest folder of this seed without a result. After a signal, result.json may hold an error.
 std::string abandoned_folder(const TrialRequest& request, bool is_signalled = false) {
   std::string newest;
@@ -211,6 +222,7 @@ Trial run_trial(const TrialRequest& request, Coverage* coverage) {
     trial.stuck = observers.stuck().waits();
   }
   trial.nodes = request.scenario.cluster.nodes;
+  trial.cluster = traits_of_cluster(request.scenario);
   trial.sometimes = observers.sometimes();
   if (!coverage) return trial;
   trial.activity = coverage->activity();
