@@ -46,7 +46,7 @@ export function copyButton(text, textToCopy) {
 
 // A line of a list that selects the item.
 export function itemLine(run, one, select, current = false) {
-  const text = element("span", element("b", run.subjectOf(one)), " ", run.textOf(one));
+  const text = one.clue ? element("span", one.clue.text) : element("span", element("b", run.subjectOf(one)), " ", run.textOf(one));
   const harms = one.table === "messages" ? run.isLost(one.row)
     : one.table === "marks" && ["fault_started", "node_killed"].includes(run.marks[one.row].event);
   return element(`li.${one.table}${harms ? ".harm" : ""}`,

@@ -10,6 +10,8 @@ export const kOverview = 22;  // height of the strip that shows the whole run
 export const kAxis = kOverview + 22;
 export const kBand = 19;  // height of a fault
 
+export const citedOperations = ({proof}) => proof.filter(({table}) => table === "operations").slice(-8);
+
 // The vertical layout of a run.
 export function layOut(run, leastBands) {
   const ends = [];
@@ -27,7 +29,12 @@ export function layOut(run, leastBands) {
   const clients = [...new Set(names)].sort(new Intl.Collator("en", {numeric: true}).compare);
   const client = Math.min(12, 132 / clients.length);
   const rowY = new Map(clients.map((name, i) => [name, bottom + 8 + (i + 0.5) * client]));
-  return {bands, top, lane, bottom, client, rowY, clientY: names.map((name) => rowY.get(name)), height: Math.ceil(bottom + 16 + clients.length * client)};
+  // Below the clients come the tests, and a row for each operation that a violation cites.
+  const testsY = bottom + 16 + clients.length * client + kBand / 2;
+  const citedY = testsY + (run.tests.length ? kBand + 4 : 0);
+  const cited = Math.max(0, ...run.violations.map((violation) => citedOperations(violation).length));
+  return {bands, top, lane, bottom, client, rowY, testsY, citedY, clientY: names.map((name) => rowY.get(name)),
+    height: Math.ceil(citedY - kBand / 2 + cited * (kBand + 4))};
 }
 
 export class Frame {
@@ -36,6 +43,8 @@ export class Frame {
   constructor(context, width, layout, {run, view, filter}) {
     Object.assign(this, layout, {c: context, width, run, filter, from: view.from, to: view.to});
     this.perPixel = view.span / (width - kLeft);
+    // Faults and restarts then have no room for their labels, and are counted instead.
+    this.isCrowded = run.faults.filter((fault) => this.sees(fault)).length > width / 30;
   }
   x(time) { return kLeft + (Math.min(time, this.run.duration) - this.from) / this.perPixel; }
   time(x) { return this.from + (x - kLeft) * this.perPixel; }

@@ -62,11 +62,14 @@ export function inspector(panel) {
   const effects = effectsOf(run, selected);
   const output = outputBefore(run, selected);
   const steps = story(run, chain);
+  const clues = panel.violation?.proof.filter(({clue}) => clue) ?? [];
+  const earlier = clues.slice(0, clues.findLastIndex((one) => same(one, selected)) + 1).reverse();
   const place = selected.table === "messages" ? `${clock(run.timeOf(selected))} --messages` : run.placeOf(selected);
   return [
     element("p.tools", button("← Cause", () => panel.back(), {title: "b"}), button("Effect →", () => panel.forth(), {title: "f"}),
       button("Zoom in", () => panel.closeUp(), {title: "z"}), button("Close", () => panel.select(null), {title: "Escape"})),
-    list("chain", "Why: each line happened because of the next", chain, (one) => panel.walkTo(one)),
+    earlier.length > 0 ? list("chain", "Why: what led here, the latest first", earlier)
+      : list("chain", "Why: each line happened because of the next", chain, (one) => panel.walkTo(one)),
     output.lines.length > 0 && list("output", `The last output of ${output.nodes.map((node) => `n${node}`).join(" ")}`, output.lines),
     effects.length > 0 && list("effects", "Its effects", effects),
     list("lines", `Log lines around ${run.placeOf(selected)}`, linesAround(run, selected)),

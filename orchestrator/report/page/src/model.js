@@ -3,6 +3,7 @@
 // began, and nodes count from 1. An item is anything that the user can select: {table, row}.
 
 import {readTable, rowsBy, search} from "./table.js";
+import {testSpans} from "./tests.js";
 import {duration} from "./view.js";
 
 export const kRoles = ["follower", "pre-candidate", "candidate", "leader"];
@@ -38,6 +39,7 @@ export class Run {
     this.#findNotable();
     this.#readMarks();
     this.#findRoles();
+    this.tests = testSpans(this.marks);
     this.violations = this.#findViolations();
   }
 
@@ -50,6 +52,11 @@ export class Run {
 
   timeOf({table, row}) {
     return table === "marks" ? this.marks[row].at : table === "operations" ? this.endOf(table, row) : this[table].at[row];
+  }
+  // An operation and a test take time.
+  spanOf(one) {
+    const test = one.table === "marks" && this.tests.find(({row}) => row === one.row);
+    return test || {from: one.table === "operations" ? this.operations.at[one.row] : this.timeOf(one), to: this.timeOf(one)};
   }
   subjectOf({table, row}) {
     if (table === "events") return `n${this.events.node[row]}`;
@@ -178,12 +185,18 @@ export class Run {
     }
   }
 
-  // The checks that failed, the earliest first. The first item of a proof is the first wrong step.
+  // The checks that failed, the earliest first. A proof is in the order of time, and `wrong` is its first wrong
+  // step. That of the earliest also has the clues of the result.
   #findViolations() {
-    return (this.result.checks ?? []).filter(({verdict}) => verdict === "fail").map((check) => {
-      const items = check.lines.map(({file, line}) => this.itemAt(`${file}:${line}`)).filter(Boolean);
+    const itemOf = ({file, line}) => this.itemAt(`${file}:${line}`);
+    const all = (this.result.checks ?? []).filter(({verdict}) => verdict === "fail").map((check) => {
+      const items = check.lines.map(itemOf).filter(Boolean);
       const proof = items.filter((one, i) => items.findIndex((other) => same(one, other)) === i);
-      return {...check, proof, at: proof.length ? this.timeOf(proof[0]) : this.duration};
+      return {...check, proof, wrong: proof[0], at: proof.length ? this.spanOf(proof[0]).to : this.duration};
     }).sort((a, b) => a.at - b.at);
+    const clues = (this.result.why ?? []).filter(itemOf).map((clue) => ({...itemOf(clue), clue}));
+    if (all[0]?.wrong) all[0].proof = [...clues, ...all[0].proof.filter((one) => !clues.some((clue) => same(one, clue)))];
+    for (const {proof} of all) proof.sort((a, b) => this.timeOf(a) - this.timeOf(b));
+    return all;
   }
 }

@@ -3,7 +3,7 @@
 // it covers, not to the length of the run.
 
 import {kKinds} from "./density.js";
-import {kAxis, kBand, kLeft, kOverview} from "./frame.js";
+import {citedOperations, kAxis, kBand, kLeft, kOverview} from "./frame.js";
 import {item, kLeader, kOk, kRoles, same} from "./model.js";
 import {lowerBound, search} from "./table.js";
 import {colours} from "./theme.js";
@@ -31,7 +31,24 @@ export function axis(f) {
   }
 }
 
+// A column for each part of the view, as high as its number of faults.
+function faultCounts(f) {
+  const step = 2 ** Math.ceil(Math.log2(f.perPixel * 30));
+  const columns = new Map();
+  for (const {from} of f.run.faults) columns.set(Math.floor(from / step), (columns.get(Math.floor(from / step)) ?? 0) + 1);
+  const most = Math.max(...columns.values());
+  for (const [column, count] of columns) {
+    const span = {from: column * step, to: (column + 1) * step};
+    if (!f.sees(span)) continue;
+    const [[x, width], height] = [f.across(span), (f.top - kAxis - kBand - 4) * count / most];
+    f.box("bad", x, f.top - 4 - height, width - 1, height, 0.25);
+    f.text("ink", String(count), x + 4, f.top - 12, width - 4);
+  }
+  f.text("soft", "Zoom in for single steps and faults", kLeft + 6, kAxis + kBand / 2);
+}
+
 export function faults(f) {
+  if (f.isCrowded) return faultCounts(f);
   const {marks} = f.run;
   let end = f.width;
   for (let row = search(marks.length, (i) => marks[i].at, f.to) - 1; row >= 0 && end > kLeft; row--) {
@@ -73,11 +90,16 @@ export function lanes(f) {
     for (const span of f.run.roles[node].filter((one) => f.sees(one))) {
       const [x, width] = f.across(span);
       if (span.role) f.box(span.role === kLeader ? "leader" : "candidate", x, y - kHalf, width, 2 * kHalf, [0, 0.25, 0.5, 1][span.role]);
+      if (f.isCrowded) continue;
       f.box("card", f.x(span.from), y - kHalf, 1, 2 * kHalf);
       f.text(span.role === kLeader ? "card" : "ink", labelOf(span, width), x + 7, y, width - 9);
     }
     let free = -Infinity;  // in a crash loop, only some restarts have room for a label
     for (const {from, to, inc, end} of lives) {
+      if (f.isCrowded) {
+        if (end !== undefined) f.box("bad", f.x(to), y - kHalf - 6, 1, 5);
+        continue;
+      }
       const left = f.x(from) - 2 - f.c.measureText(`#${inc}`).width;
       if (inc > 1 && left > free) {
         f.text("good", `#${inc}`, left, y - kHalf - 6);
@@ -188,6 +210,7 @@ const tick = (f, x, y) => f.box("soft", x - 0.5, y, 1, 6, 0.7);
 const eventY = (f, row) => f.y(f.run.events.node[row]) - kHalf - 6;
 
 export function events(f) {
+  if (f.isCrowded && !f.filter.text) return;
   const {notable, events: {at, node}} = f.run;
   const [first, end] = [lowerBound(at, f.from), lowerBound(at, f.to)];
   const all = end - first <= (f.filter.text ? 10 : 1) * f.width ? Array.from({length: end - first}, (_, i) => first + i) : [];
@@ -229,7 +252,27 @@ export function operations(f, unsuccessful) {
   for (const row of unsuccessful.filter(sees).slice(-3000)) operationBar(f, row, outcome[row] === 2 ? "bad" : "candidate", 0.7, 0.6);
 }
 
+// The label goes beside a bar that is too short for it.
+function labelledBar(f, one, y, colour, label, mayOverflow = true) {
+  const span = one.span ?? f.run.spanOf(one);
+  if (!f.sees(span)) return;
+  const [x, width] = f.across(span);
+  const size = f.c.measureText(label).width;
+  f.box(colour, x, y - kHalf, Math.max(3, width - 1), 2 * kHalf, width < 8 ? 0.9 : 0.25);
+  f.segments.push([x, y, x + width, y, one]);
+  const [before, after] = [x - kLeft - 6, f.width - x - width - 8];
+  if (size < width - 10 || !mayOverflow || width > Math.max(before, after)) f.text("ink", label, x + 5, y, width - 10);
+  else if (after > Math.min(size, before)) f.text("ink", label, x + width + 6, y, after);
+  else f.text("ink", label, Math.max(kLeft, x - size - 6), y, before);
+}
+
+export function tests(f) {
+  const tones = {passed: "good", failed: "bad", skipped: "soft"};
+  for (const span of f.run.tests) labelledBar(f, {...item("marks", span.row), span}, f.testsY, tones[span.outcome], span.label, false);
+}
+
 function pointOf(f, one) {
+  if (one.table === "marks" && f.run.marks[one.row].what === "case_ended") return [f.x(f.run.spanOf(one).to), f.testsY];
   const [{table, row}, x] = [one, f.x(f.run.timeOf(one))];
   if (table === "events") return [x, eventY(f, row)];
   if (table === "operations") return [x, f.clientY[f.run.operations.client[row]]];
@@ -247,7 +290,9 @@ export function chain(f, items, selected) {
 }
 
 // The proof has the numbers of the list above the timeline.
-export function violation(f, {proof, at}) {
+export function violation(f, {proof, wrong, at}) {
+  citedOperations({proof}).forEach((one, i) =>
+    labelledBar(f, one, f.citedY + i * (kBand + 4), same(one, wrong) ? "bad" : "leader", `${proof.indexOf(one) + 1}. ${f.run.sentenceOf(one)}`));
   if (proof.length) f.box("bad", f.x(at) - 1, kAxis, 2, f.height);
   f.font(10, 700);
   f.c.textAlign = "center";
@@ -276,6 +321,8 @@ export function names(f) {
   f.text("soft", "run", 12, 12);
   f.text("soft", "steps", 12, kAxis + kBand / 2);
   if (f.run.faults.length) f.text("soft", "faults", 12, kAxis + kBand * 1.5);
+  if (f.run.tests.length) f.text("soft", "tests", 12, f.testsY);
+  if (f.citedY < f.height) f.text("soft", "cited", 12, f.citedY);
   if (f.client < 10) f.text("soft", "clients", 12, f.bottom + 14);
   else f.rowY.forEach((y, name) => f.text("soft", name, 12, y, kLeft - 14));
 }

@@ -51,7 +51,7 @@ export class Panel {
   // Selects an item of the chain, so that the way back stays visible.
   walkTo(one) {
     this.selected = one;
-    if (one) this.view.show(this.run.timeOf(one));
+    if (one) this.view.show(this.run.spanOf(one).to);
     this.status.textContent = one ? this.run.sentenceOf(one) : "";
     this.#show();
     this.onSelect();
@@ -85,11 +85,16 @@ export class Panel {
   showViolation(violation = this.violation) {
     this.violation = violation;
     if (!violation?.proof.length) return;
-    const times = [...violation.proof, ...chainOf(this.run, violation.proof[0])].map((one) => this.run.timeOf(one));
+    const {run} = this;
+    const times = [...violation.proof, ...chainOf(run, violation.wrong)].flatMap((one) => [run.spanOf(one).from, run.spanOf(one).to]);
+    // Only the chains of squall's own Raft lead back to a fault by themselves.
+    const fault = run.data.system && run.faults.findLast(({from}) => from <= violation.at);
+    if (fault) times.push(fault.from);
     const to = Math.max(...times);
     const span = Math.max(Math.min(5e5, to), to - Math.min(...times));
     this.view.set(Math.max(-span / 100, to - 1.15 * span), to + 0.15 * span);
-    this.select(violation.proof[0]);
+    const cause = violation.wrong.table === "marks" && violation.proof.find(({clue}) => clue?.node);
+    this.select(cause || violation.wrong);
   }
 
   scrub(time = this.selected ? this.run.timeOf(this.selected) : this.run.ended) {

@@ -60,6 +60,7 @@ export class Timeline {
     paint.lanes(f);
     paint.events(f);
     paint.operations(f, this.unsuccessful);
+    paint.tests(f);
     if (panel.difference !== undefined) f.line("late", [f.x(panel.difference), kAxis, f.x(panel.difference), f.height], 2, [6, 4]);
     if (panel.violation) paint.violation(f, panel.violation);
     paint.chain(f, panel.chain, panel.selected);

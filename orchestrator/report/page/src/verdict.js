@@ -2,6 +2,7 @@
 // The head of a report: the verdict, and for a failure the broken rule with the events that prove it.
 
 import {badge, button, copyButton, element, fill, grouped, itemLine, scrolling} from "./dom.js";
+import {glanceAt} from "./glance.js";
 import {clock, duration} from "./view.js";
 
 // The message of a check is its rule, then the finding, and perhaps a drawing after an empty line.
@@ -25,7 +26,7 @@ function violationCard(panel) {
     fill(body, element("div", element("p.finding", finding), violation.rule && element("p.soft", "Rule ", element("code", violation.rule)),
       rule && element("blockquote", rule),
       drawing && element("details", element("summary", "The operations in their order"), scrolling("Operations", element("pre", drawing)))),
-    element("ol.items.proof", violation.proof.map((one) => itemLine(run, one, () => panel.select(one)))));
+    element(`ol.items.proof${violation.proof.some(({clue}) => clue) ? ".clues" : ""}`, violation.proof.map((one) => itemLine(run, one, () => panel.select(one)))));
   }
   show(run.violations[0]);
   return element("div.card.violation",
@@ -76,7 +77,7 @@ export function verdictOf(panel) {
   return [element("div",
     element("div.title", badge(result.verdict), element("h2", result.scenario), element("span.soft", facts.filter(Boolean).join(" · ")),
       result.run_again && copyButton("Copy command", () => result.run_again)),
-    notes.filter(Boolean).map((text) => element("p.note", text))), violations.length > 0 && violationCard(panel)];
+    notes.filter(Boolean).map((text) => element("p.note", text)), !violations.length && glanceAt(panel.run)), violations.length > 0 && violationCard(panel)];
 }
 
 // The tests of the user's suites, the failed ones first.
