@@ -28,7 +28,12 @@ void Voters::on_named(raft::NodeId node, const evidence::NamedMembers& members) 
   newest_ = list;
   const bool is_committed = is_named_by_majority_of(list, list) &&
                             (committed_.empty() || is_named_by_majority_of(committed_, list));
-  if (!is_committed || list == committed_) return;
+  if (!is_committed) return;
+  const NodeList learners = committed_learners_;
+  committed_learners_ = members.learners;
+  if (list == committed_) return;
+  promoted_ = learners;
+  std::erase_if(promoted_, [&list](raft::NodeId one) { return !is_among(list, one); });
   committed_ = list;
   for (auto& [other, opinion] : opinions_)
     opinion.predates_commit = opinion.members.voters != list;
@@ -37,8 +42,7 @@ void Voters::on_named(raft::NodeId node, const evidence::NamedMembers& members) 
 // A node that has missed a change votes all the same, if it knows the others. And one of those must
 // have the change, or nobody would ask for that vote.
 Voters::NodeList Voters::voters_for(raft::NodeId node, const NodeList& healthy) const {
-  if (!opinions_.contains(node)) return {};
-  const Opinion& own = opinions_.at(node);
+  const Opinion own = opinions_.contains(node) ? opinions_.at(node) : Opinion{};
   const auto is_known_to_it = [&](raft::NodeId other) {
     return is_among(own.members.voters, other) || is_among(own.members.learners, other) ||
            !is_among(committed_, other);
@@ -46,9 +50,12 @@ Voters::NodeList Voters::voters_for(raft::NodeId node, const NodeList& healthy) 
   const auto has_change = [this](raft::NodeId other) {
     return is_among(committed_, other) && named_by(other) == committed_;
   };
-  const bool has_missed_change = own.predates_commit &&
-                                 std::ranges::all_of(healthy, is_known_to_it) &&
-                                 std::ranges::any_of(healthy, has_change);
+  // A learner may refuse to name any members. It had to catch up for its promotion, so it knows
+  // them.
+  const bool has_missed_promotion = own.members.voters.empty() && is_among(promoted_, node);
+  const bool knows_others =
+      has_missed_promotion || (own.predates_commit && std::ranges::all_of(healthy, is_known_to_it));
+  const bool has_missed_change = knows_others && std::ranges::any_of(healthy, has_change);
   return has_missed_change ? committed_ : own.members.voters;
 }
 

@@ -41,6 +41,8 @@ class Voters {
   std::map<raft::NodeId, Opinion> opinions_;
   NodeList newest_;
   NodeList committed_;
+  NodeList committed_learners_;
+  NodeList promoted_;  // by the last committed change
 };
 
 }  // namespace checks
