@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The system calls on paths. Within the state folder the supervisor also gives the errors itself:
 // if it passed such a call on, that could succeed unseen after a call of another thread.
+//
+// A process of another node can still change a name between the lookup and the call. Most calls
+// then give a result that was right at one of the two moments. Only open and link could give one
+// that was right at neither, so they look again.
 #include <algorithm>
 #include <array>
 #include <cstdio>
@@ -15,6 +19,8 @@ namespace supervisor {
 namespace {
 
 using node::DiskCall;
+
+constexpr int kMaxLookups = 100;
 
 // A name in a folder, as an argument of a call.
 struct Name {
@@ -131,7 +137,8 @@ Answer open_existing(Call& call, const Place& place, int flags) {
   return inject_fd(call, opened, flags);
 }
 
-Answer serve_open(Call& call, int folder, std::size_t path, int flags, std::size_t mode) {
+Answer serve_open(Call& call, int folder, std::size_t path, int flags, std::size_t mode,
+                  int lookups = 1) {
   if ((flags & (O_PATH | O_DIRECTORY)) != 0) return Answer::pass();  // these change nothing
   const bool creates = (flags & O_CREAT) != 0;
   const bool is_exclusive = creates && (flags & O_EXCL) != 0;
@@ -150,6 +157,9 @@ Answer serve_open(Call& call, int folder, std::size_t path, int flags, std::size
     if (fd >= 0) opened = proxy::Descriptor(fd, "open");
     return fd;
   });
+  const bool was_overtaken = !is_exclusive && answer.value == -EEXIST;
+  if (was_overtaken && lookups < kMaxLookups)
+    return serve_open(call, folder, path, flags, mode, lookups + 1);
   return opened.get() < 0 ? answer : inject_fd(call, opened, flags);
 }
 
@@ -178,16 +188,24 @@ Answer serve_symlink(Call& call, const Name& name) {
   });
 }
 
-Answer serve_link(Call& call, int folder, std::size_t path, const Name& name, int flags) {
+Answer serve_link(Call& call, int folder, std::size_t path, const Name& name, int flags,
+                  int lookups = 1) {
   if (!name.path || (flags & ~(AT_SYMLINK_FOLLOW | AT_EMPTY_PATH)) != 0) return Answer::pass();
-  const Place source = call.caller.locate(
-      folder, call.argument(path), (flags & AT_SYMLINK_FOLLOW) != 0, (flags & AT_EMPTY_PATH) != 0);
+  const auto locate = [&] {
+    return call.caller.locate(folder, call.argument(path), (flags & AT_SYMLINK_FOLLOW) != 0,
+                              (flags & AT_EMPTY_PATH) != 0);
+  };
+  const Place source = locate();
   if (!source.file) return Answer::error(source.error != 0 ? source.error : ENOENT);
   if (source.ends_in_slash) return Answer::pass();  // no folder can be linked
   const std::string file = source.file->proc_path();
-  return create_name(call, name, std::nullopt, [&](int parent, const char* last) {
+  const Answer answer = create_name(call, name, std::nullopt, [&](int parent, const char* last) {
     return ::linkat(AT_FDCWD, file.c_str(), parent, last, AT_SYMLINK_FOLLOW);
   });
+  if (answer.value != -ENOENT || lookups == kMaxLookups) return answer;
+  const Place now = locate();
+  const bool was_replaced = now.file && now.file->id() != source.file->id();
+  return was_replaced ? serve_link(call, folder, path, name, flags, lookups + 1) : answer;
 }
 
 Answer serve_unlink(Call& call, const Name& name, int flags) {
