@@ -106,19 +106,21 @@ void WireCheck::on_node(const evidence::NodeEvent& event) {
 }
 
 void WireCheck::report_found() {
+  // A missing fsync is found at the node's next one, so not in the order of the violations.
+  std::ranges::stable_sort(found_, {}, &Violation::seen);
   for (Violation& violation : std::exchange(found_, {}))
     report(std::move(violation));
 }
 
 Findings WireCheck::conclude(const Ending& /*ending*/) {
-  report_found();
-  if (run().offers(evidence::offer::kWire)) note_unseen_traffic();
   for (auto& [node, violations] : awaiting_sync_) {
     for (Violation& violation : violations) {
       violation.account += " No fsync of its log followed.";
-      report(std::move(violation));
+      found_.push_back(std::move(violation));
     }
   }
+  report_found();
+  if (run().offers(evidence::offer::kWire)) note_unseen_traffic();
   // A leader uses a new configuration before any message shows it. If that has one voter more or
   // less, half of the old voters can be a quorum. A committed configuration has been in a message.
   for (auto& [key, violation] : with_half_) {
