@@ -20,7 +20,9 @@ namespace {
 
 // Java is installed for many reasons, so it does not show that its server is.
 std::string missing_classes(const scenario::NodeKind& kind) {
-  for (const std::string& word : kind.command) {
+  std::vector<std::string> words = kind.command;
+  std::ranges::copy(kind.process().version_command, std::back_inserter(words));
+  for (const std::string& word : words) {
     const std::string first = word.substr(0, word.find(':'));
     const bool is_jar =
         first.starts_with('/') && first.ends_with(".jar") && first.find('{') == first.npos;
