@@ -116,7 +116,7 @@ class JunitReading {
     const std::string status = xml_attribute(attributes, "status");
     open_ =
         TestCase{.name = (group.empty() ? "" : group + '.') + xml_attribute(attributes, "name"),
-                 .took_us = test_duration_us(leading_number(xml_attribute(attributes, "time")))};
+                 .took_us = test_duration_us(decimal_at_start(xml_attribute(attributes, "time")))};
     if (status == "disabled" || status == "notrun") open_->outcome = TestCase::Outcome::skipped;
     may_fail_ = false;
   }

@@ -32,7 +32,7 @@ std::optional<TestCase> ctest_test_in(std::string_view line) {
   if (has("***")) test.outcome = TestCase::Outcome::failed;
   if (has("***Skipped") || has("(Disabled)")) test.outcome = TestCase::Outcome::skipped;
   line = line.substr(0, line.rfind(' '));
-  test.took_us = test_duration_us(leading_number(line.substr(line.rfind(' ') + 1)));
+  test.took_us = test_duration_us(decimal_at_start(line.substr(line.rfind(' ') + 1)));
   return test;
 }
 

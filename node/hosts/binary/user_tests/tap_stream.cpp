@@ -18,7 +18,7 @@ void take_duration_from_name(TestCase& test) {
   if (time.size() <= 2 || !time.ends_with("ms") ||
       time.find_first_not_of("0123456789") != time.size() - 2)
     return;
-  test.took_us = test_duration_us(leading_number(time) / 1000);
+  test.took_us = test_duration_us(decimal_at_start(time) / 1000);
   test.name.erase(at);
 }
 
@@ -118,7 +118,7 @@ void TapStream::on_diagnostic(std::string_view text) {
       {"---", "...", kDuration, "type: ", "location: ", "failureType: ", "error: |"});
   if (!open_) return;
   if (text.starts_with(kDuration))
-    open_->took_us = test_duration_us(leading_number(text.substr(kDuration.size())) / 1000);
+    open_->took_us = test_duration_us(decimal_at_start(text.substr(kDuration.size())) / 1000);
   if (std::ranges::none_of(kBookkeeping, [text](auto start) { return text.starts_with(start); }))
     add_test_output(open_->output, fmt::format("{}\n", text));
 }

@@ -39,7 +39,7 @@ inline std::uint64_t test_duration_us(double seconds) {
   return seconds > 0 && seconds < 1e7 ? static_cast<std::uint64_t>(seconds * 1e6) : 0;
 }
 
-inline double leading_number(std::string_view text) {
+inline double decimal_at_start(std::string_view text) {
   return std::strtod(std::string(text).c_str(), nullptr);
 }
 
