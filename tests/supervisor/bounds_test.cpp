@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the supervisor does not see, must not touch, and must not leave behind.
+#include <thread>
+
 #include <fcntl.h>
 #include <malloc.h>
 #include <sys/mman.h>
@@ -41,6 +43,26 @@ TEST_F(Supervised, PowerLossSparesFilesWithAWritableMappingAndSaysSo) {
                                             HasSubstr("`protected` through a shared mapping"),
                                             HasSubstr("`read` was not synced")));
   EXPECT_EQ(tree_of(state_), (Tree{{"mapped", "few"}, {"protected", "dew"}, {"read", "old"}}));
+}
+
+TEST_F(Supervised, OpenCreatesOrOpensAFileThatAnOutsiderCreatesToo) {
+  Child child(&supervisor(), state_, [] {
+    await_resume();
+    long failures = 0;
+    for (int round = 0; round < 2000; ++round) {
+      failures += ::close(open_file("contested")) != 0 ? 1 : 0;
+      ::unlink("contested");
+    }
+    say(failures);
+  });
+  const std::jthread outsider([path = state_ + "/contested"](const std::stop_token& stop) {
+    while (!stop.stop_requested()) {
+      ::close(open_file(path));
+      ::unlink(path.c_str());
+    }
+  });
+  child.resume();
+  EXPECT_EQ(child.words(), "0");
 }
 
 TEST_F(Supervised, PowerLossSparesAllOfAProcessThatForbidsTracing) {
