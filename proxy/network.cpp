@@ -28,7 +28,10 @@ Network::Network(const Settings& settings, NetworkLog& log)
 Decision Network::on_message(const Envelope& envelope, std::uint64_t bytes, Time now) {
   Decision decision{
       .dropped = {}, .flight = {envelope, bytes, envelope.dst_incarnation}, .due = now};
-  if (!exists(envelope.src) || !exists(envelope.dst) || envelope.src == envelope.dst) {
+  // A node sends itself the packets between its server and a remote driver, whose end has port 0.
+  const bool is_loop = envelope.src == envelope.dst;
+  const bool is_of_driver = is_loop && envelope.is_packet() && envelope.ports != Ports{};
+  if (!exists(envelope.src) || !exists(envelope.dst) || (is_loop && !is_of_driver)) {
     malformed(node_name(envelope.src), "no_such_link", bytes, now);
     decision.dropped = DropReason::malformed;
     return decision;
@@ -48,7 +51,12 @@ Decision Network::on_message(const Envelope& envelope, std::uint64_t bytes, Time
     drop(decision.flight, *decision.dropped, {}, now);
     return decision;
   }
-  for (const RuleSet::Touch& touch : rules_.judge(envelope, bytes, now)) {
+  std::optional<Envelope> of_driver;
+  if (is_of_driver) {
+    of_driver = envelope;
+    (envelope.ports.dst == 0 ? of_driver->dst : of_driver->src) = kClients;
+  }
+  for (const RuleSet::Touch& touch : rules_.judge(of_driver ? *of_driver : envelope, bytes, now)) {
     decision.dropped = touch.effect.dropped;
     if (decision.dropped) {
       drop(decision.flight, *decision.dropped, touch.rule, now);

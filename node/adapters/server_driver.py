@@ -439,7 +439,7 @@ async def use_queue(driver: Driver, key: str, body: Json) -> Json:
 async def perform(driver: Driver, body: Json, client: str = "") -> Json:
     match body["type"]:
         case "init":
-            pass
+            return {"cancels": True}
         case "read":
             return {"value": await harmless(driver.read(body["key"]))}
         case "write":
@@ -498,7 +498,7 @@ async def perform(driver: Driver, body: Json, client: str = "") -> Json:
 async def answer(driver: Driver, request: Json) -> None:
     body = request["body"]
     try:
-        async with asyncio.timeout(PATIENCE_SECONDS):
+        async with asyncio.timeout(body.get("cancel_after_us", 0) / 1e6 or PATIENCE_SECONDS):
             reply = {"type": body["type"] + "_ok", **await perform(driver, body, request["src"])}
     except TROUBLE as error:
         code = error.code if isinstance(error, Failure) else UNKNOWN
@@ -535,13 +535,16 @@ class Requests(asyncio.Protocol):
     def __init__(self, make_driver: Callable[[Json], Driver]) -> None:
         self.make_driver = make_driver
         self.driver: Driver | None = None
-        self.unfinished = b""
+        self.unfinished = bytearray()
         self.ended = asyncio.Event()
 
     def data_received(self, data: bytes) -> None:
-        *lines, self.unfinished = (self.unfinished + data).split(b"\n")
+        self.unfinished += data
+        if b"\n" not in data:  # a large value comes in many pieces
+            return
+        *lines, self.unfinished = self.unfinished.split(b"\n")
         for line in lines:
-            spawn(self.answer(line))
+            spawn(self.answer(bytes(line)))
 
     async def answer(self, line: bytes) -> None:
         request = json.loads(line.decode())

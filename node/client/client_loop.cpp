@@ -64,7 +64,13 @@ class ClientLoop {
       // The time tells this process from earlier ones, and the last digits from other nodes.
       last_tick_ = std::max<std::int64_t>(last_tick_ + 1, now.count());
       const std::int64_t id = 1000 * last_tick_ + std::stoi(line.text_at("dest").substr(1));
-      begin(open_.emplace_back(Open{{client_, line, id, addresses_}, now + client_.timeout()}));
+      const bool may_cancel = line.find("body.cancel_after_us") != nullptr;
+      const std::chrono::microseconds deadline =
+          now + (may_cancel
+                     ? std::chrono::microseconds(std::stoll(line.text_at("body.cancel_after_us")))
+                     : client_.timeout());
+      const auto later = std::ranges::upper_bound(open_, deadline, {}, &Open::deadline);
+      begin(*open_.insert(later, Open{{client_, line, id, addresses_}, deadline}));
     }
     return true;
   }

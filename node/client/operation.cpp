@@ -46,7 +46,9 @@ Operation::Operation(const Description& client, const Tree& line, std::int64_t i
     steps_.push_back({create != nullptr ? create : client.find(type_), values});
   }
   if (type_ == "init") {
-    succeed();
+    Tree abilities{Tree::Kind::map};
+    abilities.add("cancels", Tree::of_flag(true));
+    succeed(abilities);
   } else if (steps_.empty() || std::ranges::count(steps_, nullptr, &Step::described) > 0) {
     fail(kUnsupported, "the kind's `client` has no such request");
   }

@@ -78,11 +78,12 @@ std::string content_digest(std::string_view content, std::uint64_t type) {
 }
 
 std::optional<raft::NodeId> node_at(std::string_view address) {
-  constexpr std::string_view kSubnetPrefix = "10.77.0.";
+  // A node that moves keeps the last byte of its address.
+  constexpr std::string_view kSubnetPrefix = "10.77.";
   while (!address.empty()) {
     std::string host(address.substr(0, address.find_first_of(":/")));
     address.remove_prefix(std::min(address.size(), host.size() + 1));
-    if (host.starts_with(kSubnetPrefix)) host.replace(0, kSubnetPrefix.size(), "n");
+    if (host.starts_with(kSubnetPrefix)) host.replace(0, host.rfind('.') + 1, "n");
     if (const auto found = node_from_name(host); found > raft::NodeId{}) return found;
   }
   return std::nullopt;

@@ -84,9 +84,9 @@ class Site {
   virtual void sync(const std::filesystem::path& folder) = 0;
 
   // As enter_network_namespace() and enter_host_names().
-  virtual proxy::Descriptor enter_network(raft::NodeId self) = 0;
+  virtual proxy::Descriptor enter_network(raft::NodeId self, const AddressBook& book) = 0;
   virtual std::string enter_names(raft::NodeId self, std::uint64_t nodes,
-                                  const HostAliases& aliases,
+                                  const HostAliases& aliases, const AddressBook& book,
                                   const std::filesystem::path& file) = 0;
   virtual std::vector<Listener> listeners() const = 0;
 };

@@ -12,14 +12,17 @@ void serialize(Archive& archive, ClientRequest& request) {
           operation.expected, request.since.value);
 }
 
-squall::Result<void> check_limits(const ClientRequest& request) {
+squall::Result<void> check_limits(const ClientRequest& request, std::size_t max_value) {
   using squall::Error;
   if (request.client.empty()) return Error{"client is empty"};
   if (request.client.size() > kMaxClientName) return Error{"client is longer than 64 bytes"};
   if (request.request == 0) return Error{"request numbers count from 1"};
   if (request.operation.key.size() > kMaxKey) return Error{"key is longer than 4096 bytes"};
-  if (request.operation.value.size() > kMaxValue) return Error{"value is longer than 1 MiB"};
-  if (request.operation.expected.size() > kMaxValue) return Error{"expected is longer than 1 MiB"};
+  const auto too_long = [max_value](const std::string& what) {
+    return Error{what + " is longer than " + std::to_string(max_value >> 20) + " MiB"};
+  };
+  if (request.operation.value.size() > max_value) return too_long("value");
+  if (request.operation.expected.size() > max_value) return too_long("expected");
   return {};
 }
 

@@ -14,7 +14,7 @@ namespace node {
 
 // Checks the limits of protocol.h: the lengths of client, key and values, and a request number
 // from 1.
-squall::Result<void> check_limits(const ClientRequest& request);
+squall::Result<void> check_limits(const ClientRequest& request, std::size_t max_value = kMaxValue);
 
 std::string encode_command(const ClientRequest& request);
 

@@ -13,6 +13,7 @@
 #include <variant>
 
 #include "node/disk/faults.h"
+#include "node/protocol/name_faults.h"
 #include "proxy/wire/parameters.h"
 
 namespace node {
@@ -93,7 +94,8 @@ struct FreezeTimers {
 };
 
 template <template <class...> class List>
-using WithFaultsOfProcess = List<Pause, SlowDown, SetClock, FreezeTimers>;
+using WithFaultsOfProcess =
+    List<Pause, SlowDown, SetClock, FreezeTimers, BrokenResolver, WrongRecord>;
 using MachineFault = WithFaultsOfProcess<WithLastingDiskFaults>;
 
 // The node knows nothing of a fault of its disk: the cluster carries it out. Nothing for others.

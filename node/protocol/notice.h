@@ -17,11 +17,14 @@ enum class Notice : std::uint8_t {
   first_assertion,
   unreadable_assertion,
   exited_by_design,
-  has_no_port
+  has_no_port,
+  met_broken_resolver,
+  met_wrong_record
 };
-constexpr std::array<std::string_view, 8> words_of(Notice) {
-  return {"stuck_starting",  "ready_at_last",        "emptied_disk",     "awaits_assertions",
-          "first_assertion", "unreadable_assertion", "exited_by_design", "has_no_port"};
+constexpr std::array<std::string_view, 10> words_of(Notice) {
+  return {"stuck_starting",      "ready_at_last",        "emptied_disk",     "awaits_assertions",
+          "first_assertion",     "unreadable_assertion", "exited_by_design", "has_no_port",
+          "met_broken_resolver", "met_wrong_record"};
 }
 constexpr const char* sentence_of(Notice notice) {
   constexpr std::array kSentences{"is not ready in time after a restart",
@@ -31,7 +34,9 @@ constexpr const char* sentence_of(Notice notice) {
                                   "writes its first assertion",
                                   "writes an assertion that is no JSON",
                                   "exits as its kind allows, and starts again",
-                                  "listens on no TCP port"};
+                                  "listens on no TCP port",
+                                  "looks up a name through its broken resolver",
+                                  "looks up a name whose record is stale or missing"};
   return kSentences.at(static_cast<std::size_t>(notice));
 }
 

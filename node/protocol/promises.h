@@ -55,9 +55,11 @@ struct Promises {
   bool queues_keep_order = false;
   bool redelivers_only_after_timeout = false;
 
-  // These four come from the kind and the scenario together, and older runs lack them.
+  // These six come from the kind and the scenario together, and older runs lack them.
   bool majority_serves = false;  // false: service is owed only while all nodes are healthy
   bool members_may_change = false;
+  bool addresses_are_reused = false;  // so an address in a message does not tell its node
+  bool clients_are_pinned = false;    // each talks to only one node
   // The scenario's election timeouts may have no spread, since the server adds its own.
   bool draws_own_timeouts = false;
   // Of a kind that ignores the scenario's election timeout, by its time scale; else 0.

@@ -100,6 +100,8 @@ std::string encode_one(const ClientRequest& request) {
   Writer writer("request");
   writer.field("client", request.client).field("request", request.request);
   if (request.since != raft::Index{}) writer.field("since", request.since);
+  if (request.cancel_after.count() > 0)
+    writer.field("cancel_after_us", request.cancel_after.count());
   writer.field("op", name_of(operation.kind)).field("key", operation.key);
   if (operation.kind != OpKind::get) writer.field("value", operation.value);
   if (operation.kind == OpKind::cas) writer.field("expected", operation.expected);
@@ -323,12 +325,14 @@ ClientRequest read_request(Reader& in) {
   request.client = in.text("client");
   request.request = in.number("request");
   if (in.has("since")) request.since = in.index("since");
+  if (in.has("cancel_after_us"))
+    request.cancel_after = raft::Duration(in.number("cancel_after_us", INT64_MAX));
   Operation& operation = request.operation;
   operation.kind = in.one_of("op", kLastOpKind);
   operation.key = in.text("key");
   if (operation.kind != OpKind::get) operation.value = in.text("value");
   if (operation.kind == OpKind::cas) operation.expected = in.text("expected");
-  if (const auto valid = check_limits(request); !valid) in.fail(valid.error());
+  if (const auto valid = check_limits(request, kMaxValueOfServer); !valid) in.fail(valid.error());
   return request;
 }
 

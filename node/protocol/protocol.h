@@ -116,6 +116,7 @@ struct ClientRequest {
   // or 0. The store uses it to distinguish a new session from an expired one (store.h). A retry
   // keeps it.
   raft::Index since{};
+  raft::Duration cancel_after{};  // a server's driver then hangs up; 0: it waits
   friend bool operator==(const ClientRequest&, const ClientRequest&) = default;
 };
 
@@ -365,7 +366,8 @@ using FromNode =
 inline constexpr std::size_t kMaxClientName = 64;
 inline constexpr std::size_t kMaxKey = 4096;
 inline constexpr std::size_t kMaxValue = 1 << 20;
-inline constexpr std::size_t kMaxControlMessage = 8 << 20;
+inline constexpr std::size_t kMaxValueOfServer = 16 << 20;
+inline constexpr std::size_t kMaxControlMessage = 40 << 20;  // a cas has two values
 
 std::string encode(const ToNode& message);
 std::string encode(const FromNode& message);

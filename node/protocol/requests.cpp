@@ -94,7 +94,7 @@ std::vector<std::string> texts_field(const FieldsJson& object, const char* name)
 
 void read_queue_request(const OpShape& shape, const FieldsJson& object, RequestFields& request) {
   if (shape.has(sends::kMessage)) request.id = text_field(object, "id");
-  if (shape.has(sends::kMessage)) request.size = number_field(object, "size", 0, kMaxValue);
+  if (shape.has(sends::kMessage)) request.size = number_field(object, "size", 0, kMaxValueOfServer);
   if (shape.has(sends::kReceipts)) request.receipts = texts_field(object, "receipts");
   request.count = optional_number_field(object, "count");
   if (!shape.has(sends::kChange)) return;

@@ -50,6 +50,7 @@ void for_each_spec_field(Spec& spec, const Visit& visit) {
   visit("wire", spec.wire);
   visit("sync_counter", spec.sync_counter);
   visit("pcap", spec.pcap);
+  visit("nodes_folder", spec.nodes_folder);
   visit("aliases", spec.aliases);
   visit("has_tests", spec.has_tests);
   visit("has_template", spec.has_template);

@@ -158,6 +158,7 @@ struct ServerSpec {
   std::string here{};          // the folder of the kind file
   std::string path{};          // folders that are searched for programs after PATH, with colons
   std::string pcap{};          // the file for the node's packets; empty: none
+  std::string nodes_folder{};  // that may have an address book
   std::string sync_counter{};  // its file, which exists only if the node is supervised
   StartAs start_as{};
   std::map<std::string, std::string> aliases{};  // of the client host: more names for nodes

@@ -66,6 +66,12 @@ class FaultsTookEffect final : public Check {
     if (started && started->may_not_match) may_not_match_.insert(started->id);
     if (started && started->traits().acts_on == squall::ActsOn::connections)
       resets_.on_started(*started, event.at);
+    if (started && started->traits().acts_on == squall::ActsOn::names)
+      of_names_.push_back({*started, event.at});
+    if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
+      for (NameFault& one : of_names_)
+        if (one.fault.id == ended->id) one.to = std::min(one.to, event.at);
+    }
   }
 
   void on_node(const evidence::NodeEvent& event) override {
@@ -90,7 +96,7 @@ class FaultsTookEffect final : public Check {
   Conclusion conclude(const Ending&) override {
     Conclusion conclusion;
     const std::map<std::string, bool> resets = resets_.met_connections();
-    conclusion.applies = !matched_.empty() || !resets.empty();
+    conclusion.applies = !matched_.empty() || !resets.empty() || !of_names_.empty();
     std::uint64_t effective = 0;
     for (const auto& [rule, matched] : matched_) {
       if (matched.value_or(0) > 0 && !idle_.contains(rule)) {
@@ -107,13 +113,38 @@ class FaultsTookEffect final : public Check {
           "allows this",
           id);
     }
-    conclusion.judged = matched_.size() + resets.size();
+    for (const NameFault& one : of_names_) {
+      const bool has_met = has_met_lookup(one);
+      if (has_met) ++effective;
+      if (has_met || one.fault.may_not_match || !conclusion.unknown.empty()) continue;
+      conclusion.unknown = fmt::format(
+          "the fault '{}' changed no lookup, so it tested nothing. Does the kind use {{host}}? "
+          "`may_not_match: true` allows this",
+          one.fault.id);
+    }
+    conclusion.judged = matched_.size() + resets.size() + of_names_.size();
     conclusion.saw = fmt::format("{} of {} met messages", effective,
-                                 evidence::count(matched_.size() + resets.size(), "link fault"));
+                                 evidence::count(conclusion.judged, "link fault"));
     return conclusion;
   }
 
  private:
+  struct NameFault {
+    evidence::FaultStarted fault;
+    raft::Time from;
+    raft::Time to = raft::Time::max();
+  };
+
+  bool has_met_lookup(const NameFault& one) const {
+    return std::ranges::any_of(run().incidents().notices(), [&one](const auto& notice) {
+      if (notice.at < one.from || notice.at > one.to) return false;
+      if (one.fault.fault == node::WrongRecord::kName)
+        return notice.detail == node::Notice::met_wrong_record;
+      return notice.detail == node::Notice::met_broken_resolver &&
+             std::ranges::count(one.fault.targets, notice.node) > 0;
+    });
+  }
+
   std::string why_unknown(const std::string& rule, std::optional<std::uint64_t> matched) const {
     if (may_not_match_.contains(rule)) return {};
     if (!matched) {
@@ -128,6 +159,7 @@ class FaultsTookEffect final : public Check {
 
   std::map<std::string, std::optional<std::uint64_t>> matched_;  // nullopt: no rule_total so far
   Resets resets_;
+  std::vector<NameFault> of_names_;
   std::set<std::string> may_not_match_;
   std::set<std::string> alone_;  // no message was dropped, held or damaged since they began
   std::set<std::string> idle_;   // alone, and without an effect

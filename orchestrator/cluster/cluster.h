@@ -7,6 +7,7 @@
 #include <string>
 #include <variant>
 
+#include "node/protocol/address_book.h"
 #include "node/protocol/process_faults.h"
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/harness_error.h"
@@ -87,6 +88,8 @@ class Cluster {
   // In effect when the call returns, also for a node that is down. A PowerLoss or CorruptFile must
   // be followed by the end() of the same name.
   virtual void order_disk(NodeId node, const node::DiskOrder& order) = 0;
+  // It takes effect at once, also for nodes that start later.
+  virtual void publish(const node::AddressBook& addresses) = 0;
   // All changes of the nodes' files so far become durable, as when the kernel writes its cache
   // back. Only clusters that run servers need it.
   virtual void write_back() {}

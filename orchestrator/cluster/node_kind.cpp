@@ -44,6 +44,7 @@ node::ServerSpec spec_of(const scenario::ClusterSpec& cluster, const evidence::R
   spec.here = plain(kind.folder);
   for (const std::filesystem::path& folder : scenario::extra_program_folders())
     spec.path += (spec.path.empty() ? "" : ":") + plain(folder).string();
+  spec.nodes_folder = run.node_log(self).parent_path();
   if (keeps_packets) spec.pcap = run.node_log(self).replace_extension("pcap");
   spec.sync_counter = run.node_syncs(self);
   return spec;

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <sys/resource.h>
 
+#include "node/hosts/binary/packets/address_file.h"
 #include "node/process/descendants.h"
 #include "node/protocol/exit_codes.h"
 #include "node/server/remote_clients.h"
@@ -552,6 +553,11 @@ void ProcessCluster::supervise(bool steps_may_follow) {
                                        .syncs = log_syncs_of(scenario_, folder_, node.id),
                                        .private_dirs = all_private_dirs(scenario_, node.id)});
   }
+}
+
+void ProcessCluster::publish(const node::AddressBook& addresses) {
+  evidence::or_harness_error(
+      [&] { node::AddressFile::write(folder_.node_log(NodeId{1}).parent_path(), addresses); });
 }
 
 void ProcessCluster::order_disk(NodeId id, const node::DiskOrder& order) {

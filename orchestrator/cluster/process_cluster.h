@@ -43,6 +43,7 @@ class ProcessCluster final : public Cluster {
   void kill(NodeId node) override;
   void end(NodeId node, node::ProcessEnd how) override;
   void order_disk(NodeId node, const node::DiskOrder& order) override;
+  void publish(const node::AddressBook& addresses) override;
   void write_back() override;
   void send(NodeId node, const node::ToNode& message) override;
   void request(NodeId node, const node::ClientRequest& request) override;

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "node/hosts/binary/packets/address_file.h"
 #include "node/hosts/program/step_watchdog.h"
 #include "node/protocol/exit_codes.h"
 #include "node/protocol/message_codec.h"
@@ -508,6 +509,11 @@ void SimulatedCluster::send_to_orchestrator(Node& node, raft::Duration latency, 
 SimulatedCluster::Node* SimulatedCluster::running(NodeId id, std::uint32_t incarnation) {
   Node& node = node_at(id);
   return node.server && node.incarnation == incarnation ? &node : nullptr;
+}
+
+void SimulatedCluster::publish(const node::AddressBook& addresses) {
+  evidence::or_harness_error(
+      [&] { node::AddressFile::write(folder_.node_log(NodeId{1}).parent_path(), addresses); });
 }
 
 void SimulatedCluster::order_disk(NodeId id, const node::DiskOrder& order) {

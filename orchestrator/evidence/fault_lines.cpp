@@ -112,6 +112,8 @@ void write_promises(JsonLine& line, const node::Promises& promises) {
   for (const auto& [key, flag] : node::kPromisedFlags)
     if (promises.*flag) line.field(key, true);
   if (!promises.fresh_fetches) line.field("fresh_fetches", false);
+  if (promises.addresses_are_reused) line.field("addresses_are_reused", true);
+  if (promises.clients_are_pinned) line.field("clients_are_pinned", true);
   if (promises.draws_own_timeouts) line.field("draws_own_timeouts", true);
   if (promises.own_election_timeout.count() > 0)
     line.field("own_election_timeout_us", promises.own_election_timeout.count());
@@ -150,6 +152,8 @@ node::Promises read_promises(Fields&& f) {
   for (const auto& [key, flag] : node::kPromisedFlags)
     promises.*flag = f.has(key) && f.flag(key);
   promises.fresh_fetches = !f.has("fresh_fetches") || f.flag("fresh_fetches");
+  promises.addresses_are_reused = f.has("addresses_are_reused") && f.flag("addresses_are_reused");
+  promises.clients_are_pinned = f.has("clients_are_pinned") && f.flag("clients_are_pinned");
   promises.draws_own_timeouts = f.has("draws_own_timeouts") && f.flag("draws_own_timeouts");
   if (f.has("own_election_timeout_us"))
     promises.own_election_timeout = f.time("own_election_timeout_us");
@@ -209,9 +213,11 @@ void read_incarnation(Fields& f, Event& e) {
 
 void write(JsonLine& line, const NodeStarted& e) {
   write_incarnation(line, e);
+  if (!e.address.empty()) line.field("address", e.address);
 }
 void read(Fields& f, NodeStarted& e) {
   read_incarnation(f, e);
+  if (f.has("address")) e.address = f.text("address");
 }
 
 void write(JsonLine& line, const NodeReady& e) {

@@ -73,6 +73,7 @@ struct NodeStarted {
   static constexpr std::string_view kName = "node_started";
   raft::NodeId node;
   std::uint32_t incarnation = 0;
+  std::string address{};  // if it has moved
 };
 struct NodeReady {
   static constexpr std::string_view kName = "node_ready";

@@ -283,6 +283,11 @@ void ConsoleLog::print_step_without_effect() {
   print(step_at_, {std::exchange(step_.name, {}), Colour::plain});
 }
 
+ConsoleLog::Line ConsoleLog::line_for(const run::NodeStarted& started) {
+  if (started.address.empty()) return {};
+  return {fmt::format("{} moves to {}", node::node_name(started.node), started.address)};
+}
+
 ConsoleLog::Line ConsoleLog::line_for(const run::NodeReady& ready) {
   if (ready.incarnation > 1) {
     add_to_group(node::node_name(ready.node), "restarted", Step::Effect::restart);

@@ -91,7 +91,7 @@ class ConsoleLog {
 
   // Each returns the line to print; events that can be grouped go to `group_` instead.
   Line line_for(const run::RunStarted&) { return {}; }
-  Line line_for(const run::NodeStarted&) { return {}; }
+  Line line_for(const run::NodeStarted& started);
   Line line_for(const run::NodeReady& ready);
   Line line_for(const run::NodeKilled& killed);
   Line line_for(const run::NodeExited& ended);

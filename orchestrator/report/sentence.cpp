@@ -249,7 +249,8 @@ struct FaultSentence {
         e.seed, has_roles || is_asked ? "" : "; the kind reports no roles, terms or entries");
   }
   std::string operator()(const evidence::NodeStarted& e) const {
-    return fmt::format("{} started, incarnation {}", node::node_name(e.node), e.incarnation);
+    return fmt::format("{} started, incarnation {}{}", node::node_name(e.node), e.incarnation,
+                       e.address.empty() ? "" : ", at the address " + e.address);
   }
   std::string operator()(const evidence::NodeReady& e) const {
     return fmt::format("{} ready", node::node_name(e.node));

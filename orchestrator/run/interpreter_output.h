@@ -2,12 +2,14 @@
 // The interpreter's output: events to record, and actions for the cluster.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <type_traits>
 #include <variant>
 #include <vector>
 
+#include "node/protocol/address_book.h"
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/run_events.h"
 #include "orchestrator/run/clients/client_output.h"
@@ -88,9 +90,12 @@ struct OrderDisk {
   raft::NodeId node;
   node::DiskOrder order;
 };
+struct PublishAddresses {
+  std::shared_ptr<const node::AddressBook> book;
+};
 struct WriteBack {};  // see Cluster::write_back
 using Action = std::variant<Record, StartNode, KillNode, SendToNode, proxy::Command, OrderDisk,
-                            WriteBack, AskClerk>;
+                            WriteBack, AskClerk, PublishAddresses>;
 
 struct Output {
   std::vector<evidence::Operation> history;  // written before any action

@@ -95,6 +95,7 @@ void RunContext::append(ClientOutput out) {
     measurements_.on_history(event);
     if (workload_) workload_->on_history(event);
   }
+  count_errors(out);
   std::move(out.history.begin(), out.history.end(), std::back_inserter(out_.history));
   for (Request& request : out.requests) {
     if (probe_) probe_->on_request(request.to, request.request);
@@ -128,13 +129,50 @@ bool RunContext::refuse_for_absent_node(const Request& request) {
   return true;
 }
 
+std::unique_ptr<Addresses> RunContext::addresses_for(const scenario::Scenario& scenario) {
+  const bool is_dynamic = scenario::has_dynamic_addresses(scenario);
+  const bool has_remote_drivers = scenario.workload && scenario.workload->has_remote_drivers;
+  return is_dynamic || has_remote_drivers
+             ? std::make_unique<Addresses>(is_dynamic, has_remote_drivers)
+             : nullptr;
+}
+
+void RunContext::change_addresses(const std::function<void(Addresses&)>& change) {
+  if (!addresses_) return;
+  change(*addresses_);
+  out_.actions.push_back(PublishAddresses{std::make_shared<node::AddressBook>(addresses_->book())});
+}
+
+// A real client would find the port of an absent node closed, and go to the next one.
+void RunContext::count_errors(const ClientOutput& out) {
+  using Phase = evidence::Operation::Phase;
+  for (const evidence::Operation& one : out.history) {
+    const bool has_failed = (one.phase == Phase::fail || one.phase == Phase::info) &&
+                            one.error != node::ClientError::mismatch;
+    if (!has_failed || !workload_ || !workload_->has_client(one.client)) continue;
+    const bool had_choice =
+        one.attempts <= scenario_.cluster.nodes && scenario_.workload.value().at.empty();
+    if (!had_choice || !asked_absent_node_.contains(one.client) || view_.connected().empty())
+      view_.on_failed_operation();
+  }
+  for (const Request& request : out.requests) {
+    asked_absent_node_.erase(request.request.client);
+    if (!has_clerks_ && (!view_.is_running(request.to) || !view_.at(request.to).ready))
+      asked_absent_node_.insert(request.request.client);
+  }
+}
+
 void RunContext::start(raft::NodeId node) {
   if (view_.at(node).ending) restart_after_[node] = {};
   if (view_.at(node).up) return;
   restart_at_.erase(node);
   const std::uint32_t incarnation = view_.at(node).incarnation + 1;
   view_.on_started(node, incarnation);
-  record(NodeStarted{node, incarnation});
+  NodeStarted started{node, incarnation};
+  change_addresses([&](Addresses& addresses) {
+    if (addresses.on_started(node)) started.address = addresses.book().address_of(node);
+  });
+  record(std::move(started));
   out_.actions.push_back(StartNode{node, incarnation, settings_for_start(node)});
 }
 
@@ -211,6 +249,7 @@ void RunContext::on_exited(raft::NodeId node) {
   view_.on_exited(node);
   if (wire_) wire_->on_exited(node);
   faults_.on_exited(node);
+  change_addresses([node](Addresses& addresses) { addresses.on_exited(node); });
   maintenance_.on_exited(node);
   if (sampler_) sampler_->on_exited(node);
   look_for_lost_writes();

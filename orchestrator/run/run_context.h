@@ -16,6 +16,7 @@
 #include "orchestrator/run/clients/submissions.h"
 #include "orchestrator/run/clients/workload.h"
 #include "orchestrator/run/conditions/measurements.h"
+#include "orchestrator/run/faults/addresses.h"
 #include "orchestrator/run/faults/faults.h"
 #include "orchestrator/run/interpreter_output.h"
 #include "orchestrator/run/joins.h"
@@ -134,6 +135,8 @@ class RunContext {
   void kill(raft::NodeId node, std::optional<raft::Duration> restart_after, node::ProcessEnd how);
   // `may_not_match` concerns the effects of a PowerLoss or a CorruptFile.
   void order_disk(raft::NodeId node, const node::DiskOrder& order, bool may_not_match = false);
+  // Calls `change` and tells the hosts, unless the scenario leaves all addresses as they are.
+  void change_addresses(const std::function<void(Addresses&)>& change);
   void write_back() { out_.actions.emplace_back(WriteBack{}); }
   void on_disk_report(raft::NodeId node, const node::DiskReport& report);
   Joins& joins() { return joins_; }
@@ -191,6 +194,8 @@ class RunContext {
 
  private:
   void append(ClientOutput out);
+  static std::unique_ptr<Addresses> addresses_for(const scenario::Scenario& scenario);
+  void count_errors(const ClientOutput& out);
   bool refuse_for_absent_node(const Request& request);
   void note_write(const Request& request);
   void look_for_lost_writes();
@@ -227,6 +232,8 @@ class RunContext {
   std::map<raft::NodeId, raft::Time> restart_at_;  // of nodes that are down
   Joins joins_{*this};
   std::set<raft::NodeId> disk_may_not_match_;
+  std::unique_ptr<Addresses> addresses_ = addresses_for(scenario_);
+  std::set<std::string> asked_absent_node_;  // the clients whose last attempt did
   Faults faults_{*this};
   Maintenance maintenance_{*this};
   std::optional<TestRunner> tests_;

@@ -85,6 +85,7 @@ class Runner {
   void act(const SendToNode& send);
   void act(const AskClerk& ask) { clerks_.value().ask(ask.request, ask.only); }
   void act(const OrderDisk& disk) { cluster_.order_disk(disk.node, disk.order); }
+  void act(const PublishAddresses& addresses) { cluster_.publish(*addresses.book); }
   void act(const WriteBack&) { cluster_.write_back(); }
   void act(const proxy::Command& command) { cluster_.command(command); }
 

@@ -33,22 +33,23 @@ void clerk_fields(Form& f, OperationStep& step) {
 
 void operation_fields(Form& f, OperationStep& step) {
   const char* verb = node::name_of(step.kind);
-  f.required(
-      verb, as_criterion(map(verb, [&step](Form& inside) {
-        inside.required("key", text(step.key, kLongestKey));
-        const bool is_cas = step.kind == node::OpKind::cas;
-        if (is_cas) inside.required("from", stored_text(step.from));
-        inside.optional(is_cas ? "to" : "value", maybe<std::string>(step.value, stored_text));
-        if (is_cas) inside.optional("swapped", maybe<bool>(step.swapped, flag));
-        if (step.kind == node::OpKind::put) {
-          inside.optional("value_size", nonzero_number(step.value_bytes, 1, node::kMaxValue));
-          inside.check(!step.value || step.value_bytes == 0, {"value_size"},
-                       "a put has either 'value' or 'value_size'");
-          if (step.past_snapshot || !inside.writing())
-            inside.optional("past_snapshot", as_criterion(flag(step.past_snapshot)));
-        }
-        inside.shared("clerks", [&step](Form& common) { clerk_fields(common, step); });
-      })));
+  f.required(verb, as_criterion(map(verb, [&step](Form& inside) {
+               inside.required("key", text(step.key, kLongestKey));
+               const bool is_cas = step.kind == node::OpKind::cas;
+               if (is_cas) inside.required("from", stored_text(step.from));
+               inside.optional(is_cas ? "to" : "value",
+                               maybe<std::string>(step.value, stored_text));
+               if (is_cas) inside.optional("swapped", maybe<bool>(step.swapped, flag));
+               if (step.kind == node::OpKind::put) {
+                 inside.optional("value_size",
+                                 nonzero_number(step.value_bytes, 1, node::kMaxValueOfServer));
+                 inside.check(!step.value || step.value_bytes == 0, {"value_size"},
+                              "a put has either 'value' or 'value_size'");
+                 if (step.past_snapshot || !inside.writing())
+                   inside.optional("past_snapshot", as_criterion(flag(step.past_snapshot)));
+               }
+               inside.shared("clerks", [&step](Form& common) { clerk_fields(common, step); });
+             })));
 }
 
 void resend_fields(Form& f, ResendStep& step) {

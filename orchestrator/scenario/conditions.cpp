@@ -257,7 +257,10 @@ void fields(Form& f, AffectedCondition& c) {
 
 void fields(Form& f, ErrorsCondition& c) {
   f.required("errors", map("errors", [&c](Form& inside) {
-               inside.required("type", word(c.type, error_names()));
+               inside.optional("type",
+                               maybe<node::ClientError>(c.type, [](node::ClientError& type) {
+                                 return word(type, error_names());
+                               }));
                count_fields(inside, "errors", c.at_least, c.at_most, {"type"});
              }));
 }

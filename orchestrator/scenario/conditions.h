@@ -305,7 +305,7 @@ struct AffectedCondition {
 // The number of replies with this error that clients received since the run began.
 struct ErrorsCondition {
   static constexpr std::string_view kWord = "errors";
-  node::ClientError type = node::ClientError::not_leader;
+  std::optional<node::ClientError> type{};  // without it: the workload's failed operations
   unsigned at_least = 0;
   std::optional<unsigned> at_most{};
   friend bool operator==(const ErrorsCondition&, const ErrorsCondition&) = default;

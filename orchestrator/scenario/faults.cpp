@@ -131,6 +131,17 @@ void kill_fields(Form& f, KillFault& kill) {
              })));
   if (kill.how.end == node::ProcessEnd::power_lost) power_loss_fields(f, kill);
   if (kill.how.end == node::ProcessEnd::damaged) corrupt_file_fields(f, kill.corruption);
+  using Address = KillFault::Address;
+  Value address = word<Address>(
+      kill.address,
+      {{"same", Address::same}, {"new", Address::fresh}, {"swapped", Address::swapped}});
+  if (kill.address == Address::same) address.write = [] { return std::nullopt; };
+  f.optional("address", address);
+  f.check(kill.address == Address::same || !f.has("process"), {"address"},
+          "the processes of a node share its address; leave out 'process'");
+  f.check(kill.address != Address::swapped || kill.how.nodes != Nodes::one_by_one, {"address"},
+          "only nodes that are down together can swap their addresses");
+  if (kill.address != Address::same) check_own_network(f, "address", "address");
   if (kill.how.nodes != Nodes::target || node::changes_disk(kill.how.end)) return;
   Value machine = word<bool>(kill.keeps_machine_up, {{"down", false}, {"up", true}});
   // The key is about servers, so the files of other kinds stay without it.

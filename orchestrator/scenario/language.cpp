@@ -145,10 +145,17 @@ Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
             {"reads_from"},
             "reads_from: any needs reads: read_index or lease on every node: only the leader "
             "can read through the log");
-    f.optional("value_size", as_amount(number(w.value_bytes, 0, 1'048'576)));
+    f.optional("value_size", as_amount(number(w.value_bytes, 0, node::kMaxValueOfServer)));
     f.optional("request_timeout", duration(w.request_timeout, milliseconds(1), hours(1)));
     f.optional("give_up_after", duration(w.give_up_after, milliseconds(1), hours(1)));
     f.optional("through_proxy", flag(w.through_proxy));
+    if (w.has_remote_drivers || !f.writing())
+      f.optional("remote_drivers", flag(w.has_remote_drivers));
+    f.optional("abandon", maybe<unsigned>(
+                              w.abandon, [](unsigned& share) { return number(share, 0, 30); }));
+    if (!w.at.empty() || !f.writing()) f.optional("at", nodes(w.at));
+    f.check(std::ranges::all_of(w.at, [&c](raft::NodeId node) { return node.value <= c.nodes; }),
+            {"at"}, "the cluster has no such node");
     f.check(w.request_timeout <= w.give_up_after, {"give_up_after", "request_timeout"},
             fmt::format("give_up_after {} is less than request_timeout {}",
                         duration_text(w.give_up_after), duration_text(w.request_timeout)));

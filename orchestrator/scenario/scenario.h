@@ -133,6 +133,8 @@ struct KillFault {
   std::optional<Target> by{};  // without it: the target
   Duration timeout{10'000'000};
   bool keeps_machine_up = false;  // its kernel refuses connections while the server is down
+  enum class Address : std::uint8_t { same, fresh, swapped };
+  Address address = Address::same;  // of the next start
   friend bool operator==(const KillFault&, const KillFault&) = default;
 };
 

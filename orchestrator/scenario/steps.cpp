@@ -82,7 +82,7 @@ void agree_fields(Form& f, AgreeStep& step) {
                         }));
         inside.optional("times", number(step.times, 1, 1'000'000));
         inside.optional("timeout", as_criterion(duration(step.timeout, milliseconds(1), hours(1))));
-        inside.optional("value_size", number(step.value_bytes, 0, node::kMaxValue));
+        inside.optional("value_size", number(step.value_bytes, 0, node::kMaxValueOfServer));
         inside.optional("parallel", number(step.parallel, 1, 1'000));
         inside.check(step.parallel == 1 || !step.log_index, {"log_index"},
                      "parallel commands have no fixed log_index");

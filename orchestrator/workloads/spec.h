@@ -4,7 +4,9 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string_view>
+#include <vector>
 
 #include "raft/types.h"
 
@@ -62,6 +64,11 @@ struct WorkloadSpec {
   bool private_keys = false;     // client cN uses the key kN alone; `keys` equals `clients`
   std::uint64_t operations = 0;  // of each client; 0: no limit
   std::array<double, kAdministration.size()> administration{};  // of queues, in percent
+  bool has_remote_drivers = false;  // their connections to their servers pass the network
+  // If set, a request that times out is cancelled, and this percentage is abandoned earlier.
+  std::optional<unsigned> abandon{};
+  std::vector<raft::NodeId>
+      at{};  // the clients take these nodes in turn, and each talks only to its own
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 

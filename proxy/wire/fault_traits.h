@@ -11,7 +11,7 @@
 
 namespace squall {
 
-enum class ActsOn : std::uint8_t { messages, connections, process, disk };
+enum class ActsOn : std::uint8_t { messages, connections, process, disk, names };
 
 enum class Lasts : std::uint8_t {
   no_time,

@@ -105,9 +105,11 @@ class ToyCase(Case):
         return line["exit_code"], line["signal"], line["reason"]
 
 
+HAS_OWN_ROOT = " / " in pathlib.Path("/proc/self/mounts").read_text()
+
+
 def needs_own_root(case):
-    is_mount = " / " in pathlib.Path("/proc/self/mounts").read_text()
-    return unittest.skipUnless(is_mount, "a chroot gives a node no root and no host names")(case)
+    return unittest.skipUnless(HAS_OWN_ROOT, "a chroot gives a node no root and no host names")(case)
 
 
 def needs_debians_etcd(case):

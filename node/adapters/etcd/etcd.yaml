@@ -2,6 +2,7 @@
 # `--kind etcd:READS=serializable` reads from a member's own copy, which etcd allows to be stale.
 # `etcd:RENEWALS=plain` trusts a lease's keep-alive, as the client libraries do.
 # `etcd:TLS=peers` encrypts and authenticates the links between members; it needs openssl.
+# `etcd:PEERS=names` lets the members find each other by name, so that they survive a new address.
 name: etcd
 description: etcd, unmodified, with linearizable reads
 speaks: ip
@@ -49,6 +50,37 @@ options:
   WIRE=off: {wire: []}
   # `stale` leaves out `read`: with registers, this option is there to show a stale read fail.
   READS=serializable: {promises: {stale: [read_set], isolation: serializable, clocks: [jump, rate], leader_resigns: true}}
+  PEERS=names:
+    command:
+      - etcd
+      - --name={name}
+      - --data-dir={state}/etcd
+      - --listen-peer-urls=http://{address}:2380
+      - --initial-advertise-peer-urls=http://{host}:2380
+      - --listen-client-urls=http://{address}:2379
+      - --advertise-client-urls=http://{host}:2379
+      - --initial-cluster={members:{name}=http://{host}:2380}
+      - --initial-cluster-state=new
+      - --heartbeat-interval=30
+      - --election-timeout={election_timeout_ms}
+      - --pre-vote={pre_vote}
+      - --snapshot-count={snapshot_threshold}
+    join:
+      - etcd
+      - --name={name}
+      - --data-dir={state}/etcd
+      - --listen-peer-urls=http://{address}:2380
+      - --initial-advertise-peer-urls=http://{host}:2380
+      - --listen-client-urls=http://{address}:2379
+      - --advertise-client-urls=http://{host}:2379
+      - --initial-cluster={members:{name}=http://{host}:2380}
+      - --initial-cluster-state=existing
+      - --heartbeat-interval=30
+      - --election-timeout={election_timeout_ms}
+      - --pre-vote={pre_vote}
+      - --snapshot-count={snapshot_threshold}
+    promises: {clocks: [jump, rate], leader_resigns: true, network: [new_address, swapped_addresses, dns]}
+    recoveries: {force_new_cluster: {flags: [--force-new-cluster]}}
   TLS=peers:
     # The first member makes the certificate that all share.
     setup:

@@ -17,6 +17,7 @@ SERIALIZABLE = choice("READS", "linearizable", "serializable") == "serializable"
 PLAIN_RENEWALS = choice("RENEWALS", "confirmed", "plain") == "plain"
 PAST_RANGES = choice("RANGES", "present", "past") == "past"
 PEER_SCHEME = "https" if choice("TLS", "none", "peers") == "peers" else "http"
+PEERS_BY_NAME = choice("PEERS", "addresses", "names") == "names"
 PREVIOUS_VALUES = choice("EVENTS", "plain", "prev_kv") == "prev_kv"
 
 # With this header a member that knows no leader refuses at once, instead of waiting for one.
@@ -264,7 +265,7 @@ class Etcd(Driver):
                 await super().action(name)
 
     def peer_url(self, name: str) -> str:
-        return f"{PEER_SCHEME}://{self.addresses[name]}:2380"
+        return f"{PEER_SCHEME}://{name if PEERS_BY_NAME else self.addresses[name]}:2380"
 
     async def list_members(self) -> dict[str, Json]:
         # A member that has not started yet has no name, only its URL.

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# `--kind redis-sentinel:PEERS=names` lets the nodes find each other by name.
 name: redis-sentinel
 description: Redis with a sentinel beside each database, unmodified; a failover loses writes
 speaks: ip
@@ -31,8 +32,18 @@ files:
         echo "sentinel known-replica squall $address 6379" >> sentinel.conf
     done
     [ {address} = {first_address} ] || echo "replicaof {first_address} 6379" >> redis.conf
+  use_names.sh: |
+    sed -i -E 's/10\.77\.[0-9]+\./n/' redis.conf sentinel.conf
+    echo "replica-announce-ip $1" >> redis.conf
+    sed -i "1i sentinel resolve-hostnames yes\nsentinel announce-hostnames yes\nsentinel announce-ip $1" sentinel.conf
 setup:
   - [sh, -e, "{config}/setup.sh"]
+options:
+  PEERS=names:
+    setup:
+      - [sh, -e, "{config}/setup.sh"]
+      - [sh, -e, "{config}/use_names.sh", "{host}"]
+    promises: {stale: [read, read_set], survives: [], queues_keep_order: true, network: [new_address, dns]}
 processes:
   redis:
     command: [redis-server, "{state}/redis.conf"]

@@ -147,7 +147,7 @@ class Redis(Driver):
 
     async def status(self) -> Json:
         primary = fields(await ask_sentinel(self.address, "MASTER"))
-        names = {address: name for name, address in self.addresses.items()}
+        names = {host: name for name, address in self.addresses.items() for host in (name, address)}
         return {"leader": names.get(primary["ip"]) if primary["flags"] == "master" else None,
                 "term": int(primary["config-epoch"]) + 1}
 

@@ -16,7 +16,7 @@ class ClientHost final : public Host {
   ClientHost(const Launch& how, const ServerSettings& settings, ServerSpec spec)
       : Host(settings, how.nodes),
         spec_(std::move(spec)),
-        pump_(*how.site, kClientHost, nodes_, spec_.pcap,
+        pump_(*how.site, kClientHost, nodes_, spec_,
               [this](const Packet& packet, std::string_view bytes) {
                 last_sent_ = now_.mono;
                 out_.frames.push_back(
@@ -24,8 +24,10 @@ class ClientHost final : public Host {
               }),
         folder_(how.folder, spec_.private_dirs),
         why_no_host_names_(how.site->enter_names(kClientHost, nodes_, spec_.aliases,
+                                                 pump_.addresses(),
                                                  folder_.work().parent_path() / "hosts")),
-        commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits, why_no_host_names_),
+        commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits, pump_.addresses(),
+                  why_no_host_names_),
         tests_(
             commands_, folder_.config(), poller_, kTestsBit,
             [this](std::string_view text, std::size_t prefix) {

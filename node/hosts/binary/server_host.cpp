@@ -33,11 +33,11 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   ServerHost(const Launch& how, const ServerSettings& settings, ServerSpec spec)
       : Host(settings, how.nodes),
         spec_(std::move(spec)),
-        pump_(*how.site, status_.node, nodes_, spec_.pcap,
+        pump_(*how.site, status_.node, nodes_, spec_,
               [this](const Packet& packet, std::string_view bytes) { to_peer(packet, bytes); }),
         folder_(how.folder, spec_.private_dirs),
-        commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits,
-                  how.site->enter_names(status_.node, nodes_, {},
+        commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits, pump_.addresses(),
+                  how.site->enter_names(status_.node, nodes_, {}, pump_.addresses(),
                                         folder_.work().parent_path() / "hosts")),
         lifecycle_(*this, spec_, settings_, folder_, commands_, poller_, kServerBit),
         bootstrap_(spec_, commands_, poller_, kBootstrapBit,
@@ -62,7 +62,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
                     return evidence_.line(event, text, status_.term, status_.role, "debug");
                   });
     pump_.watch_deliveries([this](const Packet& packet, std::string_view bytes) {
-      if (packet.src != kClientHost) wire_->on_packet(packet, bytes, now_.mono - now_.error);
+      if (packet.src.value <= nodes_) wire_->on_packet(packet, bytes, now_.mono - now_.error);
     });
   }
 
@@ -145,6 +145,12 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   // Any step can be the pulse. Otherwise each packet that waited during a pause would log a stall.
   void on_step_end() override {
+    for (const Notice notice : pump_.take_notices()) {
+      if (now_.mono < next_notice_at_[notice]) continue;
+      next_notice_at_[notice] =
+          now_.mono + kPulse;  // a server may retry its lookup in a tight loop
+      on_notice(notice);
+    }
     if (!failure_ && now_.mono >= pulse_at_) guarded([this] { on_pulse(); });
     if (!failure_) kind_wake_at_ = needs_pulse() ? std::optional(pulse_at_) : std::nullopt;
     if (!failure_ && pump_.has_deferred()) kind_wake_at_ = now_.mono;
@@ -234,7 +240,12 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   void to_peer(const Packet& packet, std::string_view bytes) {
     out_.frames.push_back(addressed_packet(packet.dst, {packet.src_port, packet.dst_port}, bytes));
-    if (packet.dst == kClientHost) return;
+    if (packet.dst == kMirror && pump_.addresses().has_remote_drivers) {
+      proxy::Envelope& envelope = out_.frames.back().envelope;
+      envelope.dst = envelope.src;
+      (pump_.is_from_server(packet) ? envelope.ports.dst : envelope.ports.src) = 0;
+    }
+    if (packet.dst.value > nodes_) return;
     if (packet.is_from_a_program()) lifecycle_.on_peer_called();
     if (wire_)
       out_.frames.back().envelope.carried = wire_->on_packet(packet, bytes, now_.mono - now_.error);
@@ -256,7 +267,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   void on_server_open() override {
     if (spec_.driver.empty()) return lifecycle_.on_driver_ready();
-    driver_.start(commands_.driver());
+    driver_.start(commands_.driver(), pump_.addresses());
   }
   void on_server_started() override { bootstrap_.on_server_started(); }
   void on_node_ready() override { report_ready(); }
@@ -368,6 +379,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   raft::Configuration named_members_;
   bool has_fresh_members_ = false;  // the driver has named them since the last sample
   raft::Time pulse_at_{};
+  std::map<Notice, raft::Time> next_notice_at_;
   Transcript transcript_;
   std::exception_ptr failure_;
 };

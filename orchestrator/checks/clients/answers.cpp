@@ -155,6 +155,13 @@ class AnswersCome final : public Check {
     std::vector<replay::Service::Sent> requests = service.requests(of, owed);
     const Outages unexcused = outages_among(requests);
 
+    // A follower may refuse its client for ever. The probes ask all nodes.
+    if (run().incidents().promises().clients_are_pinned) {
+      if (has_long_one(unexcused))
+        ledger().allow(kUnavailable, "an outage of clients that may not change their node");
+      return {};
+    }
+
     std::string_view excuse;
     std::erase_if(requests, [&](const replay::Service::Sent& request) {
       if (!request.is_of_queue || request.has_succeeded) return false;

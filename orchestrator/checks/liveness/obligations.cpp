@@ -138,7 +138,8 @@ class Health {
     if (fault != nullptr && delays_nothing(*fault)) return;
     if (fault != nullptr && fault->traits().acts_on == squall::ActsOn::connections)
       was_reset_ = true;
-    if (fault != nullptr && (!fault->process.empty() || hits_clients(*fault))) {
+    const bool hits_names = fault != nullptr && fault->traits().acts_on == squall::ActsOn::names;
+    if (fault != nullptr && (!fault->process.empty() || hits_clients(*fault) || hits_names)) {
       beyond_nodes_.insert(fault->id);
     } else {
       network_.on_fault(event);

@@ -19,6 +19,7 @@
 
 #include "node/hosts/binary/lifecycle/moved_paths.h"
 #include "node/hosts/binary/lifecycle/server_machine.h"
+#include "node/hosts/binary/packets/address_file.h"
 #include "node/hosts/binary/packets/host_names.h"
 #include "node/hosts/binary/packets/network_namespace.h"
 #include "node/hosts/program/other_user.h"
@@ -45,7 +46,7 @@ struct SandboxReport {
 
 struct SandboxPaths {
   std::string nodes;
-  std::string hosts;
+  node::NameFiles names;
   std::string name;
   std::string last_pid;
   node::MovedRoot root;
@@ -86,7 +87,7 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
   if (!keeps_all && !(keep_mounts_below("/dev") && keep_mounts_below("/proc")))
     return "detach the mounts from those of the machine";
   report.has_host_names =
-      keeps_all && !paths.hosts.empty() && node::show_host_names(paths.hosts.c_str());
+      keeps_all && !paths.names.hosts.empty() && node::show_host_names(paths.names);
   // The next mount may hide the folder.
   if (::chdir(paths.nodes.c_str()) != 0) return "enter the folder of the nodes";
   if (::mount("tmpfs", kSharedMemory, "tmpfs", MS_NOSUID, nullptr) != 0) return "mount /dev/shm";
@@ -173,12 +174,18 @@ bool prepare_deterministic_exec() noexcept {
 }
 
 Sandbox::Sandbox(const Plan& plan) {
-  const node::NamespaceSetup setup;
-  SandboxPaths paths{plan.state.parent_path(), plan.state / "hosts", node::node_name(plan.node),
-                     last_pid_before(plan.incarnation), root_for(plan)};
-  if (!plan.has_network ||
-      !node::write_host_names(plan.node, plan.nodes, plan.aliases, paths.hosts))
-    paths.hosts.clear();
+  const node::AddressBook book = node::AddressFile(plan.state.parent_path()).read();
+  const node::NamespaceSetup setup(book);
+  SandboxPaths paths{plan.state.parent_path(),
+                     {},
+                     node::node_name(plan.node),
+                     last_pid_before(plan.incarnation),
+                     root_for(plan)};
+  if (plan.has_network) {
+    ip_ = book.of(plan.node).ip;
+    paths.names =
+        node::write_host_names(plan.node, plan.nodes, plan.aliases, book, plan.state / "hosts");
+  }
   namespaces_ = CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC |
                 (setup.needs_user() ? CLONE_NEWUSER : 0);
   ::signal(SIGCHLD, SIG_DFL);  // if it is ignored, children leave no exit status

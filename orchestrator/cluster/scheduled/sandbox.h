@@ -61,7 +61,10 @@ class Sandbox {
   // Empty if the nodes' names are in /etc/hosts.
   const std::string& why_no_host_names() const { return why_no_host_names_; }
 
+  std::uint32_t ip() const { return ip_; }
+
  private:
+  std::uint32_t ip_ = 0;
   void end();
   proxy::Descriptor fetch(int fd, const char* name) const;
 

@@ -85,7 +85,7 @@ ScheduledNode::ScheduledNode(supervisor::SerialSupervisor& supervisor, ForkServe
       paths_(made_state_folder(folder, settings.raft.self)),
       stop_limit_(kind_at(scenario, settings.raft.self).process().stop_timeout) {
   supervisor_.boot(settings.seed, max_hold_in(scenario, settings.raft.election_timeout_min));
-  supervisor_.use({site_.sandbox().timestamps_setting(), node::ip_of(settings.raft.self)});
+  supervisor_.use({site_.sandbox().timestamps_setting(), site_.sandbox().ip()});
   node::Launch how =
       launch_of(scenario.cluster, settings, {std::filesystem::absolute(folder.root)},
                 scenario.log_network == scenario::Scenario::LogNetwork::pcap, &paths_);

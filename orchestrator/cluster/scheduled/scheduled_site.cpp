@@ -119,12 +119,14 @@ void ScheduledSite::sync(const std::filesystem::path& /*folder*/) {
   supervisor_.disk().undo().all_synced();
 }
 
-proxy::Descriptor ScheduledSite::enter_network(raft::NodeId /*self*/) {
+proxy::Descriptor ScheduledSite::enter_network(raft::NodeId /*self*/,
+                                               const node::AddressBook& /*book*/) {
   return sandbox_.packet_socket();
 }
 
 std::string ScheduledSite::enter_names(raft::NodeId /*self*/, std::uint64_t /*nodes*/,
                                        const node::HostAliases& /*aliases*/,
+                                       const node::AddressBook& /*book*/,
                                        const std::filesystem::path& /*file*/) {
   return sandbox_.why_no_host_names();
 }

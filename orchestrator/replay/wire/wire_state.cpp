@@ -187,7 +187,9 @@ Configurations WireState::configurations(const Step& step) const {
   const Membership& membership = step.cluster.membership;
   const bool may_miss_changes =
       !is_built_in_ && incidents_.promises().members_may_change && !membership.has_changes();
-  if (step.server.is_blind || may_miss_changes) return {NodeSet{}};
+  const bool may_mistake_members =
+      incidents_.promises().addresses_are_reused && membership.has_changed_since_formed();
+  if (step.server.is_blind || may_miss_changes || may_mistake_members) return {NodeSet{}};
   return membership.possible(step.message.term,
                              std::max(step.leading->committed_before, step.commit_before));
 }

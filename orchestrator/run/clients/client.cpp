@@ -88,7 +88,17 @@ void Client::send_request(raft::Time now, ClientOutput& out) {
   ++pending_attempts_;
   last_number_ = settings_.numbers_attempts ? last_number_ + 1 : request_;
   out.requests.push_back(
-      {target_, {settings_.name, last_number_, operation_, since_}, settings_.through_proxy});
+      {target_,
+       {settings_.name, last_number_, operation_, since_, time_to_cancel(timeout)},
+       settings_.through_proxy});
+  ++attempts_since_success_;
+}
+
+// Only a late answer tells a slow server from a dead one, so a client that gets none stops
+// cancelling.
+raft::Duration Client::time_to_cancel(raft::Duration timeout) const {
+  if (!conduct_.cancels || attempts_since_success_ >= settings_.nodes) return {};
+  return attempts_ == 1 ? conduct_.abandon_after.value_or(timeout) : timeout;
 }
 
 void Client::hand_to_clerk(ClientOutput& out) {
@@ -120,6 +130,7 @@ void Client::on_reply(raft::NodeId from, const node::ClientReply& reply, raft::T
     on_error(from, reply, now, out);
     return;
   }
+  attempts_since_success_ = 0;
   evidence::Operation end = event(Phase::ok, now);
   end.value = result->value;
   end.swapped = result->swapped;

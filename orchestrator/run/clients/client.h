@@ -38,6 +38,8 @@ struct Conduct {
   bool session = true;
   std::optional<raft::Duration> give_up_after{};
   std::optional<raft::Duration> request_timeout{};
+  bool cancels = false;                           // an attempt that times out
+  std::optional<raft::Duration> abandon_after{};  // its first attempt, even earlier
 };
 
 class Client {
@@ -79,6 +81,7 @@ class Client {
   };
 
   void send_request(raft::Time now, ClientOutput& out);
+  raft::Duration time_to_cancel(raft::Duration timeout) const;
   void hand_to_clerk(ClientOutput& out);
   void back_off(raft::Time now);
   void on_error(raft::NodeId from, const node::ClientReply& reply, raft::Time now,
@@ -108,6 +111,7 @@ class Client {
   node::Operation operation_;
   bool only_reads_ = false;
   std::uint64_t attempts_ = 0;
+  unsigned attempts_since_success_ = 0;
   unsigned pending_attempts_ = 0;  // attempts that may take effect, or already did
   unsigned redirects_ = 0;         // followed since the last pause
   raft::Duration back_off_{};

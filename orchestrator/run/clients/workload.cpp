@@ -169,13 +169,31 @@ void Workload::step(std::size_t index, ClientOutput& out, Step&& act) {
 void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
   state.next_start = now + draw_interarrival();
   const std::string id = fmt::format("{}.{}", state.client.name(), state.client.request() + 1);
-  if (!usage_) return state.client.invoke(draw_operation(state, id), now, out);
+  if (!usage_) {
+    node::Operation operation = draw_operation(state, id);
+    Conduct conduct = draw_conduct(state, operation.kind);
+    return state.client.invoke(std::move(operation), now, out, std::move(conduct));
+  }
   workloads::OperationGenerator::Call call = usage_->next(position_of(state), id, random_);
-  Conduct conduct;
+  Conduct conduct = draw_conduct(state, call.operation.kind);
   if (call.pinned_to != raft::NodeId{})
     conduct = {
         .only = {call.pinned_to}, .retry = false, .give_up_after = 2 * spec_.request_timeout};
   state.client.invoke(std::move(call.operation), now, out, std::move(conduct));
+}
+
+Conduct Workload::draw_conduct(ClientState& state, node::OpKind kind) {
+  Conduct conduct;
+  if (!spec_.at.empty()) conduct.only = {spec_.at[position_of(state) % spec_.at.size()]};
+  // A poll waits on purpose, and its stream belongs to later polls too.
+  conduct.cancels = spec_.abandon && kind != node::OpKind::watch;
+  if (conduct.cancels && random_.below(100) < spec_.abandon) {
+    // Each order of magnitude is as likely, since a request may take any of them.
+    constexpr std::uint64_t kHalvings = 12;
+    conduct.abandon_after =
+        std::max(spec_.request_timeout / (2 << random_.below(kHalvings)), raft::Duration(1));
+  }
+  return conduct;
 }
 
 node::Operation Workload::draw_operation(ClientState& state, const std::string& id) {

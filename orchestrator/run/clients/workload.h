@@ -100,6 +100,7 @@ class Workload {
   };
 
   void begin(ClientState& state, raft::Time now, ClientOutput& out);
+  Conduct draw_conduct(ClientState& state, node::OpKind kind);
   node::Operation draw_operation(ClientState& state, const std::string& id);
   void on_operation_end(ClientState& state, const evidence::Operation& end);
   template <class Step>

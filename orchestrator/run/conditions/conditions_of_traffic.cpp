@@ -63,12 +63,14 @@ ConditionResult judge(const scenario::AffectedCondition& c, const Facts& facts) 
 }
 
 std::string clause(const scenario::ErrorsCondition& c, const BoundCondition&) {
-  return fmt::format("clients received {}",
-                     quantity(c, fmt::format("{} error", node::name_of(c.type))));
+  return fmt::format(
+      "clients received {}",
+      quantity(c, c.type ? fmt::format("{} error", node::name_of(*c.type)) : "error"));
 }
 
 ConditionResult judge(const scenario::ErrorsCondition& c, const Facts& facts) {
-  const std::uint64_t number = facts.view.error_replies(c.type);
+  const std::uint64_t number =
+      c.type ? facts.view.error_replies(*c.type) : facts.view.failed_operations();
   return {is_within(number, c), fmt::format("clients received {}", number)};
 }
 

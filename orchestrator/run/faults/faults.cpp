@@ -265,6 +265,10 @@ void Faults::run_due() {
 void Faults::update_machine(raft::NodeId node, std::vector<Confirmation>& awaited) {
   for (const node::DiskOrder& order : machines_.update_disk(node))
     run_.order_disk(node, order);
+  run_.change_addresses([&](Addresses& addresses) {
+    addresses.set_faults(node, machines_.in_force<node::BrokenResolver>(node),
+                         machines_.in_force<node::WrongRecord>(node));
+  });
   if (!run_.view().is_running(node)) return;
   for (const node::MachineFault& fault : machines_.update(node, run_.view().at(node).ready)) {
     const std::uint64_t id = run_.new_id();

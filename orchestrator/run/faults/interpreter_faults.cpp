@@ -212,14 +212,15 @@ class RunningFault final : public RunningStep {
 
   // With may_not_match, the fault waits for the next process of a node that is down.
   void start(const scenario::MachineFault& fault, const std::vector<Nodes>&, RunContext& context) {
-    const bool of_disk = squall::traits_of(fault.effect).touches_disk();
-    if (!of_disk) running_targets(context);
+    const bool outlives_process =
+        squall::traits_of(fault.effect).acts_on != squall::ActsOn::process;
+    if (!outlives_process) running_targets(context);
     if (outcome) return;
     context.faults().begin({step_.id,
                             std::string(squall::name_of(fault.effect)),
                             targets_,
                             {},
-                            of_disk && step_.may_not_match,
+                            outlives_process && step_.may_not_match,
                             fault.effect},
                            {}, step_.duration);
   }

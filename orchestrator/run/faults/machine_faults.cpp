@@ -63,7 +63,7 @@ std::vector<node::MachineFault> MachineFaults::update(raft::NodeId node, bool re
   std::vector<node::MachineFault> changes;
   for (std::size_t type = 0; type < next.size(); ++type) {
     if (next[type] == current[type] || (!ready && !is_pause(next[type]))) continue;
-    if (squall::traits_of(next[type]).touches_disk()) continue;
+    if (squall::traits_of(next[type]).acts_on != squall::ActsOn::process) continue;
     current[type] = next[type];
     changes.push_back(next[type]);
   }
@@ -83,7 +83,7 @@ std::vector<node::DiskOrder> MachineFaults::update_disk(raft::NodeId node) {
 }
 
 node::SlowDisk MachineFaults::slow_disk_of(raft::NodeId node) const {
-  return std::get<node::SlowDisk>(wanted(node)[node::MachineFault(node::SlowDisk{}).index()]);
+  return in_force<node::SlowDisk>(node);
 }
 
 MachineFaults::State MachineFaults::wanted(raft::NodeId node) const {

@@ -85,6 +85,13 @@ void ProcessTermination::end_next(RunContext& context) {
   std::optional<raft::Duration> restart_after = fault_.restart_after;
   if (how.restarts && !restart_after) restart_after.emplace();
   order_disks(nodes, context);
+  context.change_addresses([&](Addresses& addresses) {
+    using Address = scenario::KillFault::Address;
+    if (fault_.address == Address::swapped) addresses.plan_swap(nodes);
+    if (fault_.address != Address::fresh) return;
+    for (const raft::NodeId node : nodes)
+      addresses.plan_move(node);
+  });
   for (const raft::NodeId node : nodes) {
     ended_[node] = context.view().at(node).incarnation;
     if (fault_.keeps_machine_up)

@@ -90,7 +90,7 @@ const std::vector<KindNeed>& kind_needs() {
       {{[](Kind k) { return k.has_store() || k.has_wire(); }, kKeepsLog, kWireKey},
        {"entry", "vote", "last_index", "last_term"}},
       {kStore,
-       {"log_entries", "state_bytes", "value.key", "errors", "event", "=longest_log",
+       {"log_entries", "state_bytes", "value.key", "errors.type", "event", "=longest_log",
         "=shortest_log", "=oldest_log"}},
       {{[](Kind k) { return k.has_store() || lists(k.evidence, "sizes"); }, kKeepsLog},
        {"snapshot", "log_bytes", "snapshot_bytes"}},
@@ -149,6 +149,8 @@ const std::vector<KindNeed>& kind_needs() {
         "reads through the log"},
        {"reads_from=any", "=read_index", "=unconfirmed", "=read_served"}},
       {kSessions, {"resend", "append"}},
+      {{[](Kind k) { return k.speaks.has_driver; }, "is no server with a driver"},
+       {"remote_drivers=true", "abandon"}},
       {{[](Kind k) { return k.sessions || k.speaks.gets_requests_once; }, kNoSessions},
        {"through_proxy=true"}},
       {{[](Kind k) { return has(k, kRead) || !k.takes_requests(); }, "has no read"}, {"get"}},
@@ -603,10 +605,26 @@ std::vector<std::string> ignored_settings(const Scenario& scenario) {
   return ignored;
 }
 
+static void refuse_beyond_limits(const YamlNode& node, const Scenario& scenario,
+                                 const NodeKind& kind, Reading& reading) {
+  if (node.key == "value_size" && !kind.speaks.is_binary() &&
+      std::strtoull(node.text.c_str(), nullptr, 10) > node::kMaxValue)
+    reading.fail(node.at,
+                 fmt::format("only a server takes values of more than {} bytes", node::kMaxValue));
+  if (node.key == "errors" && node.find("type") == nullptr && !scenario.workload)
+    reading.fail(
+        node.at,
+        "without a 'type', 'errors' counts the failed operations of a workload, and there is none");
+  for (const YamlNode& child : node.children)
+    refuse_beyond_limits(child, scenario, kind, reading);
+}
+
 void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
   const std::vector<const NodeKind*> kinds = kinds_of(scenario);
-  for (const NodeKind* kind : kinds)
+  for (const NodeKind* kind : kinds) {
     refuse_workload(file, scenario, *kind, reading);
+    refuse_beyond_limits(file, scenario, *kind, reading);
+  }
   if (kinds == std::vector{&default_kind()}) return;
   for_settings(file, scenario, [&](const YamlNode& settings, const NodeKind& kind) {
     for (const YamlNode& entry : settings.children) {

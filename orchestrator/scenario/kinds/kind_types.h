@@ -115,6 +115,7 @@ struct ServerKind {
   bool promises_by_default = true;
   std::string available{};      // "majority" or "all"; empty: the former if it reports a leader
   Words tolerated_clocks{};     // the wrong clocks under which it keeps its promises: jump, rate
+  Words tolerated_network{};    // new_address, swapped_addresses, dns
   bool survives_posix = false;  // it keeps its promises under that model of a power loss
   Words departs_from{};         // as in node::Promises
   bool reads_by_lease = false;

@@ -54,6 +54,8 @@ bool finds_leader_on_wire(const Scenario& scenario);
 
 // The promises by which a run of the scenario is judged.
 node::Promises promises_of(const Scenario& scenario);
+// Whether a step moves a node, or is a fault of names.
+bool has_dynamic_addresses(const Scenario& scenario);
 bool has_scheduled_kind(const Scenario& scenario);
 // Whether a clock fault names the node, or has a target that only the run decides.
 bool may_get_wrong_clock(const Scenario& scenario, raft::NodeId node);

@@ -51,6 +51,8 @@ void fields_of_promises(Form& f, ServerKind& kind) {
   f.optional("isolation", promised_level(promises.isolation));
   f.optional("events", promised_level(promises.events));
   f.optional("clocks", any_of_words(kind.tolerated_clocks, {"jump", "rate"}));
+  f.optional("network",
+             any_of_words(kind.tolerated_network, {"new_address", "swapped_addresses", "dns"}));
   f.optional("disk_model", word<bool>(kind.survives_posix, {{"linux", false}, {"posix", true}}));
   f.optional("available", word(kind.available, {"majority", "all"}));
   for (const auto& [key, is_made] : node::kPromisedFlags)
@@ -97,6 +99,13 @@ squall::Result<void> combine_promises(ServerKind& kind, const ServerKind& plain,
   kind.survives_posix = combined([](const ServerKind& one) { return one.survives_posix; });
   const auto available = changed_values([](const ServerKind& one) { return one.available; });
   kind.available = available.contains("all") ? "all" : *available.rbegin();
+  kind.tolerated_network.clear();
+  for (const char* fault : {"new_address", "swapped_addresses", "dns"}) {
+    const auto tolerates = [fault](const auto& one) {
+      return std::ranges::count(one.tolerated_network, fault) > 0;
+    };
+    if (combined(tolerates)) kind.tolerated_network.emplace_back(fault);
+  }
   kind.tolerated_clocks.clear();
   for (const char* clock : {"jump", "rate"}) {
     const auto tolerates = [clock](const ServerKind& one) {

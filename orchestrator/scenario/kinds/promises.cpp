@@ -27,11 +27,30 @@ Duration own_election_timeout_of(const std::vector<const NodeKind*>& kinds) {
   return longest;
 }
 
+KillFault::Address change_of_address(const Step& step) {
+  const auto* fault = std::get_if<FaultStep>(&step.action);
+  const auto* kill = fault != nullptr ? std::get_if<KillFault>(&fault->fault) : nullptr;
+  return kill != nullptr ? kill->address : KillFault::Address::same;
+}
+
 }  // namespace
+
+bool has_dynamic_addresses(const Scenario& scenario) {
+  return std::ranges::any_of(all_steps(scenario.steps), [](const Step* step) {
+    const auto* fault = std::get_if<FaultStep>(&step->action);
+    const auto* machine = fault != nullptr ? std::get_if<MachineFault>(&fault->fault) : nullptr;
+    const bool hits_names =
+        machine != nullptr && squall::traits_of(machine->effect).acts_on == squall::ActsOn::names;
+    return hits_names || change_of_address(*step) != KillFault::Address::same;
+  });
+}
 
 node::Promises promises_of(const Scenario& scenario) {
   node::Promises weakest;
+  weakest.clients_are_pinned = scenario.workload && !scenario.workload->at.empty();
   for (const Step* step : all_steps(scenario.steps)) {
+    if (change_of_address(*step) == KillFault::Address::swapped)
+      weakest.addresses_are_reused = true;
     const auto* recovery = std::get_if<RecoverStep>(&step->action);
     if (recovery != nullptr && recovery->may_lose) weakest.survives_recovery = false;
   }

@@ -11,6 +11,9 @@ plant = os.environ.get("PLANT")
 if os.environ.get("OPERATED") == "yes":
     import operated
     node_type = operated.node_with(plant)
+elif os.environ.get("PEERS") == "names":
+    import by_name
+    node_type = getattr(by_name, (plant or "by_name").title().replace("_", ""))
 elif plant == "liberties":
     import liberties
     node_type = liberties.Liberties

@@ -23,6 +23,9 @@ ignores: [all]
 time_scale: 1
 options:
   BROKER=yes: {operations: [put], workloads: [queue]}
+  PEERS=names:
+    command: [/usr/bin/python3, -SB, "{here}/server.py", "{name}", "{config}/../../ledger", "{peers:{host}}"]
+    promises: {queues_keep_order: true, redelivers_only_after_timeout: true, network: [new_address, swapped_addresses, dns]}
   OPERATED=yes:
     operations: [read, put, cas, delete]
     watches: [any_revision, progress]

@@ -233,9 +233,9 @@ TEST(Protocol, accepts_values_up_to_the_limit) {
     return decode_to_node(
         encode(ToNode(ClientRequest{"c", 1, {OpKind::put, "k", std::string(size, 'v'), ""}})));
   };
-  EXPECT_TRUE(decode_put(kMaxValue));
-  EXPECT_EQ(decode_put(kMaxValue + 1).error(), "value is longer than 1 MiB");
-  EXPECT_EQ(decode_put(kMaxControlMessage).error(), "longer than 8388608 bytes");
+  EXPECT_TRUE(decode_put(kMaxValueOfServer));
+  EXPECT_EQ(decode_put(kMaxValueOfServer + 1).error(), "value is longer than 16 MiB");
+  EXPECT_EQ(decode_put(kMaxControlMessage).error(), "longer than 41943040 bytes");
 }
 
 TEST(Protocol, hostile_objects_allocate_little_memory) {

@@ -61,10 +61,10 @@ TEST(Listeners, ReadsTheKernelsTables) {
 TEST(Listeners, TellsAWrongAddress) {
   const std::vector<Listener> all{
       {"127.0.0.1", 1}, {"127.0.0.1", 2}, {"10.77.0.2", 2}, {"[::]", 3}};
-  EXPECT_EQ(state_of_port(all, {2}, 1), PortState::on_other_address);
-  EXPECT_EQ(state_of_port(all, {2}, 2), PortState::open);
-  EXPECT_EQ(state_of_port(all, {2}, 3), PortState::open);
-  EXPECT_EQ(state_of_port(all, {2}, 4), PortState::closed);
+  EXPECT_EQ(state_of_port(all, 1), PortState::on_other_address);
+  EXPECT_EQ(state_of_port(all, 2), PortState::open);
+  EXPECT_EQ(state_of_port(all, 3), PortState::open);
+  EXPECT_EQ(state_of_port(all, 4), PortState::closed);
   EXPECT_EQ(listeners_text(all), "it listens on 127.0.0.1:1, 127.0.0.1:2, 10.77.0.2:2, [::]:3");
 }
 

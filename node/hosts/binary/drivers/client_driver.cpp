@@ -23,11 +23,11 @@ ClientDriver::ClientDriver(Owner& owner, const ServerSpec& spec, DriverProtocol 
                            Poller& poller, unsigned bit)
     : owner_(owner), spec_(spec), protocol_(std::move(protocol)), poller_(poller), bit_(bit) {}
 
-void ClientDriver::start(const WatchedProcess::Plan& plan) {
+void ClientDriver::start(const WatchedProcess::Plan& plan, const AddressBook& addresses) {
   RAFT_ASSERT(phase_ == Phase::absent);
   phase_ = Phase::starting;
   started_at_ = awake_;
-  process_.emplace(plan, poller_, bit_).program().send(protocol_.init());
+  process_.emplace(plan, poller_, bit_).program().send(protocol_.init(addresses));
 }
 
 void ClientDriver::drop() {

@@ -31,7 +31,7 @@ class ClientDriver {
   ClientDriver(Owner& owner, const ServerSpec& spec, DriverProtocol protocol, Poller& poller,
                unsigned bit);
 
-  void start(const WatchedProcess::Plan& plan);
+  void start(const WatchedProcess::Plan& plan, const AddressBook& addresses);
   // It takes no further requests, and its end is no error.
   void on_server_stopping() { phase_ = Phase::ending; }
   // Ends the process. The outcome of its open requests stays unknown.

@@ -95,19 +95,23 @@ std::string DriverProtocol::line_for(Pending pending, DriverJson body) {
   return message.dump(-1, ' ', false, DriverJson::error_handler_t::replace);
 }
 
-std::string DriverProtocol::init() {
-  DriverJson body{{"node_id", node_name(self_)}, {"address", address_of(self_)}};
+std::string DriverProtocol::init(const AddressBook& addresses) {
+  DriverJson body{
+      {"node_id", node_name(self_)},
+      {"address", addresses.address_of(addresses.has_remote_drivers ? kMirror : self_)}};
   for (raft::NodeId node{1}; node.value <= nodes_; ++node) {
     body["node_ids"].push_back(node_name(node));
-    body["addresses"][node_name(node)] = address_of(node);
+    body["addresses"][node_name(node)] = addresses.address_of(node);
   }
   return line_for({"init"}, std::move(body));
 }
 
 std::string DriverProtocol::request(const ClientRequest& request) {
   const Operation& op = request.operation;
+  DriverJson body = is_of_register(op.kind) ? DriverJson::object() : DriverJson::parse(op.value);
+  if (driver_cancels_ && request.cancel_after.count() > 0)
+    body["cancel_after_us"] = request.cancel_after.count();
   if (!is_of_register(op.kind)) {
-    DriverJson body = DriverJson::parse(op.value);
     if (shape_of(op.kind).has_key()) body["key"] = op.key;
     if (shape_of(op.kind).has(sends::kMessage)) {
       std::string value = body.at("id");
@@ -117,7 +121,7 @@ std::string DriverProtocol::request(const ClientRequest& request) {
     return line_for({name_of(op.kind), request.client, request.request, op.kind, op.key, op.value},
                     std::move(body));
   }
-  DriverJson body{{"key", op.key}};
+  body["key"] = op.key;
   if (op.kind == OpKind::cas) {
     body["from"] = op.expected.empty() ? DriverJson() : DriverJson(op.expected);
     body["to"] = op.value;
@@ -184,7 +188,10 @@ DriverReply DriverProtocol::read_body(const DriverJson& body) {
   if (type == "error") return read_error(pending, body);
   if (type != fmt::format("{}_ok", pending.type))
     throw BadReply(fmt::format("answers {0} with neither {0}_ok nor error", pending.type));
-  if (pending.type == "init") return {DriverReady{}};
+  if (pending.type == "init") {
+    driver_cancels_ = optional_field(body, "cancels") == true;
+    return {DriverReady{}};
+  }
   if (pending.type == "status") return {read_status(body)};
   if (pending.type == "replica") return {read_sample(pending.id, body)};
   if (pending.type == "action") return {Maintained{pending.id}};

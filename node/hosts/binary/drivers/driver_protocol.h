@@ -11,6 +11,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "node/protocol/address_book.h"
 #include "node/protocol/protocol.h"
 
 namespace node {
@@ -44,7 +45,7 @@ class DriverProtocol {
   DriverProtocol(raft::NodeId self, std::uint64_t nodes) : self_(self), nodes_(nodes) {}
 
   // Each returns a line without its newline.
-  std::string init();
+  std::string init(const AddressBook& addresses = {});
   std::string request(const ClientRequest& request);
   std::string status();  // replaces the previous one, whose reply is then ignored
   std::string change_members(const ChangeMembers& change);
@@ -76,6 +77,7 @@ class DriverProtocol {
   raft::NodeId self_;
   std::uint64_t nodes_;
   std::map<std::uint64_t, Pending> pending_;  // by msg_id
+  bool driver_cancels_ = false;
   std::uint64_t last_id_ = 0;
   std::uint64_t status_id_ = 0;
   std::uint64_t forgotten_up_to_ = 0;  // a later msg_id that is not pending has had its answer

@@ -53,12 +53,13 @@ Listener listener_at(const sockaddr_in6& address) {
   return {address_text(address.sin6_family, bytes), ntohs(address.sin6_port)};
 }
 
-PortState state_of_port(const std::vector<Listener>& listeners, raft::NodeId node,
-                        std::uint16_t port) {
+PortState state_of_port(const std::vector<Listener>& listeners, std::uint16_t port) {
+  // A node can listen on no address of the cluster but its own.
+  constexpr std::string_view kOfCluster = "10.77.";
   PortState state = PortState::closed;
   for (const auto& [address, its_port] : listeners) {
     if (its_port != port) continue;
-    if (address == address_of(node) || address == "0.0.0.0" || address == "[::]")
+    if (address.starts_with(kOfCluster) || address == "0.0.0.0" || address == "[::]")
       return PortState::open;
     state = PortState::on_other_address;
   }

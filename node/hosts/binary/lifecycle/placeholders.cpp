@@ -27,8 +27,10 @@ std::optional<std::string> single_value(const Placeholders& values, raft::NodeId
     return node_name(name == "host" ? node : raft::NodeId{1});
   }
   if (name == "number") return std::to_string(node.value);
-  if (name == "address") return address_of(node);
-  if (name == "first_address") return address_of(raft::NodeId{1});
+  if (name == "address" || name == "first_address") {
+    const raft::NodeId whose = name == "address" ? node : raft::NodeId{1};
+    return values.address ? values.address(whose) : address_of(whose);
+  }
   if (name == "nodes") return std::to_string(values.nodes);
   if (name == "state") return values.state;
   if (name == "config") return values.config;

@@ -24,6 +24,7 @@ struct Placeholders {
   std::string here{};
   std::string why_no_host_names{};        // unless it is empty, fill() throws for {host}
   std::function<std::string()> shared{};  // creates that folder; null: {shared} stays
+  std::function<std::string(raft::NodeId)> address{};  // null: each node has its first one
 };
 
 }  // namespace node

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "node/hosts/binary/packets/packet.h"
+#include "node/protocol/protocol.h"
 
 namespace node {
 namespace {
@@ -22,13 +23,13 @@ bool Readiness::is_reached(const OutputTail& output, raft::Duration waited) {
 std::string Readiness::why_not(const OutputTail& output) const {
   const std::string lack = lacks_text(output)
                                ? fmt::format("it has not printed '{}'", text_)
-                               : fmt::format("{}:{} is closed", address_of(self_), port_);
+                               : fmt::format("{}:{} is closed", node_name(self_), port_);
   return fmt::format("{}; {}", lack, listeners_text(site_->listeners()));
 }
 
 bool Readiness::is_port_open(const OutputTail& output, raft::Duration waited) {
   const std::vector<Listener> listeners = site_->listeners();
-  const PortState state = state_of_port(listeners, self_, port_);
+  const PortState state = state_of_port(listeners, port_);
   if (state != PortState::on_other_address) {
     other_address_since_.reset();
   } else if (!other_address_since_) {

@@ -65,8 +65,10 @@ std::string path_for_script(const ServerSpec::Command& command, std::string path
 
 ServerCommands::ServerCommands(Site& site, const ServerSpec& spec, const ServerFolder& folder,
                                const ServerSettings& settings, std::uint64_t nodes,
-                               Inherits inherits, std::string why_no_host_names)
+                               Inherits inherits, const AddressBook& addresses,
+                               std::string why_no_host_names)
     : site_(site),
+      addresses_(addresses),
       spec_(spec),
       folder_(folder),
       inherits_(std::move(inherits)),
@@ -77,6 +79,7 @@ ServerCommands::ServerCommands(Site& site, const ServerSpec& spec, const ServerF
                     folder.config(),
                     spec.here,
                     std::move(why_no_host_names)} {
+  placeholders_.address = [&addresses](raft::NodeId node) { return addresses.address_of(node); };
   if (!spec.user.empty() && runs_as_root()) user_ = find_user(spec.user);
 }
 
@@ -99,7 +102,13 @@ WatchedProcess::Plan ServerCommands::in_config_folder(std::string_view what,
 }
 
 WatchedProcess::Plan ServerCommands::driver() const {
-  WatchedProcess::Plan plan = plan_for("the driver", spec_.driver, folder_.config());
+  ServerSpec::Command command = spec_.driver;
+  for (std::string& word : command) {
+    const bool is_list = word.find("{member") != word.npos || word.find("{peer") != word.npos;
+    if (addresses_.has_remote_drivers && !is_list)
+      word = with_replaced(word, "{address}", addresses_.address_of(kMirror));
+  }
+  WatchedProcess::Plan plan = plan_for("the driver", command, folder_.config());
   plan.options.errors = ProgramOptions::Errors::own_pipe;
   return plan;
 }

@@ -19,7 +19,7 @@ class ServerCommands {
  public:
   ServerCommands(Site& site, const ServerSpec& spec, const ServerFolder& folder,
                  const ServerSettings& settings, std::uint64_t nodes, Inherits inherits,
-                 std::string why_no_host_names);
+                 const AddressBook& addresses, std::string why_no_host_names);
 
   Site& site() const { return site_; }
 
@@ -55,6 +55,7 @@ class ServerCommands {
                                 const std::filesystem::path& folder, Variables stated = {}) const;
 
   Site& site_;
+  const AddressBook& addresses_;
   const ServerSpec& spec_;
   const ServerFolder& folder_;
   Inherits inherits_;

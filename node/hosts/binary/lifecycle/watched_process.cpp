@@ -6,7 +6,7 @@
 namespace node {
 namespace {
 
-constexpr std::size_t kMaxDriverReplyBytes = 16 << 20;
+constexpr std::size_t kMaxDriverReplyBytes = 40 << 20;
 
 }  // namespace
 

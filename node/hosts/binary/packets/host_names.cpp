@@ -21,6 +21,8 @@ namespace node {
 namespace {
 
 constexpr const char* kHostsFile = "/etc/hosts";
+constexpr const char* kResolverFile = "/etc/resolv.conf";
+constexpr const char* kNameSwitchFile = "/etc/nsswitch.conf";
 // glibc would ask this cache, which knows the machine's file, before it reads the node's.
 constexpr const char* kNameCacheSocket = "/var/run/nscd/socket";
 
@@ -40,14 +42,28 @@ std::string without_names_of_nodes(const std::string& line, const HostAliases& a
   return names.empty() ? "" : address + names + '\n';
 }
 
-std::string hosts_text(std::uint64_t nodes, const HostAliases& aliases,
-                       std::string_view of_machine) {
+std::string hosts_of_cluster(std::uint64_t nodes, const HostAliases& aliases) {
   std::string text;
   for (raft::NodeId node{1}; node.value <= nodes; ++node)
     text += fmt::format("{} {}\n", address_of(node), node_name(node));
   for (const auto& [alias, name] : aliases)
     text += fmt::format("{} {}\n", address_of(host_from_name(name).value()), alias);
-  std::istringstream lines{std::string(of_machine)};
+  return text;
+}
+
+// Other sources of the machine, such as systemd-resolved, would answer in place of the name server.
+std::string nsswitch_with_dns() {
+  std::string text = "hosts: files dns\n";
+  std::ifstream lines(kNameSwitchFile);
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.starts_with("hosts:")) text += line + '\n';
+  }
+  return text;
+}
+
+std::string hosts_of_machine(const HostAliases& aliases) {
+  std::string text;
+  std::ifstream lines(kHostsFile);
   for (std::string line; std::getline(lines, line);)
     text += without_names_of_nodes(line, aliases);
   return text;
@@ -69,30 +85,46 @@ bool paths_change_with_namespace() {
   return status != 0;
 }
 
-bool write_host_names(raft::NodeId self, std::uint64_t nodes, const HostAliases& aliases,
-                      const std::filesystem::path& file) {
+NameFiles write_host_names(raft::NodeId self, std::uint64_t nodes, const HostAliases& aliases,
+                           const AddressBook& book, const std::filesystem::path& file) {
   HostAliases all = aliases;
   if (self == kClientHost) all[node_name(self)] = node_name(self);
-  std::string of_machine;
-  std::getline(std::ifstream(kHostsFile), of_machine, '\0');
-  return static_cast<bool>(std::ofstream(file) << hosts_text(nodes, all, of_machine) << std::flush);
+  const auto write = [](const std::string& path, const std::string& text) {
+    return static_cast<bool>(std::ofstream(path) << text << std::flush);
+  };
+  const std::string own = book.is_dynamic
+                              ? fmt::format("{} {}\n", book.address_of(self), node_name(self))
+                              : hosts_of_cluster(nodes, all);
+  if (!write(file, own + hosts_of_machine(all))) return {};
+  if (!book.is_dynamic) return {file};
+  const NameFiles files{file, file.parent_path() / "resolv.conf",
+                        file.parent_path() / "nsswitch.conf"};
+  const bool are_written =
+      write(files.resolv_conf, fmt::format("nameserver {}\n", ip_text(kNameServerIp))) &&
+      write(files.nsswitch_conf, nsswitch_with_dns());
+  return are_written ? files : NameFiles{};
 }
 
-bool show_host_names(const char* file) noexcept {
-  if (::mount(file, kHostsFile, nullptr, MS_BIND, nullptr) != 0) return false;
+bool show_host_names(const NameFiles& files) noexcept {
+  const auto show = [](const std::string& file, const char* place) {
+    return file.empty() || ::mount(file.c_str(), place, nullptr, MS_BIND, nullptr) == 0;
+  };
+  if (!show(files.hosts, kHostsFile) || !show(files.resolv_conf, kResolverFile)) return false;
+  show(files.nsswitch_conf, kNameSwitchFile);  // without that file, DNS is the default
   ::mount("/dev/null", kNameCacheSocket, nullptr, MS_BIND, nullptr);  // most machines have none
   return true;
 }
 
 std::string enter_host_names(raft::NodeId self, std::uint64_t nodes, const HostAliases& aliases,
-                             const std::filesystem::path& file) {
-  if (!write_host_names(self, nodes, aliases, file)) return failure_to("write " + file.string());
+                             const AddressBook& book, const std::filesystem::path& file) {
+  const NameFiles files = write_host_names(self, nodes, aliases, book, file);
+  if (files.hosts.empty()) return failure_to("write " + file.string());
   if (paths_change_with_namespace()) return "squall runs in a chroot";
   if (::unshare(CLONE_NEWNS | CLONE_NEWUTS) != 0) return failure_to("make a mount namespace");
   // Only after this step does a mount stay in the namespace.
   if (::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
     return failure_to("detach the mounts from those of the machine");
-  if (!show_host_names(file.c_str())) return failure_to("mount a file on /etc/hosts");
+  if (!show_host_names(files)) return failure_to("mount a file on /etc/hosts or /etc/resolv.conf");
   const std::string name = node_name(self);
   return ::sethostname(name.data(), name.size()) == 0 ? "" : failure_to("set the host name");
 }

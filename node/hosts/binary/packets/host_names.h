@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 
+#include "node/protocol/address_book.h"
 #include "raft/types.h"
 
 namespace node {
@@ -19,17 +20,26 @@ using HostAliases = std::map<std::string, std::string>;
 // supervisor would then know none of the node's files.
 bool paths_change_with_namespace();
 
-// Writes the names of the nodes and those of the machine to `file`. Returns false if that fails.
-bool write_host_names(raft::NodeId self, std::uint64_t nodes, const HostAliases& aliases,
-                      const std::filesystem::path& file);
-// In a mount namespace whose mounts stay in it: shows that file as /etc/hosts. Async-signal-safe.
+// The node's own versions of /etc/hosts, and of the resolver's files if it has a name server.
+struct NameFiles {
+  std::string hosts{};
+  std::string resolv_conf{};
+  std::string nsswitch_conf{};
+};
+
+// Writes the names of the nodes and those of the machine to `file`, and the others beside it. With
+// a name server, it has only the node's own name, as in a container. Returns no files if that
+// fails.
+NameFiles write_host_names(raft::NodeId self, std::uint64_t nodes, const HostAliases& aliases,
+                           const AddressBook& book, const std::filesystem::path& file);
+// In a mount namespace whose mounts stay in it: shows those files in /etc. Async-signal-safe.
 // Returns false, with errno, if that fails.
-bool show_host_names(const char* file) noexcept;
+bool show_host_names(const NameFiles& files) noexcept;
 
 // Does both in a new namespace.
 // Returns why that is not possible, or nothing. Call it after enter_network_namespace(), and before
 // the process starts threads.
 std::string enter_host_names(raft::NodeId self, std::uint64_t nodes, const HostAliases& aliases,
-                             const std::filesystem::path& file);
+                             const AddressBook& book, const std::filesystem::path& file);
 
 }  // namespace node

@@ -129,10 +129,10 @@ class Netlink {
     return request();
   }
 
-  bool add_address(std::uint32_t ip) {
+  bool add_address(std::uint32_t ip, std::uint8_t bits) {
     nlmsghdr* message = begin(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL);
     *static_cast<ifaddrmsg*>(mnl_nlmsg_put_extra_header(message, sizeof(ifaddrmsg))) = {
-        AF_INET, kSubnetBits, 0, RT_SCOPE_UNIVERSE, ::if_nametoindex(kNodeDevice)};
+        AF_INET, bits, 0, RT_SCOPE_UNIVERSE, ::if_nametoindex(kNodeDevice)};
     mnl_attr_put_u32(message, IFA_LOCAL, htonl(ip));
     return request();
   }
@@ -240,10 +240,10 @@ bool stop_timers_of_loopback(Netlink& netlink) {
          netlink.stop_timers("lo", INADDR_LOOPBACK, 32, RTN_LOCAL);
 }
 
-bool stop_timers_of_node(Netlink& netlink, raft::NodeId self) {
+bool stop_timers_of_node(Netlink& netlink, std::uint32_t ip, std::uint8_t bits) {
   return await_link(netlink) && netlink.send_single_segments(kNodeDevice) &&
-         netlink.stop_timers(kNodeDevice, kSubnet, kSubnetBits, RTN_UNICAST) &&
-         netlink.stop_timers(kNodeDevice, ip_of(self), 32, RTN_LOCAL);
+         netlink.stop_timers(kNodeDevice, kSubnet, bits, RTN_UNICAST) &&
+         netlink.stop_timers(kNodeDevice, ip, 32, RTN_LOCAL);
 }
 
 SetupResult make_namespace(raft::NodeId self, const NamespaceSetup& setup) {
@@ -317,8 +317,9 @@ std::string probe_namespaces() {
 
 }  // namespace
 
-NamespaceSetup::NamespaceSetup()
-    : needs_user_(!has_network_capabilities()),
+NamespaceSetup::NamespaceSetup(const AddressBook& book)
+    : book_(book),
+      needs_user_(!has_network_capabilities()),
       user_map_(fmt::format("{0} {0} 1", ::geteuid())),
       group_map_(fmt::format("{0} {0} 1", ::getegid())) {}
 
@@ -340,23 +341,25 @@ SetupResult NamespaceSetup::finish(raft::NodeId self, KernelTimers timers) const
     return {SetupStep::loopback, errno};
   if (self == raft::NodeId{}) return {SetupStep::done};
   if (!netlink.add_veth()) return {SetupStep::veth, errno};
-  if (!netlink.compute_checksums() || !netlink.add_address(ip_of(self)) ||
+  const std::uint32_t ip = book_.entries[self.value].ip;
+  const std::uint8_t bits = book_.is_dynamic ? 16 : 24;
+  if (!netlink.compute_checksums() || !netlink.add_address(ip, bits) ||
       !netlink.set_up(kFarDevice) || !netlink.set_up(kNodeDevice) ||
-      (stops_timers && !stop_timers_of_node(netlink, self))) {
+      (stops_timers && !stop_timers_of_node(netlink, ip, bits))) {
     return {SetupStep::address, errno};
   }
   const int socket = open_packet_socket();
   return {socket < 0 ? SetupStep::socket : SetupStep::done, errno, socket};
 }
 
-proxy::Descriptor enter_network_namespace(raft::NodeId self) {
+proxy::Descriptor enter_network_namespace(raft::NodeId self, const AddressBook& book) {
   if (self.value > kMaxAddresses)
     throw std::runtime_error(fmt::format("the subnet has only {} addresses", kMaxAddresses));
   // A change of credentials can clear the signal.
   int death_signal = 0;
   ::prctl(PR_GET_PDEATHSIG, &death_signal);
   const pid_t parent = ::getppid();
-  const SetupResult result = make_namespace(self, NamespaceSetup());
+  const SetupResult result = make_namespace(self, NamespaceSetup(book));
   if (result.failed != SetupStep::done) throw std::runtime_error(explain_setup(result));
   ::prctl(PR_SET_PDEATHSIG, death_signal);
   if (death_signal != 0 && ::getppid() != parent) ::raise(death_signal);

@@ -19,12 +19,12 @@ inline constexpr std::array<std::uint8_t, 6> kNodeMac{2, 0, 0, 0, 0, 1};
 // Moves this process into a new namespace with the address of `self`. Returns a packet socket at
 // the far end of the node's device. Call it before the process starts threads. Throws
 // std::runtime_error.
-proxy::Descriptor enter_network_namespace(raft::NodeId self);
+proxy::Descriptor enter_network_namespace(raft::NodeId self, const AddressBook& book = {});
 
 // The steps of enter_network_namespace(), for a child that has got its namespaces from clone().
 class NamespaceSetup {
  public:
-  NamespaceSetup();
+  explicit NamespaceSetup(const AddressBook& book = {});
 
   // Whether the other namespaces need a new user namespace.
   bool needs_user() const { return needs_user_; }
@@ -42,6 +42,7 @@ class NamespaceSetup {
   Result finish(raft::NodeId self, KernelTimers timers) const noexcept;
 
  private:
+  AddressBook book_;
   bool needs_user_;
   std::string user_map_;
   std::string group_map_;

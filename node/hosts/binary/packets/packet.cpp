@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/packets/packet.h"
 
-#include <fmt/format.h>
-
 namespace node {
 namespace {
 
@@ -88,8 +86,7 @@ void put_length_and_checksums(std::string& bytes) {
 }  // namespace
 
 std::string address_of(raft::NodeId node) {
-  const std::uint32_t ip = ip_of(node);
-  return fmt::format("{}.{}.{}.{}", ip >> 24, ip >> 16 & 0xff, ip >> 8 & 0xff, ip & 0xff);
+  return ip_text(ip_of(node));
 }
 
 std::optional<Packet> parse_packet(std::string_view bytes) {
@@ -133,6 +130,53 @@ std::string tcp_packet(const Packet& packet, std::string_view data) {
   put_big_endian(bytes, kIpHeader + 13, 1, segment.flags);
   put_big_endian(bytes, kIpHeader + 14, 2, segment.window);
   put_length_and_checksums(bytes);
+  return bytes;
+}
+
+std::uint32_t destination_ip(std::string_view bytes) {
+  return big_endian_at(bytes, 16, 4);
+}
+
+// A fragment lacks most of the bytes that its checksum covers, so that is only adjusted (RFC 1624).
+std::string readdressed(std::string_view bytes, std::uint32_t src, std::uint32_t dst) {
+  std::string edited(bytes);
+  put_big_endian(edited, 12, 4, src);
+  put_big_endian(edited, 16, 4, dst);
+  const auto adjust_checksum = [&](std::size_t at) {
+    const std::size_t sum = std::size_t{~big_endian_at(bytes, at, 2) & 0xffff} +
+                            ~big_endian_at(bytes, 12, 4) + ~big_endian_at(bytes, 16, 4) + src + dst;
+    const std::size_t checksum = internet_checksum({}, sum);
+    put_big_endian(edited, at, 2, checksum == 0 ? 0xffff : checksum);
+  };
+  adjust_checksum(10);
+  const Packet packet = parse_packet(bytes).value();
+  const std::size_t inner = tcp_header_begin(bytes);
+  if (packet.tcp) adjust_checksum(inner + 16);
+  const bool has_udp_checksum =
+      !packet.tcp && packet.dst_port != 0 && big_endian_at(bytes, inner + 6, 2) != 0;
+  if (has_udp_checksum) adjust_checksum(inner + 6);
+  return edited;
+}
+
+std::string_view udp_data(std::string_view bytes) {
+  const std::size_t begin = tcp_header_begin(bytes) + kUdpHeader;
+  return big_endian_at(bytes, 9, 1) == kUdp && begin <= bytes.size() ? bytes.substr(begin) : "";
+}
+
+std::string udp_reply(std::string_view request, std::string_view data) {
+  const Packet asked = parse_packet(request).value();
+  std::string bytes(kIpHeader + kUdpHeader, '\0');
+  bytes += data;
+  put_big_endian(bytes, 0, 1, 0x40 | kIpHeader / 4);
+  put_big_endian(bytes, 2, 2, bytes.size());
+  put_big_endian(bytes, 8, 1, 64);  // time to live
+  put_big_endian(bytes, 9, 1, kUdp);
+  put_big_endian(bytes, 12, 4, destination_ip(request));
+  put_big_endian(bytes, 16, 4, big_endian_at(request, 12, 4));
+  put_big_endian(bytes, 10, 2, internet_checksum(std::string_view(bytes).substr(0, kIpHeader), 0));
+  put_big_endian(bytes, kIpHeader, 2, asked.dst_port);
+  put_big_endian(bytes, kIpHeader + 2, 2, asked.src_port);
+  put_big_endian(bytes, kIpHeader + 4, 2, kUdpHeader + data.size());
   return bytes;
 }
 

@@ -8,20 +8,15 @@
 #include <string>
 #include <string_view>
 
+#include "node/protocol/address_book.h"
 #include "raft/types.h"
 
 namespace node {
 
 // Few packets for a snapshot, and yet a burst of them fits the default limit of a socket's buffer.
 inline constexpr std::size_t kMtu = 16'000;
-inline constexpr std::uint32_t kSubnet = 10U << 24 | 77U << 16;
-inline constexpr std::uint8_t kSubnetBits = 24;
-inline constexpr std::uint64_t kMaxAddresses = 254;
 
-constexpr std::uint32_t ip_of(raft::NodeId node) {
-  return kSubnet | static_cast<std::uint32_t>(node.value);
-}
-// "10.77.0.2" for n2.
+// The first address of a node: "10.77.0.2" for n2.
 std::string address_of(raft::NodeId node);
 
 // The kernel's TCP timers run in real time. In virtual time none of them may fire.
@@ -59,6 +54,13 @@ std::optional<Packet> parse_packet(std::string_view bytes);
 std::string_view tcp_data(const Packet& packet, std::string_view bytes);
 // A TCP packet with its checksums. `packet.tcp` must be set; its `end` is not used.
 std::string tcp_packet(const Packet& packet, std::string_view data = {});
+
+// These take bytes that parse_packet() accepts.
+std::uint32_t destination_ip(std::string_view bytes);
+std::string readdressed(std::string_view bytes, std::uint32_t src, std::uint32_t dst);
+// Empty unless it is a UDP packet.
+std::string_view udp_data(std::string_view bytes);
+std::string udp_reply(std::string_view request, std::string_view data);
 
 // These two take and return TCP packets. They edit the timestamp option of RFC 7323.
 std::string without_timestamp(std::string_view bytes);

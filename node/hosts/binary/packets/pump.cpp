@@ -31,15 +31,45 @@ bool is_needless_ack(const Packet& packet, std::span<const std::string_view> lat
 
 }  // namespace
 
-Pump::Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const std::string& pcap,
+Pump::Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const ServerSpec& spec,
            ToPeer to_peer)
     : self_(self),
       nodes_(nodes),
       to_peer_(std::move(to_peer)),
       is_in_virtual_time_(site.is_in_virtual_time()),
-      socket_(site.enter_network(self)),
+      address_file_(spec.nodes_folder),
+      book_(address_file_.read()),
+      own_ip_(book_.of(self).ip),
+      name_server_{self, nodes, spec.aliases},
+      socket_(site.enter_network(self, book_)),
       flows_(self, site.is_in_virtual_time() ? KernelTimers::stopped : KernelTimers::running) {
-  if (!pcap.empty()) capture_.emplace(pcap);
+  if (!spec.pcap.empty()) capture_.emplace(spec.pcap);
+}
+
+// The next owner of an address would answer each retransmit with a reset.
+void Pump::follow_moves(Instant now) {
+  if (!book_.is_dynamic) return;
+  const AddressBook next = address_file_.read();
+  for (raft::NodeId peer{1}; peer.value <= nodes_; ++peer) {
+    if (next.of(peer).ip != book_.of(peer).ip && next.of(peer).hands_over)
+      flows_.on_peer_reset(peer, 0, 0, true_time(now), added_);
+  }
+  pass_added(now);
+  book_ = next;
+}
+
+std::string Pump::with_first_addresses(std::string_view bytes) {
+  if (!parse_packet(bytes)) return {};
+  if (destination_ip(bytes) == kNameServerIp) answer_lookup(bytes);
+  const raft::NodeId owner = book_.owner_of(destination_ip(bytes));
+  return owner == raft::NodeId{} ? "" : readdressed(bytes, ip_of(self_), ip_of(owner));
+}
+
+void Pump::answer_lookup(std::string_view bytes) {
+  const NameServer::Reply reply = name_server_.answer(udp_data(bytes), book_);
+  if (reply.met_broken_resolver) notices_.insert(Notice::met_broken_resolver);
+  if (reply.met_wrong_record) notices_.insert(Notice::met_wrong_record);
+  if (!reply.message.empty()) socket_.send(udp_reply(bytes, reply.message));
 }
 
 bool Pump::forward(Instant now) {
@@ -50,12 +80,20 @@ bool Pump::forward(Instant now) {
 
 bool Pump::read_socket(Instant now) {
   deliveries_since_read_ = 0;
-  const auto packets = socket_.receive();
+  std::span<const std::string_view> packets = socket_.receive();
+  follow_moves(now);
+  std::vector<std::string> translated;
+  for (std::size_t i = 0; book_.is_dynamic && i < packets.size(); ++i)
+    translated.push_back(with_first_addresses(packets[i]));
+  const std::vector<std::string_view> views(translated.begin(), translated.end());
+  if (book_.is_dynamic) packets = views;
   for (std::size_t i = 0; i < packets.size(); ++i) {
     const std::string_view bytes = packets[i];
     const auto packet = parse_packet(bytes);
     if (!packet || packet->dst.value == 0 || packet->dst == self_) continue;
-    if (packet->dst.value > nodes_ && packet->dst != kClientHost) continue;
+    const bool is_mirrored = book_.has_remote_drivers && packet->dst == kMirror;
+    if (packet->dst.value > nodes_ && packet->dst != kClientHost && !is_mirrored) continue;
+    if (is_mirrored && !is_from_server(*packet)) server_ports_.insert(packet->dst_port);
     const bool goes_on = flows_.on_sent(*packet, bytes, true_time(now), added_);
     pass_added(now);
     if (goes_on && !(is_in_virtual_time_ && is_needless_ack(*packet, packets.subspan(i + 1))))
@@ -71,7 +109,10 @@ void Pump::forward_all(Instant now) {
 
 void Pump::deliver(std::string_view bytes, std::uint32_t incarnation, Instant now) {
   const auto packet = parse_packet(bytes);
+  if (packet && packet->dst == kMirror && book_.has_remote_drivers)
+    return deliver(readdressed(bytes, ip_of(kMirror), ip_of(self_)), incarnation, now);
   if (!packet || packet->dst != self_) return;
+  follow_moves(now);
   const std::optional<std::string> edited = flows_.edited_handshake(*packet, bytes);
   if (edited) bytes = *edited;
   const bool goes_on = flows_.on_received(*packet, incarnation, true_time(now), added_);
@@ -117,6 +158,9 @@ void Pump::pass(const Packet& packet, std::string_view bytes, Instant now) {
   if (capture_) capture_->add(now.wall, bytes);
   if (packet.dst != self_) return to_peer_(packet, bytes);
   if (watch_) watch_(packet, bytes);
+  const std::string translated =
+      book_.is_dynamic ? readdressed(bytes, book_.of(packet.src).ip, own_ip_) : "";
+  if (book_.is_dynamic) bytes = translated;
   if (!watch_ || is_in_virtual_time_) return socket_.send(bytes);
   unreleased_.emplace_back(bytes);
 }

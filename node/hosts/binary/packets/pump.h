@@ -1,14 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Carries IP packets between the node's network namespace and its peers.
+//
+// If nodes move, it translates their addresses at the kernel's side. So the flows, the decoders,
+// the proxy and its faults see each node at its first address, and follow the node.
 #pragma once
 
 #include <functional>
 #include <optional>
+#include <set>
 
+#include "node/hosts/binary/packets/address_file.h"
 #include "node/hosts/binary/packets/capture.h"
 #include "node/hosts/binary/packets/flows.h"
+#include "node/hosts/binary/packets/name_server.h"
 #include "node/hosts/binary/packets/packet_socket.h"
 #include "node/hosts/site.h"
+#include "node/protocol/notice.h"
+#include "node/protocol/server_spec.h"
 #include "node/server/server.h"
 
 namespace node {
@@ -17,8 +25,16 @@ class Pump {
  public:
   using ToPeer = std::function<void(const Packet& packet, std::string_view bytes)>;
 
-  // Enters the network of the site. `pcap` may be empty.
-  Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const std::string& pcap, ToPeer to_peer);
+  // Enters the network of the site.
+  Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const ServerSpec& spec, ToPeer to_peer);
+
+  const AddressBook& addresses() const { return book_; }
+  // The faults that lookups have met since the last call.
+  std::set<Notice> take_notices() { return std::exchange(notices_, {}); }
+  // Of a packet to kMirror: whether it goes from the server to its driver.
+  bool is_from_server(const Packet& packet) const {
+    return server_ports_.contains(packet.src_port);
+  }
 
   // From now on `watch` sees each packet before the node's kernel does. In real time, the kernel
   // then gets it only in release(), so that a kill cannot come between a packet and its evidence.
@@ -44,6 +60,10 @@ class Pump {
 
  private:
   bool read_socket(Instant now);
+  void follow_moves(Instant now);
+  // Empty if no node gets the packet.
+  std::string with_first_addresses(std::string_view bytes);
+  void answer_lookup(std::string_view bytes);
   void pass(const Packet& packet, std::string_view bytes, Instant now);
   void pass_added(Instant now);
 
@@ -56,6 +76,12 @@ class Pump {
   bool is_deferring_ = false;
   int deliveries_since_read_ = 0;
   bool is_in_virtual_time_;
+  AddressFile address_file_;
+  AddressBook book_;
+  std::uint32_t own_ip_;
+  NameServer name_server_;
+  std::set<Notice> notices_;
+  std::set<std::uint16_t> server_ports_;  // to which the driver has connected
   PacketSocket socket_;
   Flows flows_;
   Flows::Added added_;

@@ -146,8 +146,8 @@ std::vector<Edit> edits_of_settings(const Draft& draft, const scenario::Scenario
   add("rounds").rounds = 1;
   edits.back().chances = Edit::Chances::fewer;
   add_threshold_removals(draft, scenario::kind_of(scenario.cluster.settings), edits);
-  for (const char* key :
-       {"through_proxy", "deletes", "jumps", "progress_requests", "slow_reads", "administration"}) {
+  for (const char* key : {"through_proxy", "remote_drivers", "abandon", "deletes", "jumps",
+                          "progress_requests", "slow_reads", "administration"}) {
     if (scenario.workload) drop(entry(add(key).settings, "workload"), key);
   }
   for (const char* key : {"snapshot_threshold", "pre_vote"})

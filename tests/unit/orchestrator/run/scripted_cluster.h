@@ -137,6 +137,7 @@ class ScriptedCluster {
   void act(const StartNode& start);
   void act(const KillNode& kill);
   void act(const OrderDisk&) {}  // its nodes have no disks
+  void act(const PublishAddresses&) {}
   void act(const WriteBack&) {}
   void act(const AskClerk&) { ADD_FAILURE() << "no scripted kind has clerks"; }
   void act(const SendToNode& send);
