@@ -22,7 +22,8 @@ scenario:
   workload:
     rate: {one_of: [{weight: 6, value: 25..60}, 100..250]}
     value_size: {one_of: [{weight: 4, value: ~}, 500..16000]}
-    with: {one_of: [{weight: 3, value: ~}, {through_proxy: true}]}
+    with: {one_of: [{weight: 6, value: ~}, {through_proxy: true}, {remote_drivers: true}]}
+    abandon: {one_of: [~, 0, 2..10]}
   finish: {timeout: 35T}
   promises: kind
 
@@ -111,6 +112,15 @@ rules:
     - {fault: partition, isolate: {of: gone, except: $who}, duration: 3T}
     - sleep: 3T
   _maintain: {run: {action: $action, timeout: 3T}}
+  # Needs the variable `who`.
+  _slow_maintenance:
+    - {fault: slow_disk, target: $who, calls: sync, latency: 0.1T..0.5T, duration: 3T}
+    - parallel:
+        - run: {action: $action, target: $who, timeout: 4T}
+        - run: {action: $action, target: $who, timeout: 4T}
+        - serial:
+            - sleep: 1ms..0.2T
+            - {one_of: [{weight: 4, value: ~}, {transfer: {to: $node, timeout: 1T}}, [{sleep: 0.1T..1T}, $_strike]]}
   _once: {key: asked, retry: false, may_fail: true, timeout: 1T}
   _write_elsewhere:
     - wait_for: {leader: one, is_not: old, timeout: 3T}
@@ -560,6 +570,62 @@ motifs:
               - {weight: 3, value: {with: $_at_a_disk_call, target: $who, restart_after: 0ms}}
               - [{sleep: 1ms..0.05T}, $_strike]
       - {one_of: [$settle, $_let_it_lead]}
+
+  # An action is over in milliseconds, unless the disk is slow. A snapshot then arrives within it, the
+  # leader changes, or the node crashes. Its harm may show only after the next start.
+  maintenance_on_a_slow_disk:
+    only_for: actions
+    weight: 24
+    let: {who: busy}
+    steps:
+      - {mark: busy, nodes: follower}
+      - one_of:
+          - weight: 2
+            value:
+              - {fault: reset, target: busy}
+              - {fault: partition, isolate: busy, duration: 2.5T}
+              - set: {rate: 100}
+              - parallel:
+                  - sleep: 2.3T..2.5T
+                  # A new leader sends at once, where the old one may have backed off.
+                  - serial: [{sleep: 2T}, {set: {rate: 10}}, {transfer: {to: {of: follower, except: busy}, timeout: 0.3T}}]
+              - $_slow_maintenance
+          - [{set: {rate: 10..30}}, $_slow_maintenance]
+      - set: {rate: $usual_rate}
+      - sleep: 1T
+      - {with: $_kill, target: busy, restart_after: 0ms}
+
+  a_node_moves:
+    only_for: new_address
+    weight: 50
+    steps:
+      - {mark: moving, nodes: {one_of: [leader, follower, majority, all]}}
+      - {one_of: [~, {fault: dns, target: moving, record: stale, duration: 2T..6T}]}
+      - {fault: {one_of: [kill, terminate]}, target: moving, address: new, restart_after: $downtime}
+      - sleep: $a_while
+
+  nodes_swap_addresses:
+    only_for: swapped_addresses
+    weight: 20
+    steps:
+      - {mark: moving, nodes: {one_of: [followers, majority, all]}}
+      - {one_of: [~, {fault: dns, target: moving, record: stale, duration: 2T..6T}]}
+      - {fault: kill, target: moving, address: swapped, restart_after: $downtime}
+      - sleep: $a_while
+
+  # A server looks up a name when it starts or reconnects.
+  lookups_go_wrong:
+    only_for: dns
+    weight: 40
+    steps:
+      - {mark: hit, nodes: {one_of: [leader, follower, all]}}
+      - one_of:
+          - {fault: resolver, target: hit, lookups: {one_of: [fail, hang, stale]}, duration: 2T..6T}
+          - {fault: dns, target: hit, record: {one_of: [missing, missing_while_down]}, duration: 2T..6T}
+      - one_of:
+          - {fault: reset, target: hit}
+          - {with: $_kill, target: {one_of: [hit, $node]}, restart_after: $downtime}
+      - sleep: $a_while
 
   # The others do their maintenance without the node, and it does its own while it catches up.
   maintenance_while_behind:

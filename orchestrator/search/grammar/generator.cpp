@@ -240,7 +240,8 @@ class Generator {
     if (!kind.data_files.empty()) drawer_.set_data_files(kind.data_files);
     if (!kind.actions.empty()) drawer_.set_actions(kind.actions);
     kind.has_remote_clients =
-        has_clients_ && text_at(entry(root, "workload"), "through_proxy") == "true";
+        has_clients_ && (text_at(entry(root, "workload"), "through_proxy") == "true" ||
+                         text_at(entry(root, "workload"), "remote_drivers") == "true");
     // The checks of the other workloads keep the whole history in memory.
     if (is_long(limits_.length) && limits_.workloads.empty()) kind.workloads.clear();
     const std::string workload =

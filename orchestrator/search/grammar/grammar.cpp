@@ -105,7 +105,8 @@ Motif read_motif(const Tree& tree) {
   if (const Tree* condition = tree.find("only_for")) {
     std::vector<std::string_view> words(workloads::names_with_registers());
     words.insert(words.end(), {"data_files", "processes", "members", "clerks", "clock_jump",
-                               "clock_rate", "actions", "through_proxy", "learners"});
+                               "clock_rate", "actions", "through_proxy", "learners", "new_address",
+                               "swapped_addresses", "dns"});
     if (std::ranges::count(words, condition->text) == 0)
       throw GrammarError(condition->at, fmt::format("expected one of {}", fmt::join(words, ", ")));
     motif.only_for = condition->text;

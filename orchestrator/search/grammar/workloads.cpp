@@ -23,6 +23,7 @@ KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
   KindFeatures features{.workloads = read->server().workloads,
                         .data_files = read->server().data_files,
                         .tolerated_clocks = read->server().tolerated_clocks,
+                        .tolerated_network = read->server().tolerated_network,
                         .needs_accurate_clock = scenario::is_scheduled(*read) &&
                                                 read->server().tolerated_clocks.empty(),
                         .needs_fault_free_start = !read->server().promises.survives_power_loss ||
@@ -103,6 +104,7 @@ bool applies(const Motif& motif, const std::string& workload, const KindFeatures
   if (motif.only_for == "actions") return !kind.actions.empty();
   if (motif.only_for == "through_proxy") return kind.has_remote_clients;
   if (motif.only_for == "processes") return !kind.processes.empty();
+  if (std::ranges::count(kind.tolerated_network, motif.only_for) > 0) return true;
   for (const std::string& clock : kind.tolerated_clocks) {
     if (motif.only_for == "clock_" + clock) return true;
   }

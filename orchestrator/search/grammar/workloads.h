@@ -15,6 +15,7 @@ struct KindFeatures {
   std::vector<std::string> processes{};  // empty unless a node has several
   std::vector<std::string> data_files{};
   std::vector<std::string> tolerated_clocks{};
+  std::vector<std::string> tolerated_network{};
   bool needs_accurate_clock = false;    // it promises nothing under clock skew
   bool needs_fault_free_start = false;  // it does not promise to survive a power loss
   bool changes_members = true;
