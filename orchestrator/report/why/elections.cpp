@@ -193,7 +193,12 @@ void explain_elections(const Stall& stall, Clues& clues) {
     if (!can_win(stall, node)) continue;
     const std::vector<Round> rounds = rounds_of(stall, node);
     if (explain_unused_majority(stall, node, rounds, clues) || has_leader) continue;
-    if (!rounds.empty() && stall.is_long_ago(rounds.front().request->at))
+    // A candidate that has since led, or followed a leader, was not left without votes.
+    const auto is_settled = [](const Round& round) {
+      return round.next != nullptr && round.next->replicates();
+    };
+    if (!rounds.empty() && !is_settled(rounds.back()) &&
+        stall.is_long_ago(rounds.front().request->at))
       explain_lost_rounds(stall, node, rounds, clues);
     if (!stall.trace.has_fault(node)) explain_no_campaign(stall, node, clues);
   }

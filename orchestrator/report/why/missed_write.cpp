@@ -37,6 +37,8 @@ class MissedWrite {
       explain_later_leaders();
     }
     add_faults();
+    explain_snapshot();
+    explain_forgetting(trace_, group_, clues_);
     explain_read();
     return std::move(clues_);
   }
@@ -116,12 +118,24 @@ class MissedWrite {
 
   // The last one before the write, and the first and last ones until the read.
   void add_faults() {
+    constexpr std::ptrdiff_t kLastFaults = 5;
     auto first = std::ranges::upper_bound(trace_.faults, write_.invoked.at, {}, &Clue::at);
     const auto end = std::ranges::upper_bound(trace_.faults, read_.ended.at, {}, &Clue::at);
     if (first != trace_.faults.begin()) --first;
     for (auto fault = first; fault != end; ++fault) {
-      if (fault - first < 2 || end - fault <= 2) clues_.push_back(*fault);
+      if (fault - first < 2 || end - fault <= kLastFaults) clues_.push_back(*fault);
     }
+  }
+
+  void explain_snapshot() {
+    const NodeId node = read_.ended.node;
+    const Found got = group_.find(write_.invoked.at, read_.ended.at, [node](const Message& m) {
+      return m.reached(node) && m.type == WireType::install_snapshot;
+    });
+    if (!got) return;
+    clues_.push_back(got.last->clue("snapshot", node,
+                                    fmt::format("{} received {} from {}.", name(node),
+                                                got.last->content(), name(got.last->peer))));
   }
 
   std::string knowledge_of_reader() const {

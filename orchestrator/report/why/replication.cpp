@@ -8,6 +8,8 @@
 namespace report::why {
 namespace {
 
+constexpr std::uint64_t kMinRounds = 4;  // of backtracking that is worth a clue
+
 // The appends of one leader to one follower that each began earlier in the log than the last,
 // after a rejection.
 struct Backtracking {
@@ -18,7 +20,6 @@ struct Backtracking {
 };
 
 void explain_backtracking(const Stall& stall, Clues& clues) {
-  constexpr std::uint64_t kMinRounds = 4;
   std::map<std::tuple<std::uint64_t, NodeId, NodeId>, Backtracking> links;  // by term, too
   for (const Message& m : stall.group.messages) {
     if (m.at < stall.from) continue;
@@ -130,6 +131,7 @@ void explain_no_commit(const Stall& stall, NodeId leader, Clues& clues) {
   const replay::wire::Shown led = stall.group.state_of(leader);
   std::set<NodeId> holders{leader};
   for (const Message& m : stall.group.messages) {
+    if (m.at < stall.trace.machines.at(leader).started) continue;
     if (!m.reached(leader) || !m.acknowledges() || m.term != led.term ||
         m.end.index <= led.commit_index)
       continue;

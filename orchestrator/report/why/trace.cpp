@@ -88,6 +88,7 @@ void Trace::on(const evidence::FaultEvent& event) {
     machines[ready->node].is_up = true;
   } else if (const auto* started = std::get_if<evidence::NodeStarted>(&event.detail)) {
     machines[started->node].started = now;
+    if (!started->address.empty()) note();
   } else if (const auto* exited = std::get_if<evidence::NodeExited>(&event.detail)) {
     machines[exited->node].is_up = false;
     for (auto& [key, group] : groups) {

@@ -90,6 +90,21 @@ Clues explain_stalls(const Trace& trace, Time from, evidence::Where failure) {
   return clues;
 }
 
+// A step that expects a value fails on the same answer as a check of the history, which also cites
+// the write.
+const checks::CheckResult* check_to_explain(const checks::Result& result,
+                                            const std::filesystem::path& folder) {
+  const auto failed = [&result](std::string_view check) -> const checks::CheckResult* {
+    const auto found = std::ranges::find(result.checks, check, &checks::CheckResult::name);
+    const bool has_proof =
+        found != result.checks.end() && !found->lines.empty() && !found->broken.empty();
+    return has_proof ? &*found : nullptr;
+  };
+  const checks::CheckResult* first = failed(reason_for(result, folder).check);
+  const checks::CheckResult* stale = failed("no_stale_read");
+  return first != nullptr && first->name == "expectations" && stale != nullptr ? stale : first;
+}
+
 }  // namespace
 
 NodeId Stall::leader() const {
@@ -112,7 +127,8 @@ Clues explain_stall(const Stall& stall) {
   for (const auto& [node, server] : stall.group.servers) {
     if (stall.trace.runs(node)) explain_silence(stall, node, clues);
   }
-  explain_replication(stall, clues);
+  explain_forgetting(stall.trace, stall.group, clues);
+explain_replication(stall, clues);
   explain_elections(stall, clues);
   return clues;
 }
@@ -121,9 +137,8 @@ Clues clues_for(const checks::Result& result, const std::filesystem::path& folde
   if (result.verdict != checks::Verdict::fail || folder.empty() ||
       result.operations.wire.messages == 0)
     return {};
-  const auto check = std::ranges::find(result.checks, reason_for(result, folder).check,
-                                       &checks::CheckResult::name);
-  if (check == result.checks.end() || check->lines.empty() || check->broken.empty()) return {};
+  const checks::CheckResult* check = check_to_explain(result, folder);
+  if (check == nullptr) return {};
   const checks::Rule* rule = checks::find_rule(check->broken.front().rule);
   const bool lacks_progress = rule != nullptr && (rule->rule_class == checks::Rule::timing ||
                                                   check->name == "expectations");

@@ -29,6 +29,9 @@ Clues explain_stall(const Stall& stall);
 void explain_elections(const Stall& stall, Clues& clues);
 void explain_replication(const Stall& stall, Clues& clues);
 
+// The nodes that have restarted with less than they had shown before.
+void explain_forgetting(const Trace& trace, const Group& group, Clues& clues);
+
 // `cited` are the lines that prove a stale read or a lost write.
 Clues explain_missed_write(const Trace& trace, const Group& group,
                            const std::vector<evidence::Where>& cited);
