@@ -5,10 +5,11 @@ import shutil
 import subprocess
 
 from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces
-from server_kit import HERE, SERVERS, ClockCase, needs_debians_etcd
+from server_kit import HAS_OWN_ROOT, HERE, SERVERS, ClockCase, needs_debians_etcd
 
 # What squall says of each finding, so that another failure does not pass for it.
 SIGNS = {
+    "consul/swapped_addresses.yaml": "fail expectations.unmet",
     "dqlite/damaged_segment.yaml": "fail no_stale_read.* with no value",
     "dqlite/write_twice.yaml": "fail linearizable",
     "etcd/ack_from_page_cache.yaml": "fail acknowledged_when_dur.* fail no_stale_read",
@@ -39,7 +40,8 @@ SIGNS = {
     "ovsdb/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
     "ovsdb/truncated_leader.yaml": "fail no_crash.* assertion raft->commit_index",
     "ovsdb/write_twice.yaml": "fail linearizable",
-    "zookeeper/hole_after_disk_error.yaml": "fail forbidden_output.* set.lost_on_node",
+    "redis-sentinel/lookups_hang.yaml": "fail expectations.unmet.* Failed to resolve hostname",
+"zookeeper/hole_after_disk_error.yaml": "fail forbidden_output.* set.lost_on_node",
     "zookeeper/power_loss_before_snapshot_sync.yaml": "fail no_crash.* No snapshot found",
     "nats/set_power_loss.yaml": r"as documented: [1-9][\d,]* of [\d,]+ acknowledged writes lost",
     "redis-sentinel/leader_in_a_minority.yaml": r" ([1-9][\d,]*) of (?!\1 )\S+ acknowledged writes",
@@ -58,7 +60,9 @@ class Shipped(ClockCase):
             self.skipTest(f"{path.parent.name} is not installed")
         if "etcdctl" in path.read_text() and not shutil.which("etcdctl"):
             self.skipTest("etcd-client is not installed")
-        newer = []
+        if not HAS_OWN_ROOT and ("PEERS=names" in path.read_text() or "address:" in path.read_text()):
+            self.skipTest("a chroot gives a node no host names")
+newer = []
         if "needs_newer_version" in path.read_text():
             if not (binary := os.environ.get("SQUALL_NEWER_NATS")):
                 self.skipTest("SQUALL_NEWER_NATS does not name a binary of NATS 2.15")
