@@ -1,5 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // The workload `queue`: follows each message from its publish to its ack or its removal.
+//
+// Delivery is at least once, so a missing message shows only after the drain: the final fetches,
+// which go on until the queue has stayed empty for several ack timeouts.
+//
+//   publish m: ok.       no fetch returns m.                    drained   lost_message
+//   publish m: timeout.  no fetch returns m.                    drained   pass: it may have failed
+//   publish m: ok.       fetch: m.  no ack.                     drained   never_redelivered
+//   publish m: ok.       fetch: m.  ack: timeout.    fetch: m             pass: a redelivery
+//   publish m: ok.       fetch: m.  ack: confirmed.  fetch: m             forgotten_ack
+//   publish m: ok.       no fetch returns m.                    no drain  unknown
+//
+// The last argument of a rule lists what may excuse a violation; policy/policy.h decides that.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -8,6 +20,7 @@
 #include "orchestrator/workloads/queue/drain.h"
 #include "orchestrator/workloads/queue/ending.h"
 #include "orchestrator/workloads/shipped.h"
+#include "raft/assert.h"
 
 namespace workloads {
 namespace queue {
@@ -16,25 +29,24 @@ namespace {
 const Rule kLostMessage{"queue.lost_message", Rule::safety, "Queues",
                         "a confirmed message is delivered, unless a client has removed it.",
                         by::kLossEverywhere};
-const Rule kNeverReturned{"queue.never_redelivered", Rule::safety, "Queues",
-                          "a message without an ack is delivered again.", by::kLossEverywhere};
-const Rule kInventedMessage{"queue.never_written", Rule::safety, "Queues",
-                            "a queue delivers only what a client has published to it.",
-                            by::kNothing};
+const Rule kNeverRedelivered{"queue.never_redelivered", Rule::safety, "Queues",
+                             "a message without an ack is delivered again.", by::kLossEverywhere};
+const Rule kNeverWritten{"queue.never_written", Rule::safety, "Queues",
+                         "a queue delivers only what a client has published to it.", by::kNothing};
 const Rule kFailedPublish{"queue.failed_publish", Rule::safety, "Queues",
                           "a publish that has failed for certain has no effect.",
                           by::kRepeatedWrites};
 const Rule kSharedPosition{"queue.shared_position", Rule::safety, "Queues",
                            "a position holds one message.", by::kAnyLoss};
-const Rule kTwoPositions{"queue.duplicated", Rule::safety, "Queues", "a message has one position.",
-                         by::kWipe | by::kRepeatedWrites};
+const Rule kDuplicated{"queue.duplicated", Rule::safety, "Queues", "a message has one position.",
+                       by::kWipe | by::kRepeatedWrites};
 const Rule kForgottenAck{"queue.forgotten_ack", Rule::safety, "Queues",
                          "a message is not delivered after its ack was confirmed.",
                          by::kAnyLoss | by::kRepeatedWrites};
-const Rule kRemovedReturns{"queue.resurrected", Rule::safety, "Queues",
-                           "a message that was trimmed, purged or deleted never returns.",
-                           by::kAnyLoss};
-const Rule kQueueOrder{"queue.out_of_order", Rule::safety, "The kind",
+const Rule kResurrected{"queue.resurrected", Rule::safety, "Queues",
+                        "a message that was trimmed, purged or deleted never returns.",
+                        by::kAnyLoss};
+const Rule kOutOfOrder{"queue.out_of_order", Rule::safety, "The kind",
                        "positions and first deliveries follow the order of the publishes.",
                        by::kAnyLoss};
 const Rule kEarlyRedelivery{"queue.early_redelivery", Rule::safety, "The kind",
@@ -42,30 +54,24 @@ const Rule kEarlyRedelivery{"queue.early_redelivery", Rule::safety, "The kind",
                             by::kAnyLoss | by::kFastClock | by::kRepeatedWrites};
 
 // The most severe first.
-enum Harm : std::uint8_t {
-  kLost,
-  kStranded,
-  kInvented,
-  kOfFailure,
-  kOverwritten,
-  kCopied,
-  kUnacked,
-  kRevived,
-  kOvertaken,
-  kEarly,
-};
-constexpr auto kHarms = std::to_array<Metric>({
+constexpr auto kMetrics = std::to_array<Metric>({
     {&kLostMessage, "Lost message", "confirmed messages lost"},
-    {&kNeverReturned, "Never redelivered", "messages without an ack never returned"},
-    {&kInventedMessage, "Never written", "messages never published"},
+    {&kNeverRedelivered, "Never redelivered", "messages without an ack never returned"},
+    {&kNeverWritten, "Never written", "messages never published"},
     {&kFailedPublish, "Failed, but delivered", "failed publishes took effect"},
     {&kSharedPosition, "Shared position", "messages at the position of another"},
-    {&kTwoPositions, "Duplicated message", "messages at two positions"},
+    {&kDuplicated, "Duplicated message", "messages at two positions"},
     {&kForgottenAck, "Forgotten ack", "confirmed acks forgotten"},
-    {&kRemovedReturns, "Resurrected message", "removed messages returned"},
-    {&kQueueOrder, "Out of order", "messages out of order"},
+    {&kResurrected, "Resurrected message", "removed messages returned"},
+    {&kOutOfOrder, "Out of order", "messages out of order"},
     {&kEarlyRedelivery, "Early redelivery", "redeliveries before the timeout"},
 });
+
+const Metric& metric_of(const Rule& rule) {
+  const auto* metric = std::ranges::find(kMetrics, &rule, &Metric::rule);
+  RAFT_ASSERT(metric != kMetrics.end());
+  return *metric;
+}
 
 class QueueDecision {
  public:
@@ -92,14 +98,16 @@ class QueueDecision {
     std::map<std::size_t, Messages> generations;
     for (const auto& [id, message] : queue.messages) {
       if (message.known.call == nullptr) {
-        judged_[kOfFailure] += message.publish != nullptr && message.publish->failed() ? 1U : 0U;
+        judged_[&kFailedPublish] +=
+            message.publish != nullptr && message.publish->failed() ? 1U : 0U;
         continue;
       }
       const Moment at = message.known.call->ended;
       shapes_[&message] = analysis_.picture.shapes.size();
       analysis_.picture.shapes.push_back(
           {lane, at.at, at.at, message.deliveries.empty() ? Tone::plain : Tone::good, at.line, id});
-      if (!judge_origin(message)) continue;
+      judge_origin(message);
+      if (!was_published(message)) continue;
       judge_loss(message);
       judge_acks(message);
       judge_removal(message);
@@ -129,9 +137,10 @@ class QueueDecision {
   }
 
   // The loss of `forgotten` would explain it.
-  Violation& add(Harm harm, const Message& message, const std::string& fate,
+  Violation& add(const Rule& rule, const Message& message, const std::string& fate,
                  std::initializer_list<const Call*> proof, const Call* forgotten = nullptr) {
-    Violation& violation = analysis_.add(kHarms.at(harm),
+    RAFT_ASSERT(message.known.call != nullptr);  // some answer has shown that it was stored
+    Violation& violation = analysis_.add(metric_of(rule),
                                          fmt::format("{} in {} {}", evidence::in_quotes(message.id),
                                                      evidence::in_quotes(queue_->name), fate),
                                          proof);
@@ -141,48 +150,54 @@ class QueueDecision {
     return violation;
   }
 
-  // Returns whether a client has published it.
-  bool judge_origin(const Message& message) {
+  // A publish that began after the message was seen cannot be its source.
+  static bool was_published(const Message& message) {
+    return message.publish != nullptr && !message.known.call->precedes(*message.publish);
+  }
+
+  void judge_origin(const Message& message) {
     const Call* known = message.known.call;
-    ++judged_[kInvented];
-    if (message.publish == nullptr || known->precedes(*message.publish)) {
-      add(kInvented, message,
+    ++judged_[&kNeverWritten];
+    if (!was_published(message)) {
+      add(kNeverWritten, message,
           fmt::format("was in {}, but no client had published it", shown(message.known)), {known});
-      return false;
+      return;
     }
     const std::int64_t padding =
         std::max<std::int64_t>(message.publish->asked.size - std::ssize(message.id), 0);
     for (const Sighting& delivery : message.deliveries) {
       if (delivery.padding == padding) continue;
-      add(kInvented, message,
+      add(kNeverWritten, message,
           fmt::format("was in {}, with {} bytes of padding in place of {}", shown(delivery),
                       delivery.padding, padding),
           {delivery.call, message.publish});
       break;
     }
     if (message.publish->failed()) {
-      ++judged_[kOfFailure];
-      add(kOfFailure, message,
+      ++judged_[&kFailedPublish];
+      add(kFailedPublish, message,
           fmt::format("was in {}, although {} failed", shown(*known), shown(*message.publish)),
           {known, message.publish});
     }
-    return true;
   }
 
   void judge_loss(const Message& message) {
+    RAFT_ASSERT(was_published(message));
     const bool was_delivered = !message.deliveries.empty();
-    judged_[kLost] += was_delivered && message.publish->ok() ? 1U : 0U;
-    judged_[kStranded] += message.deliveries.size() > 1 ? 1U : 0U;
+    judged_[&kLostMessage] += was_delivered && message.publish->ok() ? 1U : 0U;
+    judged_[&kNeverRedelivered] += message.deliveries.size() > 1 ? 1U : 0U;
     if (queue_->may_have_acknowledged(message) || queue_->may_have_removed(message)) return;
-    if (empty_since(*queue_, kQuietTimeoutsIfOwed) == nullptr) {
+    const bool is_drained = empty_since(*queue_, kQuietTimeoutsIfOwed) != nullptr;
+    if (!is_drained) {
       ++undrained_;
       return;
     }
-    const Harm harm = was_delivered ? kStranded : kLost;
-    judged_.at(harm) += message.deliveries.size() > 1 ? 0U : 1U;
+    RAFT_ASSERT(empty_since_ != nullptr);  // which takes a shorter silence
+    const Rule& rule = was_delivered ? kNeverRedelivered : kLostMessage;
+    judged_[&rule] += message.deliveries.size() > 1 ? 0U : 1U;
     const Sighting& latest = was_delivered ? message.deliveries.back() : message.known;
     const Call* last = queue_->final_fetches.back();
-    add(harm, message,
+    add(rule, message,
         fmt::format("was last seen in {}, and got no ack. The queue was empty from {} until {}",
                     shown(latest), record_.clock(empty_since_->ended.at),
                     record_.clock(last->ended.at)),
@@ -194,11 +209,11 @@ class QueueDecision {
   void judge_acks(const Message& message) {
     for (const Call* ack : message.acks) {
       if (!ack->reply.confirmed) continue;
-      ++judged_[kUnacked];
+      ++judged_[&kForgottenAck];
       const auto again = std::ranges::find_if(
           message.deliveries, [ack](const Sighting& one) { return ack->precedes(*one.call); });
       if (again == message.deliveries.end()) continue;
-      add(kUnacked, message, fmt::format("was in {}, after {}", shown(*again), shown(*ack)),
+      add(kForgottenAck, message, fmt::format("was in {}, after {}", shown(*again), shown(*ack)),
           {again->call, ack}, ack)
           .subject_at = ack->ended.at;
     }
@@ -220,12 +235,13 @@ class QueueDecision {
         ++stale_deliveries_;
         continue;
       }
-      add(kRevived, message, fmt::format("was in {}, after {}", shown(delivery), shown(*removal)),
+      add(kResurrected, message,
+          fmt::format("was in {}, after {}", shown(delivery), shown(*removal)),
           {delivery.call, removal, message.known.call}, removal)
           .subject_at = removal->ended.at;
       break;
     }
-    judged_[kRevived] += was_removed ? 1U : 0U;
+    judged_[&kResurrected] += was_removed ? 1U : 0U;
   }
 
   void judge_redeliveries(const Message& message) {
@@ -233,14 +249,14 @@ class QueueDecision {
     for (std::size_t i = 1; i < message.deliveries.size(); ++i) {
       ++redeliveries_;
       if (!promises_.redelivers_only_after_timeout) continue;
-      ++judged_[kEarly];
+      ++judged_[&kEarlyRedelivery];
       const Call& before = *message.deliveries[i - 1].call;
       const Call& again = *message.deliveries[i].call;
       const Call& earlier = before.began.at < again.began.at ? before : again;
       // A server may measure in whole milliseconds.
       const raft::Time due = earlier.began.at + std::chrono::milliseconds(before.asked.ttl_ms - 1);
       if (again.ended.at >= due) continue;
-      add(kEarly, message,
+      add(kEarlyRedelivery, message,
           fmt::format("was in {}, and within {} ms in {}", shown(before), before.asked.ttl_ms,
                       shown(again)),
           {&again, &before}, &earlier)
@@ -254,17 +270,19 @@ class QueueDecision {
     std::map<std::int64_t, const Message*> holders;
     for (const Message* message : messages) {
       if (message->position == 0) continue;
-      ++judged_[kOverwritten];
-      ++judged_[kCopied];
-      if (const Message* other = std::exchange(holders[message->position], message)) {
-        add(kOverwritten, *message,
+      ++judged_[&kSharedPosition];
+      ++judged_[&kDuplicated];
+      const Message* other = holders[message->position];
+      holders[message->position] = message;
+      if (other != nullptr) {
+        add(kSharedPosition, *message,
             fmt::format("has position {}, which {} had in {}", message->position,
                         evidence::in_quotes(other->id), shown(*other->known.call)),
             {message->known.call, other->known.call}, other->publish);
       }
       for (const Sighting& sighting : message->sightings()) {
         if (sighting.position == 0 || sighting.position == message->position) continue;
-        add(kCopied, *message,
+        add(kDuplicated, *message,
             fmt::format("was in {}, and in {}", shown(message->known), shown(sighting)),
             {sighting.call, message->known.call});
         break;
@@ -294,7 +312,7 @@ class QueueDecision {
       }
       const bool has_position = highest != nullptr && message->position != 0;
       const bool has_delivery = latest != nullptr && !message->deliveries.empty();
-      judged_[kOvertaken] += has_position || has_delivery ? 1U : 0U;
+      judged_[&kOutOfOrder] += has_position || has_delivery ? 1U : 0U;
       if (has_position && message->position < highest->position) {
         add_overtaking(*message, message->known, *highest, highest->known);
       } else if (has_delivery &&
@@ -307,7 +325,7 @@ class QueueDecision {
   void add_overtaking(const Message& newer, const Sighting& ahead, const Message& older,
                       const Sighting& behind) {
     const Call* last = ahead.call->ended.line > behind.call->ended.line ? ahead.call : behind.call;
-    add(kOvertaken, newer,
+    add(kOutOfOrder, newer,
         fmt::format("was in {}. {} was published before it, but was in {}", shown(ahead),
                     evidence::in_quotes(older.id), shown(behind)),
         {last, ahead.call, behind.call, newer.publish, older.known.call}, older.publish);
@@ -315,15 +333,15 @@ class QueueDecision {
 
   void conclude(std::size_t queues) {
     Findings& findings = analysis_.findings;
-    for (std::size_t harm = 0; harm < kHarms.size(); ++harm)
-      findings.tallies.push_back({kHarms.at(harm), judged_.at(harm), harm == kLost});
+    for (const Metric& metric : kMetrics)
+      findings.tallies.push_back({metric, judged_[metric.rule], metric.rule == &kLostMessage});
     if (redeliveries_ > 0)
       findings.measured.push_back({"deliveries were redeliveries", redeliveries_, deliveries_});
     if (stale_deliveries_ > 0)
       findings.measured.push_back({"deliveries were stale", stale_deliveries_, deliveries_});
     findings.saw = fmt::format("{}, {} and {} in {}; {} drained",
-                               evidence::count(judged_[kInvented], "message"),
-                               evidence::count(judged_[kUnacked], "confirmed ack"),
+                               evidence::count(judged_[&kNeverWritten], "message"),
+                               evidence::count(judged_[&kForgottenAck], "confirmed ack"),
                                evidence::count(changes_, "administrative change"),
                                evidence::count(queues, "queue"), drained_);
     if (undrained_ > 0) {
@@ -346,7 +364,7 @@ class QueueDecision {
   const QueueHistory* queue_ = nullptr;
   const Call* empty_since_ = nullptr;  // of that queue
   std::map<const Message*, std::size_t> shapes_;
-  std::array<std::uint64_t, kHarms.size()> judged_{};
+  std::map<const Rule*, std::uint64_t> judged_;  // how often each could have been violated
   std::uint64_t deliveries_ = 0;
   std::uint64_t redeliveries_ = 0;
   std::uint64_t stale_deliveries_ = 0;
