@@ -7,6 +7,7 @@
 #include "orchestrator/run/run_context.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/workloads/workload.h"
+#include "raft/assert.h"
 
 namespace run {
 namespace {
@@ -48,8 +49,8 @@ ServiceProbe::ServiceProbe(RunContext& run)
 
 void ServiceProbe::set_active(bool is_active) {
   is_active_ = is_active && can_probe_;
-  for (Requests& requests : requests_)
-    requests.served_at = run_.now();
+  writes_.last_success = run_.now();
+  reads_.last_success = run_.now();
 }
 
 void ServiceProbe::on_request(raft::NodeId node, const node::ClientRequest& request) {
@@ -63,7 +64,7 @@ void ServiceProbe::on_request(raft::NodeId node, const node::ClientRequest& requ
   if (run_.workload() == nullptr || !run_.workload()->has_client(request.client)) return;
   // No probe resembles a fetch, and a broker need not have registers to read.
   if (kind == node::OpKind::fetch) return;
-  Requests& requests = requests_.at(reads ? 1 : 0);
+  Requests& requests = reads ? reads_ : writes_;
   requests.kind = kind;
   // A queue may be deleted, or have its few replicas on the minority. So a probe must tell.
   if (!node::is_of_queue(kind)) requests.asked[node] = run_.now();
@@ -77,35 +78,39 @@ void ServiceProbe::on_reply(raft::NodeId node, const node::ClientReply& reply,
       run_.workload() != nullptr && run_.workload()->has_client(reply.client);
   if (!open || (!is_probe && !is_of_workload)) return;
   const Sent& sent = open.mapped();
-  Requests& requests = requests_.at(sent.reads ? 1 : 0);
+  Requests& requests = sent.reads ? reads_ : writes_;
   const raft::Duration waited = run_.now() - sent.at;
   const bool is_late =
       is_probe ? waited > period_ / kRoundsPerPeriod
                : !has_ended_operation || waited > run_.scenario().workload.value().request_timeout;
   const auto* error = std::get_if<node::ClientError>(&reply.outcome);
   if (error == nullptr) return on_served(node, reply.client, sent, is_late);
-  if (is_probe || (*error != node::ClientError::mismatch && *error != node::ClientError::malformed))
-    return;
-  if (sent.kind != node::OpKind::txn && is_late) return on_served(node, reply.client, sent, true);
+  // The node has worked on such a request, and has turned it down for its content.
+  const bool is_rejection =
+      *error == node::ClientError::mismatch || *error == node::ClientError::malformed;
+  if (is_probe || !is_rejection) return;
+  const bool is_abort = sent.kind == node::OpKind::txn;
+  if (!is_abort && is_late) return on_served(node, reply.client, sent, is_late);
   requests.asked.erase(node);
   // An abort without a rival's commit is the answer of the whole cluster.
-  if (sent.kind != node::OpKind::txn || run_.now() < requests_[0].served_at + period_ / 2) return;
+  const bool rival_has_committed = run_.now() < writes_.last_success + period_ / 2;
+  if (!is_abort || rival_has_committed) return;
   for (const raft::NodeId each : run_.view().all())
     requests.asked[each] = run_.now();
 }
 
 void ServiceProbe::on_served(raft::NodeId node, const std::string& client, const Sent& sent,
                              bool is_late) {
-  Requests& requests = requests_.at(sent.reads ? 1 : 0);
+  Requests& requests = sent.reads ? reads_ : writes_;
   if (is_late && run_.now() >= requests.next_late_line) {
     requests.next_late_line = run_.now() + std::chrono::seconds(1);
     run_.record(evidence::AnsweredLate{node, client, sent.reads});
-  } else if (client == kProbeClient && requests.round) {
+  } else if (client == kProbeClient && requests.open_round) {
     run_.record(evidence::ServiceProbed{sent.reads, sent.at, true});
   }
-  requests.served_at = run_.now();
+  requests.last_success = run_.now();
   requests.asked.clear();
-  requests.round.reset();
+  requests.open_round.reset();
 }
 
 // A scenario whose clients rest may count on unchanged logs, so it gets only a rare read.
@@ -115,27 +120,33 @@ std::optional<raft::Time> ServiceProbe::due_at(const Requests& requests) const {
   if (!is_in_use) {
     if (!can_read_) return std::nullopt;
     const raft::Time quiet_until =
-        std::max(requests_[0].served_at, requests_[1].served_at) + kProbesPerGrace / 2 * period_;
-    return std::max(quiet_until, requests.round.value_or(raft::Time{}) + period_);
+        std::max(writes_.last_success, reads_.last_success) + kProbesPerGrace / 2 * period_;
+    return std::max(quiet_until, requests.open_round.value_or(raft::Time{}) + period_);
   }
-  if (!requests.round && requests.served_at >= requests.wary_until)
-    return requests.served_at + period_;
-  return requests.round.value_or(requests.served_at) + period_ / kRoundsPerPeriod;
+  const bool is_healthy = !requests.open_round && requests.last_success >= requests.fast_until;
+  if (is_healthy) return requests.last_success + period_;
+  return requests.open_round.value_or(requests.last_success) + period_ / kRoundsPerPeriod;
+}
+
+bool ServiceProbe::needs_probe(raft::NodeId node, const Requests& requests) const {
+  const bool was_asked =
+      requests.asked.contains(node) && run_.now() < requests.asked.at(node) + period_ / 2;
+  const bool can_answer =
+      run_.view().is_running(node) && run_.view().at(node).ready && !run_.faults().is_paused(node);
+  return can_answer && !was_asked;
 }
 
 void ServiceProbe::begin_round(Requests& requests) {
+  RAFT_ASSERT(is_active_);
+  RAFT_ASSERT(requests.reads || requests.kind);  // a probe writes only where the workload does
   // After a rest of the clients, the last round says nothing about the time since.
-  if (requests.round && run_.now() < *requests.round + 2 * period_) {
-    run_.record(evidence::ServiceProbed{requests.reads, *requests.round, false});
-    requests.wary_until = run_.now() + 2 * period_;
+  if (requests.open_round && run_.now() < *requests.open_round + 2 * period_) {
+    run_.record(evidence::ServiceProbed{requests.reads, *requests.open_round, false});
+    requests.fast_until = run_.now() + 2 * period_;
   }
-  requests.round = run_.now();
+  requests.open_round = run_.now();
   for (const raft::NodeId node : run_.view().all()) {
-    const bool was_asked =
-        requests.asked.contains(node) && run_.now() < requests.asked[node] + period_ / 2;
-    if (was_asked || !run_.view().is_running(node) || !run_.view().at(node).ready ||
-        run_.faults().is_paused(node))
-      continue;
+    if (!needs_probe(node, requests)) continue;
     ++probes_;
     const node::OpKind kind = requests.kind.value_or(node::OpKind::get);
     const node::ClientRequest probe{
@@ -146,12 +157,12 @@ void ServiceProbe::begin_round(Requests& requests) {
 }
 
 void ServiceProbe::run_due() {
-  for (Requests& requests : requests_)
-    if (due_at(requests).value_or(raft::Time::max()) <= run_.now()) begin_round(requests);
+  for (Requests* requests : {&writes_, &reads_})
+    if (due_at(*requests).value_or(raft::Time::max()) <= run_.now()) begin_round(*requests);
 }
 
 std::optional<raft::Time> ServiceProbe::wake_at() const {
-  return earlier(due_at(requests_[0]), due_at(requests_[1]));
+  return earlier(due_at(writes_), due_at(reads_));
 }
 
 }  // namespace run

@@ -3,9 +3,17 @@
 // answers alone. It logs the answers that came too late for their clients. And when nothing has
 // succeeded for a while, it sends a probe to each node that the workload has not asked lately.
 // Probes have their own keys and client, and are not part of the history.
+//
+// Writes and reads are probed separately. With a period of 1 s:
+//
+//   0.00  a write succeeds
+//   1.00  none has since: the first round of probes
+//   1.25  no node has served it: the round is logged as failed, and the next one begins
+//   1.30  a probe succeeds, which is logged too
+//   1.55  no write since: a round at once, because an outage often has a second part
+//   3.25  two periods after the failed round, probes wait for a whole period again
 #pragma once
 
-#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -33,11 +41,11 @@ class ServiceProbe {
   struct Requests {
     bool reads = false;
     std::optional<node::OpKind> kind{};  // that the workload has used last
-    raft::Time served_at{};
-    raft::Time next_late_line{};
-    raft::Time wary_until{};  // after a failed round, the next outage may be near
+    raft::Time last_success{};
+    raft::Time next_late_line{};  // limits the lines about late answers to one a second
+    raft::Time fast_until{};      // after a failed round, the next outage may be near
     std::map<raft::NodeId, raft::Time> asked{};  // by the workload, since the last success
-    std::optional<raft::Time> round{};           // when all were asked, while none has served
+    std::optional<raft::Time> open_round{};      // its beginning, while no node has served it
   };
   struct Sent {
     bool reads = false;
@@ -46,6 +54,7 @@ class ServiceProbe {
   };
 
   std::optional<raft::Time> due_at(const Requests& requests) const;
+  bool needs_probe(raft::NodeId node, const Requests& requests) const;
   void begin_round(Requests& requests);
   void on_served(raft::NodeId node, const std::string& client, const Sent& sent, bool is_late);
 
@@ -54,7 +63,8 @@ class ServiceProbe {
   const bool can_probe_;
   const raft::Duration period_;
   bool is_active_ = false;
-  std::array<Requests, 2> requests_{Requests{.reads = false}, Requests{.reads = true}};
+  Requests writes_{.reads = false};
+  Requests reads_{.reads = true};
   std::map<std::pair<std::uint64_t, std::string>, Sent> open_;  // by number and client
   std::uint64_t probes_ = 0;
 };

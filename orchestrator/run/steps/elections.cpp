@@ -20,6 +20,15 @@ std::vector<raft::NodeId> rivals_of(raft::NodeId node, const ClusterView& view) 
   return others;
 }
 
+// These faults are a means to an election, so they need not hit any message.
+void begin_until_healed(evidence::FaultStarted fault, RunContext& context) {
+  fault.may_not_match = true;
+  context.faults().begin(std::move(fault), /*isolated=*/{}, /*duration=*/std::nullopt);
+}
+
+// Makes a chosen node of an unmodified server the leader: by a transfer if the kind has one, and
+// otherwise by rounds of a rigged election.
+//
 // Slowing the rivals down does not work: a server denies its vote until its own clock says that the
 // leader is gone. So their clocks run on, their requests are lost, and the node's clock runs fast.
 // No entry moves meanwhile, so the logs stay as the scenario has made them.
@@ -39,14 +48,19 @@ class ServerElection final : public RunningStep {
     const bool is_late = context.now() >= deadline_;
     if (!leads(context.view())) {
       if (is_late) return end(context);
-      if (std::exchange(has_won_, false) || context.now() >= next_try_) try_again(context);
+      const bool was_deposed = has_won_;
+      has_won_ = false;
+      if (was_deposed || context.now() >= next_try_) try_again(context);
       return false;
     }
-    if (!std::exchange(has_won_, true)) {
+    if (!has_won_) {
+      has_won_ = true;
       stop_trying(context);
       next_try_ = context.now() + 2 * round_;
     }
-    return (is_late || context.now() >= next_try_ || is_established(context)) && end(context);
+    const bool may_wait_for_followers = !is_late && context.now() < next_try_;
+    if (may_wait_for_followers && !is_established(context)) return false;
+    return end(context);
   }
 
   std::optional<raft::Time> wake_at() const override { return std::min(next_try_, deadline_); }
@@ -83,23 +97,38 @@ class ServerElection final : public RunningStep {
   }
 
   void try_again(RunContext& context) {
-    // On a slow network a fast candidate gives up before its votes arrive.
-    constexpr std::array<std::uint32_t, 3> kSpeeds{6, 3, 1};
     next_try_ = context.now() + round_;
-    if (!std::exchange(has_tried_, true) && may_transfer(context))
+    const bool is_first_try = !has_tried_;
+    has_tried_ = true;
+    if (is_first_try && may_transfer(context))
       return context.send(context.view().leader().value(),
                           node::TransferLeadership{context.new_id(), node_});
+    speed_up_clock(context);
+    mute_rivals(context);
+  }
+
+  void speed_up_clock(RunContext& context) {
+    // On a slow network a fast candidate gives up before its votes arrive.
+    constexpr std::array<std::uint32_t, 3> kSpeeds{6, 3, 1};
     const node::SetClock clock{
         squall::Rate{squall::Rate{}.ppm * kSpeeds.at(rounds_++ % kSpeeds.size())}};
-    context.faults().begin(
-        {kFastClock, std::string(node::SetClock::kName), {node_}, {}, true, clock}, {}, {});
+    begin_until_healed({.id = kFastClock,
+                        .fault = std::string(node::SetClock::kName),
+                        .targets = {node_},
+                        .machine = clock},
+                       context);
+  }
+
+  void mute_rivals(RunContext& context) const {
     const std::vector<raft::NodeId> rivals = rivals_of(node_, context.view());
     if (rivals.empty() || context.faults().is_active(kMutedRivals)) return;
     scenario::LinkSelector requests{.src = scenario::Target{}};
     requests.selection.messages = {proxy::MessageName::pre_vote, proxy::MessageName::request_vote,
                                    proxy::MessageName::append_entries};
     const proxy::Rule rule{kMutedRivals, match_of(requests, {rivals}), proxy::Loss{100}};
-    context.faults().begin({kMutedRivals, std::string(proxy::Loss::kName), {}, rule, true}, {}, {});
+    begin_until_healed(
+        {.id = kMutedRivals, .fault = std::string(proxy::Loss::kName), .targets = {}, .rule = rule},
+        context);
   }
 
   static void stop_trying(RunContext& context) {
@@ -141,14 +170,13 @@ class ServerElection final : public RunningStep {
 
 void freeze_rivals(raft::NodeId node, RunContext& context) {
   const std::vector<raft::NodeId> others = rivals_of(node, context.view());
-  if (context.faults().move_to(kElectFault, others) || others.empty()) return;
-  context.faults().begin({kElectFault,
-                          std::string(node::FreezeTimers::kName),
-                          others,
-                          {},
-                          true,
-                          node::FreezeTimers::begun()},
-                         {}, {});
+  const bool was_in_force = context.faults().move_to(kElectFault, others);
+  if (was_in_force || others.empty()) return;
+  begin_until_healed({.id = kElectFault,
+                      .fault = std::string(node::FreezeTimers::kName),
+                      .targets = others,
+                      .machine = node::FreezeTimers::begun()},
+                     context);
 }
 
 // Section 5.4.1: a voter "denies its vote if its own log is more up-to-date".
