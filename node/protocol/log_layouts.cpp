@@ -63,11 +63,24 @@ constexpr auto kLogLayouts = std::to_array<LogLayout>({
     {"Zig", "/%~.zig:%9:%9: 0x", "/src/log.zig:7:5: 0x1044179 in append (db)", LogLevel::error},
 });
 
-// `levels` has a digit for each of the `marks`.
-std::optional<LogLevel> level_of_mark(char mark, std::string_view marks, std::string_view levels) {
-  const std::size_t at = marks.find(mark);
-  return at == marks.npos ? std::nullopt : std::optional(static_cast<LogLevel>(levels[at] - '0'));
-}
+// The characters by which a layout marks each level.
+struct LevelMarks {
+  std::string_view debug;
+  std::string_view info;
+  std::string_view warn;
+  std::string_view error;
+
+  std::optional<LogLevel> level_of(char mark) const {
+    if (debug.find(mark) != debug.npos) return LogLevel::debug;
+    if (info.find(mark) != info.npos) return LogLevel::info;
+    if (warn.find(mark) != warn.npos) return LogLevel::warn;
+    if (error.find(mark) != error.npos) return LogLevel::error;
+    return std::nullopt;
+  }
+};
+constexpr LevelMarks kLetters{.debug = "D", .info = "IN", .warn = "W", .error = "ECF"};
+constexpr LevelMarks kRedisSigns{.debug = ".-", .info = "*", .warn = "#", .error = ""};
+constexpr LevelMarks kSyslogPriorities{.debug = "7", .info = "65", .warn = "4", .error = "3210"};
 
 bool has_no_lower_case(std::string_view word) {
   return std::ranges::none_of(word, [](unsigned char c) { return std::islower(c) != 0; });
@@ -149,10 +162,10 @@ std::optional<LogLevel> match_shape(std::string_view shape, std::string_view lin
         level = level_of_letter(line[0]);
         break;
       case 'r':
-        level = level_of_mark(line[0], ".-*#", "0012");
+        level = kRedisSigns.level_of(line[0]);
         break;
       case 'p':
-        level = level_of_mark(line[0], "76543210", "01123333");
+        level = kSyslogPriorities.level_of(line[0]);
         break;
       default:
         break;
@@ -181,7 +194,7 @@ std::optional<LogLevel> level_of_plain_line(std::string_view line) {
 }
 
 std::optional<LogLevel> level_of_letter(char letter) {
-  return level_of_mark(letter, "DINWECF", "0112333");
+  return kLetters.level_of(letter);
 }
 
 bool continues_log_record(std::string_view line) {
