@@ -3,7 +3,14 @@
 
 squall embeds this file; fork_server.h has the other side. The argument is the script, and stdin is
 a socket with one packet for each start. A child does what Sandbox::spawn() and Filter::enter() do
-before an exec. The syscall numbers are those of x86-64, the simulator's only architecture.
+before an exec. It cannot call them, since an exec would discard the imports:
+
+1. fork a sibling, so that squall is the parent;
+2. join the node's namespaces and root, and fork again to get into its PID namespace;
+3. take over the descriptors, folder, arguments and environment of the request;
+4. install the seccomp filter, and send its listener to the supervisor.
+
+The syscall numbers are those of x86-64, the simulator's only architecture.
 """
 import ast
 import ctypes
@@ -22,6 +29,7 @@ CLONE_PARENT, CLONE_CHILD_CLEARTID, CLONE_CHILD_SETTID = 0x8000, 0x200000, 0x100
 PR_GET_TID_ADDRESS, ARCH_GET_FS, CAPABILITY_VERSION_3 = 40, 0x1003, 0x20080522
 SET_MODE_FILTER, NEW_LISTENER, WAIT_KILLABLE_RECV = 1, 8, 32
 BPF_INSTRUCTION_BYTES = 8
+CAPABILITY_SETS_BYTES = 24  # effective, permitted and inheritable, of 64 bits each
 MAX_REQUEST_BYTES = 1 << 18
 LIBC = ctypes.PyDLL(None, use_errno=True)  # unlike CDLL, it keeps the GIL across a fork
 
@@ -34,6 +42,30 @@ class Descriptors(NamedTuple):
     root: int
     supervisor: int
     report: int
+
+
+class SockFprog(ctypes.Structure):
+    _fields_ = [("len", ctypes.c_ushort), ("filter", ctypes.c_char_p)]
+
+
+class Iovec(ctypes.Structure):
+    _fields_ = [("base", ctypes.c_char_p), ("len", ctypes.c_size_t)]
+
+
+class CmsgWithFd(ctypes.Structure):
+    _fields_ = [("len", ctypes.c_size_t), ("level", ctypes.c_int), ("type", ctypes.c_int),
+                ("fd", ctypes.c_int)]
+
+
+class Msghdr(ctypes.Structure):
+    _fields_ = [("name", ctypes.c_void_p), ("namelen", ctypes.c_uint),
+                ("iov", ctypes.c_void_p), ("iovlen", ctypes.c_size_t),
+                ("control", ctypes.c_void_p), ("controllen", ctypes.c_size_t),
+                ("flags", ctypes.c_int)]
+
+
+class CapHeader(ctypes.Structure):
+    _fields_ = [("version", ctypes.c_uint32), ("pid", ctypes.c_int)]
 
 
 def syscall(*words: int) -> int:
@@ -97,25 +129,32 @@ def enter_sandbox(namespaces: int, fds: Descriptors) -> None:
     os.setpgid(0, 0)
 
 
+def send_listener(listener: int, supervisor: int, bypass: int) -> None:
+    """socket.send_fds() would trap, and nobody serves a trap until this message has arrived."""
+    byte = Iovec(base=b"\0", len=1)
+    rights = CmsgWithFd(len=socket.CMSG_LEN(ctypes.sizeof(ctypes.c_int)), level=socket.SOL_SOCKET,
+                        type=socket.SCM_RIGHTS, fd=listener)
+    message = Msghdr(iov=ctypes.addressof(byte), iovlen=1,
+                     control=ctypes.addressof(rights), controllen=ctypes.sizeof(rights))
+    syscall(SENDMSG, supervisor, ctypes.addressof(message), 0, 0, 0, bypass)
+
+
+def drop_capabilities() -> None:
+    header = CapHeader(version=CAPABILITY_VERSION_3, pid=0)
+    empty_sets = ctypes.create_string_buffer(CAPABILITY_SETS_BYTES)
+    syscall(CAPSET, ctypes.addressof(header), ctypes.addressof(empty_sets))
+
+
 def enter_filter(program: bytes, supervisor: int, bypass: int) -> None:
-    kept = []
-
-    def address_of(content: bytes) -> int:
-        kept.append(ctypes.create_string_buffer(content))
-        return ctypes.addressof(kept[-1])
-
-    sock_fprog = struct.pack("HP", len(program) // BPF_INSTRUCTION_BYTES, address_of(program))
+    bpf = SockFprog(len=len(program) // BPF_INSTRUCTION_BYTES, filter=program)
     listener = syscall(SECCOMP, SET_MODE_FILTER, NEW_LISTENER | WAIT_KILLABLE_RECV,
-                       address_of(sock_fprog))
-    iovec = struct.pack("PN", address_of(b"\0"), 1)
-    cmsg = struct.pack("Niii0N", socket.CMSG_LEN(4), socket.SOL_SOCKET, socket.SCM_RIGHTS, listener)
-    msghdr = struct.pack("PIPNPNi0N", 0, 0, address_of(iovec), 1, address_of(cmsg), len(cmsg), 0)
-    syscall(SENDMSG, supervisor, address_of(msghdr), 0, 0, 0, bypass)
+                       ctypes.addressof(bpf))
+    send_listener(listener, supervisor, bypass)
     # This is the first trap. Like one by the loader, it makes squall patch the code so far.
-    syscall(ARCH_PRCTL, ARCH_GET_FS, address_of(bytes(8)))
+    thread_pointer = ctypes.c_ulong()
+    syscall(ARCH_PRCTL, ARCH_GET_FS, ctypes.addressof(thread_pointer))
     if os.geteuid() != 0:  # an exec would have dropped the capabilities of the user namespace
-        syscall(CAPSET, address_of(struct.pack("Ii", CAPABILITY_VERSION_3, 0)),
-                address_of(bytes(24)))
+        drop_capabilities()
     os.close(listener)
     os.close(supervisor)
 
