@@ -100,7 +100,8 @@ class KeyReducer {
         if (at(*write).kind != Kind::append && !was_over) return std::nullopt;
       } else if (!writes_once_ && (at(*write).ret >= call || is_dropped(*write))) {
         return std::nullopt;
-      } else if (writes_once_ || kept.insert(*write).second) {
+      } else if (writes_once_ || !kept.contains(*write)) {
+        kept.insert(*write);
         text.insert(0, history_.values.at(at(*write).argument));
       }
     }

@@ -65,7 +65,9 @@ void Throughput::forget_old_periods() {
     if (began >= end) return false;
     const bool is_best = began >= sole_voter_until_ && period.done >= kMinEarlierWrites &&
                          period.latencies / static_cast<std::int64_t>(period.done) == best;
-    return !is_best || std::exchange(has_best, true);
+    const bool is_first_best = is_best && !has_best;
+    has_best = has_best || is_best;
+    return !is_first_best;
   });
 }
 

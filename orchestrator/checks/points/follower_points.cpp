@@ -12,7 +12,8 @@ using replay::wire::Step;
 
 void FollowerPoints::on_step(const Step& step, PointCounts& reached) {
   const node::WireMessage& message = step.message;
-  if (std::exchange(incarnation_, step.event.incarnation) != incarnation_) {
+  if (incarnation_ != step.event.incarnation) {
+    incarnation_ = step.event.incarnation;
     unanswered_ = {};
     to_show_ = committed_at_restart_ = step.before.commit_index;
   }

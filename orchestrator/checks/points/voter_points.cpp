@@ -35,7 +35,8 @@ void VoterPoints::on_step(const Step& step, PointCounts& reached) {
   } else if (message.type == WireType::pre_vote_reply ||
              message.type == WireType::request_vote_reply) {
     on_answer(step, reached);
-  } else if (message.answers_leader() && std::exchange(memory_.has_pre_vote_beside_leader, false)) {
+  } else if (message.answers_leader() && memory_.has_pre_vote_beside_leader) {
+    memory_.has_pre_vote_beside_leader = false;
     ++reached[Point::pre_vote_leader_alive];
   }
 }
@@ -149,7 +150,8 @@ void VoterPoints::on_campaign(const Step& step, PointCounts& reached) {
     vote_ = {request.term, step.event.node, step.event.incarnation};
   offered_ = own.last;
   memory_.may_hold_lease = memory_.has_pre_vote_beside_leader = false;
-  if (std::exchange(memory_.got_timeout_now, false)) {
+  if (memory_.got_timeout_now) {
+    memory_.got_timeout_now = false;
     ++reached[Point::transfer_timeout_now];
     memory_.if_it_times_out.clear();
   }
@@ -159,7 +161,9 @@ void VoterPoints::on_campaign(const Step& step, PointCounts& reached) {
   const bool has_won_pre_votes =
       step.before.role == raft::Role::pre_candidate && own.role == raft::Role::candidate;
   if (has_won_pre_votes) memory_.asked.clear();
-  if (memory_.asked.insert(step.wire.peer).second) return;
+  const bool asks_again = memory_.asked.contains(step.wire.peer);
+  memory_.asked.insert(step.wire.peer);
+  if (!asks_again) return;
   ++reached[Point::timeout_candidate];
   memory_.asked = {step.wire.peer};
 }

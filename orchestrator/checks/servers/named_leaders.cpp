@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+// Election Safety, by what the servers tell their drivers: all name the same leader for a term.
+//
+//   n1: "n2 leads term 3"   n3: "n3 leads term 4"   pass, even at the same moment
+//   n1: "n2 leads term 3"   n3: "n3 leads term 3"   two_leaders, even an hour apart
 #include "orchestrator/checks/servers/named_leaders.h"
 
 #include <algorithm>
@@ -9,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "raft/assert.h"
 
 namespace checks::from_servers {
 namespace {
@@ -28,8 +33,10 @@ Findings NamedLeaders::findings(const replay::Incidents& incidents) {
     if (recovery != nullptr && report.at < recovery->to) continue;
     const raft::Time history = recovery != nullptr ? recovery->from : raft::Time{};
     const Report*& earlier = first.try_emplace({history, report.term}, &report).first->second;
-    if (earlier != nullptr && earlier->leader != report.leader)
-      findings.violations.push_back(conflict(*std::exchange(earlier, nullptr), report, incidents));
+    const bool is_reported = earlier == nullptr;
+    if (is_reported || earlier->leader == report.leader) continue;
+    findings.violations.push_back(conflict(*earlier, report, incidents));
+    earlier = nullptr;
   }
   findings.applies = !first.empty();  // some versions of a server report no term
   findings.tallies = {{kOneNamedLeader, first.size()}};
@@ -42,6 +49,7 @@ Findings NamedLeaders::findings(const replay::Incidents& incidents) {
 
 Violation NamedLeaders::conflict(const Report& earlier, const Report& later,
                                  const replay::Incidents& incidents) {
+  RAFT_ASSERT(earlier.term == later.term && earlier.at <= later.at);
   const auto said = [&incidents](const Report& one) {
     return fmt::format("{} named {} at {}", node::node_name(one.by), node::node_name(one.leader),
                        incidents.clock(one.at, 3));

@@ -1,4 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+// State Machine Safety, by the drivers' samples: replicas at the same position have the same
+// digest.
+//
+//   position   n1   n2   n3
+//   10         a    a         agree
+//   12              b         not compared
+//   15         c         d    replicas_differ; the next majority shows that n3 is the odd one
+//   20         e    e    f    the same violation, until n3 agrees again
+//
+// Without a difference, a pass still needs each running member in a comparison after the last
+// fault. Otherwise the verdict is unknown.
 #include "orchestrator/checks/servers/replicas.h"
 
 #include <algorithm>
@@ -10,6 +21,7 @@
 #include "orchestrator/checks/servers/from_servers.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/policy/causes.h"
+#include "raft/assert.h"
 
 namespace checks::from_servers {
 namespace {
@@ -63,6 +75,7 @@ class HistoryComparison {
     std::uint64_t comparisons = 0;
     for (std::size_t place = 0; place < levels_.size(); ++place) {
       const Level& level = levels_[place];
+      RAFT_ASSERT(!level.samples.empty());
       comparisons += level.samples.size() - 1;
       if (level.samples.size() == 1) {
         draw(*level.samples.front(), Tone::plain);
@@ -78,8 +91,8 @@ class HistoryComparison {
     for (const auto& [node, place] : diverged_) {
       if (!sampled_at_end.contains(node)) continue;
       Violation& violation = analysis_.findings.violations.at(place);
-      if (std::exchange(violation.missing, std::nullopt))
-        violation.account += " The replicas still differed at the end.";
+      if (violation.missing) violation.account += " The replicas still differed at the end.";
+      violation.missing.reset();
     }
   }
 
@@ -128,6 +141,7 @@ class HistoryComparison {
   void report(const Level& level, const Sample* reference, std::vector<const Sample*> odd) {
     if (reference != nullptr)
       std::erase_if(odd, [this](const Sample* one) { return diverged_.contains(one->node); });
+    RAFT_ASSERT(!odd.empty() && !level.agrees());
     const Sample& first = *odd.front();
     const Sample& other = **std::ranges::find_if(level.samples, [&](const Sample* one) {
       return reference != nullptr ? one == reference : one->content != first.content;

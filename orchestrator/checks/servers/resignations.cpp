@@ -1,4 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+// If its kind promises so, a leader that no quorum can reach steps down (CheckQuorum). With a limit
+// of 5 s, and a leader that is cut off at 10 s:
+//
+//   the cut heals at 13 s, and it still leads     not judged: it had time left
+//   the cut heals at 20 s, it resigns at 12 s     pass
+//   the cut heals at 20 s, it resigns at 16 s     leader_stays
 #include "orchestrator/checks/servers/resignations.h"
 
 #include <algorithm>
@@ -7,6 +13,7 @@
 
 #include "orchestrator/checks/liveness/obligations.h"
 #include "orchestrator/policy/shared_rules.h"
+#include "raft/assert.h"
 
 namespace checks::from_servers {
 
@@ -33,8 +40,12 @@ std::vector<Violation> Resignations::judge(const replay::Replay& run, Ledger& le
     for (const Claim& claim : claims_.at(isolation.node)) {
       const raft::Time from = std::max(claim.from, isolation.from);
       const raft::Time to = std::min(claim.to, isolation.to);
-      if (to > from && isolation.to - from > limit) ledger.count(kLeaderStays);
-      if (to - from <= limit) continue;
+      const bool led_in_isolation = to > from;
+      const bool had_to_resign = led_in_isolation && isolation.to - from > limit;
+      if (had_to_resign) ledger.count(kLeaderStays);
+      const bool has_stayed = to - from > limit;
+      if (!has_stayed) continue;
+      RAFT_ASSERT(had_to_resign);
       found.push_back({.broken = {kLeaderStays},
                        .account = fmt::format(
                            "{} But {} still led at {}, and no quorum had reached it since {}.",

@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // A follower syncs its log between the first arrival of an entry and its acknowledgement.
+//
+//   gets entry 5, fsync, acks 5                       pass
+//   gets entry 5, fsync, gets 5 again, acks 5         pass: only the first arrival counts
+//   gets entry 5, fsync, gets 6, acks 5               pass: the ack does not cover 6
+//   gets entry 5, acks 5, fsync                       early_ack
+//
+// The wire does not show what an fsync has covered, so any fsync of the log counts.
 #include <fmt/format.h>
 
 #include "orchestrator/checks/wire/wire_check.h"
+#include "raft/assert.h"
 
 namespace checks::from_wire {
 namespace {
@@ -28,22 +36,35 @@ class Acknowledgements final : public WireCheck {
   void on_step(const Step& step) override {
     const node::WireMessage& message = step.message;
     Follower& follower = followers_.of(step);
-    if (std::exchange(follower.syncs, step.server.syncs) != step.server.syncs)
-      follower.unsynced.clear();
-    if (!step.wire.is_sent && message.replicates()) on_request(step, follower);
-    if (!step.wire.is_sent) return;
-    if (message.type == WireType::append_entries_reply && message.success != false &&
-        (!message.success || !message.log_index))
-      suspend(kEarlyAck, step.event.at, kFieldMissing);
-    if (!message.acknowledges() || follower.arrived.empty() || !judges_syncs(kEarlyAck, step))
-      return;
-    if (message.type == WireType::append_entries_reply) judged("acknowledgement");
-    const auto found = follower.unsynced.find(message.term);
-    if (found == follower.unsynced.end()) return;
-    const std::uint64_t index = std::min(*message.log_index, found->second.last);
-    if (index >= found->second.first && index > follower.snapshot_index)
-      broke_before_sync(kEarlyAck, step, fmt::format("acknowledged entry {}", index),
-                        found->second);
+    const bool has_synced = follower.syncs != step.server.syncs;
+    if (has_synced) follower.unsynced.clear();
+    follower.syncs = step.server.syncs;
+    if (step.wire.is_sent) {
+      judge_reply(step, follower);
+    } else if (message.replicates()) {
+      on_request(step, follower);
+    }
+  }
+
+  void judge_reply(const Step& step, const Follower& follower) {
+    const node::WireMessage& message = step.message;
+    const bool answers_append = message.type == WireType::append_entries_reply;
+    const bool may_be_ack = answers_append && message.success != false;
+    const bool lacks_field = !message.success.has_value() || !message.log_index;
+    if (may_be_ack && lacks_field) suspend(kEarlyAck, step.event.at, kFieldMissing);
+    if (!message.acknowledges() || follower.arrived.empty()) return;
+    const bool is_judged = judges_syncs(kEarlyAck, step);
+    if (!is_judged) return;
+    if (answers_append) judged("acknowledgement");
+
+    if (!follower.unsynced.contains(message.term)) return;
+    const Unsynced& unsynced = follower.unsynced.at(message.term);
+    RAFT_ASSERT(unsynced.first > 0 && unsynced.last > 0);
+    const std::uint64_t index = std::min(message.log_index.value(), unsynced.last);
+    const bool covers_unsynced = index >= unsynced.first;
+    const bool is_in_snapshot = index <= follower.snapshot_index;
+    if (covers_unsynced && !is_in_snapshot)
+      broke_before_sync(kEarlyAck, step, fmt::format("acknowledged entry {}", index), unsynced);
   }
 
   static void on_request(const Step& step, Follower& follower) {

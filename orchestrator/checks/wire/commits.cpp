@@ -1,8 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // When a leader may commit, and what it must have committed before it changes the members.
+//
+// A leader commits an entry of its own term once a majority has acknowledged it, and earlier
+// entries only with such a one (section 5.4.2). Of five voters, n1 leads term 4 from entry 8:
+//
+//   acks that have reached n1   it announces commit index
+//   n2: 8, n3: 8                8, or 7   pass
+//   n2: 8                       8         no_quorum
+//   n2: 8, n3: 7                7         old_term, unless an earlier leader has committed 7
+//
+// It sends a membership change only when the previous one is committed, and an entry of its own
+// term too (dissertation, 4.1). Changes in entries 9 and 10, with commit index 8, are too_early.
 #include <fmt/format.h>
 
 #include "orchestrator/checks/wire/wire_check.h"
+#include "raft/assert.h"
 
 namespace checks::from_wire {
 namespace {
@@ -23,8 +35,9 @@ class Commits final : public WireCheck {
   void judge_removal(const Step& step) {
     Removal& last = removals_.of(step);
     const std::uint64_t index = last.position.index;
-    if (last.position.term == step.message.term && step.commit_before < index &&
-        index <= step.leading->commit_index && share_with(index, step) != Share::unknown) {
+    const bool commits_it = last.position.term == step.message.term && step.commit_before < index &&
+                            index <= step.leading->commit_index;
+    if (commits_it && share_with(index, step) != Share::unknown) {
       const NodeSet holders = holders_of(index, step);
       const auto is_quorum = [&](NodeSet voters) {
         voters.erase(last.removed);
@@ -61,7 +74,9 @@ class Commits final : public WireCheck {
     const std::uint64_t index = leader.commit_index;
     const std::uint64_t term = step.message.term;
     const bool is_own = leader.log.last_up_to(index).term == term;
-    if (!is_own && index <= std::max(leader.may_inherit, step.cluster.founding_index)) return;
+    const bool was_committed_before =
+        index <= std::max(leader.may_inherit, step.cluster.founding_index);
+    if (!is_own && was_committed_before) return;
     const std::uint64_t needed =
         is_own || !leader.last_entry ? index : leader.last_entry->index + 1;
     const Share share = share_with(needed, step);
@@ -69,6 +84,7 @@ class Commits final : public WireCheck {
     if (!judges_quorum(kNoCommitQuorum, step, share)) return;
     judged("commit");
     if (share == Share::majority) return;
+    RAFT_ASSERT(share != Share::unknown);
     Lines replies;
     for (const auto& [node, follower] : leader.followers)
       replies.push_back(follower.acknowledged);
@@ -121,9 +137,10 @@ class OneChangeAtATime final : public WireCheck {
   void on_step(const Step& step) override {
     if (step.leading == nullptr) return;
     replay::wire::for_each_entry(step.message, [&](Position at, const node::WireEntry& entry) {
-      if (entry.change == node::WireChange::none || at.term != step.message.term ||
-          !seen_.of(step).insert(at).second)
-        return;
+      if (entry.change == node::WireChange::none || at.term != step.message.term) return;
+      const bool is_retransmit = seen_.of(step).contains(at);
+      if (is_retransmit) return;
+      seen_.of(step).insert(at);
       if (is_founding(entry, step)) {
         if (!run().wire().is_forming(step.event.at))
           suspend(kTooEarly, step.event.at, "an added node may have been a founder of its group");
@@ -133,9 +150,10 @@ class OneChangeAtATime final : public WireCheck {
       judged("membership change");
       judge_own_term(at, entry, step);
       const auto previous = step.cluster.membership.change_before(at.index, step.leading->log);
-      if (!previous ||
-          previous->index <= std::max(step.leading->commit_index, step.leading->may_inherit))
-        return;
+      const std::uint64_t committed =
+          std::max(step.leading->commit_index, step.leading->may_inherit);
+      const bool overlaps_previous = previous && previous->index > committed;
+      if (!overlaps_previous) return;
       broke(
           kTooEarly, Cited(step),
           fmt::format("sent the change in entry {} at {} with the commit index {}, although entry "

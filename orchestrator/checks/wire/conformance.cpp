@@ -1,10 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // A voter keeps what it has acknowledged, and a leader confirms a read index.
+//
+// The wire does not show a follower's log, but its acks give a lower bound. After n2 has
+// acknowledged entry 7 of term 2, and no later leader has sent it anything:
+//
+//   it votes for a candidate whose log ends at entry 6 of term 2   up_to_date
+//   it votes for a candidate whose log ends at entry 4 of term 3   pass: the term decides first
+//   it asks for votes with a log that ends at entry 6 of term 2    it has lost persistent state
+//
+// A leader grants a read index only when it has committed an entry of its own term, and a majority
+// has answered it since the request (dissertation, 6.4).
 #include <deque>
 
 #include <fmt/format.h>
 
 #include "orchestrator/checks/wire/wire_check.h"
+#include "raft/assert.h"
 
 namespace checks::from_wire {
 namespace {
@@ -83,11 +94,10 @@ class VotesAndReads final : public WireCheck {
       on_commit(step, state.log);
     // Terms only grow, so the server has acknowledged in an earlier term before it wrote this.
     if (state.log.last != Position{} && state.log.term < message.term) judge_election(step, state);
-    if (step.leading != nullptr &&
-        (!message.read.empty() || message.type == WireType::read_index_reply))
-      judge_read_index(step);
-    if (step.leading != nullptr && message.type == WireType::read_index_reply)
-      judge_read_quorum(step, state);
+    if (step.leading == nullptr) return;
+    const bool grants_read = message.type == WireType::read_index_reply;
+    if (grants_read || !message.read.empty()) judge_read_index(step);
+    if (grants_read) judge_read_quorum(step, state);
   }
 
   // A leader that needs its own copy for the quorum has acknowledged the entry to itself.
@@ -111,10 +121,11 @@ class VotesAndReads final : public WireCheck {
       if (*last >= request.last) request = {Cited(step), *last};
       keep_latest(state.candidates, kKeptRequests);
     }
-    if (message.type != WireType::read_index || message.read.empty() ||
-        !state.reads.try_emplace(message.read, step).second)
-      return;
+    const bool asks_for_read = message.type == WireType::read_index && !message.read.empty();
+    if (!asks_for_read || state.reads.contains(message.read)) return;
+    state.reads.try_emplace(message.read, step);
     state.read_order.push_back(message.read);
+    RAFT_ASSERT(state.read_order.size() == state.reads.size());
     if (state.read_order.size() <= kKeptReads) return;
     state.reads.erase(state.read_order.front());
     state.read_order.pop_front();
@@ -123,6 +134,7 @@ class VotesAndReads final : public WireCheck {
   void judge_election(const Step& step, const State& state) {
     const node::WireMessage& message = step.message;
     const LogBound& own = state.log;
+    RAFT_ASSERT(own.term < message.term);
     const auto although = [&] {
       return fmt::format("although it had vouched for {} by {}", entry_text(own.last),
                          clock(own.acknowledged.at));

@@ -1,9 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // One durable vote and one leader in each term. A pre-vote binds nobody.
+//
+//   n1 grants n2 its vote in term 3, and later n3              two_votes
+//   n1 asks for votes in term 3, then grants n3 its vote       two_votes: it has voted for itself
+//   n1 asks for votes in term 3, restarts, then grants n3      pass: see may_be_undone()
+//   n1 gets a request and grants it, with no fsync in between  the vote is not durable
+//   n1 sends appends in term 3, and so does n2                 two_leaders
+//   n1 sends appends before a majority's votes have reached it no_quorum
+//   n1 votes in term 4, then gets and acks an entry of term 3  its term fell
 #include <fmt/format.h>
 
 #include "orchestrator/checks/servers/named_leaders.h"
 #include "orchestrator/checks/wire/wire_check.h"
+#include "raft/assert.h"
 
 namespace checks::from_wire {
 namespace {
@@ -51,6 +60,12 @@ class Elections final : public WireCheck {
       suspend(kVoteNotDurable, step.event.at, kFieldMissing);
     }
     if (!message.grants_vote()) return;
+    judge_granted_vote(step);
+  }
+
+  void judge_granted_vote(const Step& step) {
+    const node::WireMessage& message = step.message;
+    RAFT_ASSERT(step.wire.is_sent && message.grants_vote());
     judged("vote");
     // Only the first reply makes the promise. A server may give it unasked, to the term's leader.
     const auto earlier = votes_.of(step).find(message.term);
@@ -60,8 +75,10 @@ class Elections final : public WireCheck {
     if (is_repeated) return;
     const auto& requests = requests_.of(step);
     const auto request = requests.find({message.term, step.wire.peer});
-    if (request != requests.end() && judges_syncs(kVoteNotDurable, step) &&
-        request->second.syncs == step.server.syncs) {
+    if (request == requests.end()) return;
+    const bool is_judged = judges_syncs(kVoteNotDurable, step);
+    const bool has_synced = request->second.syncs != step.server.syncs;
+    if (is_judged && !has_synced) {
       broke_before_sync(
           kVoteNotDurable, step,
           fmt::format("voted for {} in term {}", node::node_name(step.wire.peer), message.term),
@@ -85,8 +102,9 @@ class Elections final : public WireCheck {
     if (message.type == WireType::heartbeat) return;
     const auto& votes = votes_.of(step);
     Offers& offers = offers_.of(step);
-    if (step.wire.is_sent || votes.empty() || votes.rbegin()->first <= message.term ||
-        may_be_undone(votes.rbegin()->second, step)) {
+    const bool has_voted_in_later_term = !votes.empty() && votes.rbegin()->first > message.term &&
+                                         !may_be_undone(votes.rbegin()->second, step);
+    if (step.wire.is_sent || !has_voted_in_later_term) {
       offers.highest_index = std::max(offers.highest_index, last);
     } else if (last > offers.highest_index &&
                judges(kTermFell, step.event.at, step.server.is_blind ? kUndecoded : "")) {
@@ -112,8 +130,8 @@ class Elections final : public WireCheck {
     ledger().count(kTwoVotes);
     auto& votes = votes_.of(step);
     Vote& first = votes.try_emplace(step.message.term, vote).first->second;
-    if (first.candidate != vote.candidate && !may_be_undone(first, step) &&
-        !may_be_undone(vote, step)) {
+    const bool are_both_binding = !may_be_undone(first, step) && !may_be_undone(vote, step);
+    if (first.candidate != vote.candidate && are_both_binding) {
       broke(kTwoVotes, vote,
             fmt::format("voted for {} in term {} at {}, and for {} at {}",
                         node::node_name(first.candidate), step.message.term, clock(first.at),
@@ -125,6 +143,7 @@ class Elections final : public WireCheck {
   }
 
   void on_leader(const Step& step) {
+    RAFT_ASSERT(step.leading != nullptr);
     const std::uint64_t term = step.message.term;
     judged("leader");
     ledger().count(kTwoLeaders);

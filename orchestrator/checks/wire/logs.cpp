@@ -1,8 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // The logs of leaders agree with each other, as far as their messages show them.
+//
+// Log Matching: an index and a term name one entry, with one predecessor. Leader Completeness: a
+// leader has every entry that an earlier one has committed. After n1 has sent "x" as entry 5 of
+// term 2, and announced its commit:
+//
+//   a leader sends "y" as entry 5 of term 2              logs_differ
+//   the leader of term 3 sends an entry 5 of term 3      missing_entry
+//   the leader of term 3 sends only entries from 9 on    pass: nothing shows that it lacks entry 5
+//
+// Without the commit, the second line would pass too.
 #include <fmt/format.h>
 
 #include "orchestrator/checks/wire/wire_check.h"
+#include "raft/assert.h"
 
 namespace checks::from_wire {
 namespace {
@@ -101,6 +112,7 @@ class CompleteLeaders final : public WireCheck {
   using OfTerm = std::pair<const std::uint64_t, Leader>;
   // Returns false if too little is known of the two.
   bool compare(const OfTerm& earlier, const OfTerm& later) {
+    RAFT_ASSERT(earlier.first < later.first);
     const Leader& old = earlier.second;
     if (old.committed == Position{} || later.second.log.last_up_to(UINT64_MAX) == Position{})
       return false;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/replay/wire/known_log.h"
 
+#include "raft/assert.h"
+
 namespace replay::wire {
 
 // Servers write the term 0 for an entry that they no longer have.
@@ -20,6 +22,7 @@ void KnownLog::add(const node::WireMessage& message) {
 
 void KnownLog::add_prefix(const KnownLog& other, std::uint64_t last_index) {
   for (const auto& [term, range] : other.terms_) {
+    RAFT_ASSERT(term > 0 && 0 < range.first && range.first <= range.last);
     if (range.first > last_index) continue;
     add(Position{term, range.first});
     add(Position{term, std::min(range.last, last_index)});

@@ -130,8 +130,9 @@ Configurations Membership::possible(std::uint64_t term, std::uint64_t settled) c
                                               nodes_.size(),
                                               first_voters_.size(),
                                               heard_.size()};
-  if (std::exchange(last_question_, question) != question || last_answer_.empty())
-    last_answer_ = compute_possible(term, settled);
+  const bool is_cached = last_question_ == question && !last_answer_.empty();
+  last_question_ = question;
+  if (!is_cached) last_answer_ = compute_possible(term, settled);
   return last_answer_;
 }
 

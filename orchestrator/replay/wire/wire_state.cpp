@@ -72,8 +72,9 @@ Server& WireState::member_of(Cluster& group, raft::NodeId node, const Server& ma
   member.syncs = machine.syncs;
   member.sees_syncs = machine.sees_syncs;
   member.is_blind = machine.is_blind || group.lacks_past;
-  if (std::exchange(member.memory_of_node, machine.memory) != machine.memory)
-    forget_promises(member);
+  const bool has_lost_state = member.memory_of_node != machine.memory;
+  member.memory_of_node = machine.memory;
+  if (has_lost_state) forget_promises(member);
   if (group.membership.was_removed(node)) member.memory = ++memories_;
   return member;
 }

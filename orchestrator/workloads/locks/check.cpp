@@ -3,6 +3,13 @@
 //
 // A server starts a lease at some time between the call and its answer. So a lease is guaranteed to
 // last until its TTL has passed since the call, and it must end some time after the answer.
+//
+// After c1 has asked at 0 s for a lock with a TTL of 10 s, and has got it with token 7:
+//
+//   c2 gets it at 5 s                                   lease_ends_early
+//   c1 sends a release at 4 s, c2 gets it at 5 s        pass, even if the release timed out
+//   c2 gets it at 11 s with token 7                     token_goes_back
+//   c2 gets token 8, then a write with token 7 succeeds outdated_token
 #include <algorithm>
 #include <iterator>
 #include <map>

@@ -44,12 +44,15 @@ class LockGenerator final : public OperationGenerator {
         return {with_grant(node::OpKind::release, *contender.former, id)};
       }
       // Once at most: more renewals would keep the lease from ever expiring.
-      if (percent >= 96 && std::exchange(contender.may_renew_former, false) &&
-          serves(node::OpKind::renew))
-        return {with_grant(node::OpKind::renew, *contender.former, id)};
+      if (percent >= 96 && contender.may_renew_former) {
+        contender.may_renew_former = false;
+        if (serves(node::OpKind::renew))
+          return {with_grant(node::OpKind::renew, *contender.former, id)};
+      }
     }
     const std::string key = "l" + std::to_string(random.between(1, keys_));
-    if (asked_for_.insert(key).second) not_shown_free_.push_back(key);
+    if (!asked_for_.contains(key)) not_shown_free_.push_back(key);
+    asked_for_.insert(key);
     return {acquisition(key, id)};
   }
 
@@ -75,7 +78,8 @@ class LockGenerator final : public OperationGenerator {
 
   // Each lock must become free once all clients have left.
   std::optional<node::Operation> next_final(const std::string& id) override {
-    if (const std::optional<Grant> grant = std::exchange(final_.held, std::nullopt)) {
+    if (const std::optional<Grant> grant = final_.held) {
+      final_.held.reset();
       std::erase(not_shown_free_, grant->key);
       return with_grant(node::OpKind::release, *grant, id);
     }

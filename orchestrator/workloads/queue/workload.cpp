@@ -41,8 +41,10 @@ class QueueGenerator final : public OperationGenerator {
     if (std::optional<Call> ack = next_ack(client, random)) return *std::move(ack);
     Queue& queue = queues_[random.below(queues_.size())];
     const std::int64_t ttl_ms = std::chrono::ceil<std::chrono::milliseconds>(spec_.ttl).count();
-    if (!queue.is_administered && (!queue.exists || std::exchange(queue.may_be_gone, false)))
+    if (!queue.is_administered && (!queue.exists || queue.may_be_gone)) {
+      if (queue.exists) queue.may_be_gone = false;
       return {operation_with(OpKind::create_queue, queue.name, {.ttl_ms = ttl_ms})};
+    }
     if (const std::optional<node::RequestFields> change = draw_change(queue, random))
       return begin_change(queue, *change);
     if (draws_read(spec_.mix, random)) {

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The workload `set`: counts the elements that were lost, duplicated, resurrected, missed by a
 // read, or never written.
+//
+// Each element is added once and never removed. At the end, each node is read.
+//
+//   add x: ok.       no final read has x                         lost_write
+//   add x: ok.       the final reads of only some nodes have x   lost_on_node
+//   add x: ok.       a later read lacks x, the final ones have it   stale_read
+//   add x: timeout.  no read has x                               pass
+//   add x: timeout.  a read has x, no final read has it          lost_write
+//   add x: refused.  a read has x                                failed_add
 #include <algorithm>
 #include <array>
 #include <map>
@@ -103,8 +112,9 @@ class SetDecision {
       const SetOperation operation = operation_of(call, keys.number_of(call.key));
       if (reads && call.is_final())
         final_reads_[{operation.key, call.node}].push_back(calls_.size());
-      if (!reads && !added.emplace(operation.key, operation.element).second)
+      if (!reads && added.contains({operation.key, operation.element}))
         findings_.unknown = fmt::format("{} adds an element for the second time", call.name());
+      if (!reads) added.emplace(operation.key, operation.element);
       reads_ += reads ? 1U : 0U;
       history_.operations.push_back(operation);
       calls_.push_back(&call);

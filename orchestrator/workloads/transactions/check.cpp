@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The workload `transactions`. The model list-append finds the anomalies. This file gives it the
 // parts of the history that must be consistent, and counts the appends that were lost.
+//
+// Each element is appended once, so a read of a list shows who wrote it, and in which order.
+//
+//   T1 appends 1 to x and fails.      T2 reads x = [1]              aborted_read
+//   T1 appends 1 and 2 to x.          T2 reads x = [1]              intermediate_read
+//   T1 reads x = [1 2].               T2 reads x = [2 1]            incompatible_orders
+//   T1 appends 1 to x and commits.    no final read has it          lost_append
+//   T1 reads x = [], appends to y.    T2 reads y = [], appends to x cycle, if serializable
 #include <algorithm>
 #include <functional>
 #include <map>
@@ -238,8 +246,10 @@ class TransactionDecision {
         for (const std::uint32_t element : step.list) {
           const Call* writer = lists_.writer_of(step.key, element);
           const bool is_early = writer == call && !own.contains({step.key, element});
-          if (writer != nullptr && (!seen.insert(element).second || writer->failed() || is_early))
+          if (writer == nullptr) continue;
+          if (seen.contains(element) || writer->failed() || is_early)
             report_repetition(*writer, *call);
+          seen.insert(element);
         }
       }
     }
@@ -256,7 +266,8 @@ class TransactionDecision {
   }
 
   void report_repetition(const Call& writer, const Call& reader) {
-    if (!aside_.insert(&writer).second) return;
+    if (aside_.contains(&writer)) return;
+    aside_.insert(&writer);
     analysis_
         .add(kRepeatedTransaction,
              fmt::format("{} saw an extra effect of {}", reader.name(), writer.name()),
@@ -369,7 +380,8 @@ class TransactionDecision {
       const bool is_stale =
           rule.broken == &kCycle && std::ranges::any_of(examined.found.cycle, by_real_time);
       const Rule* broken = is_stale ? &kRealTimeCycle : rule.broken;
-      if (!reported_.insert(broken->id).second) continue;
+      if (reported_.contains(broken->id)) continue;
+      reported_.insert(broken->id);
       std::vector<const Call*> involved;  // the latest first
       for (const Call* call : examined.calls)
         if (std::ranges::count(anomaly.lines, call->ended.line) > 0) involved.push_back(call);

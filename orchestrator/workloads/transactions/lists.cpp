@@ -59,8 +59,11 @@ Lists::Lists(const Record& record, bool has_final_reads) : finals(record.keys.te
     if (call.op != node::OpKind::txn) continue;
     calls.push_back(&call);
     for (const ListStep& step : call.steps) {
-      if (step.appends && !writers.emplace(ListElement{step.key, step.element}, &call).second)
-        second_writer = &call;
+      if (step.appends) {
+        const ListElement element{step.key, step.element};
+        if (writers.contains(element)) second_writer = &call;
+        writers.emplace(element, &call);
+      }
       if (!has_final_reads || !call.is_final() || !step.answered) continue;
       std::vector<FinalList>& reads = finals[step.key];
       const auto same =

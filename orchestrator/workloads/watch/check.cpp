@@ -2,6 +2,13 @@
 // The workload `watch`: every watcher gets every write of its key once, in the order of the writes.
 // Written values are unique, so an event names its write. Each subscription of a client counts as a
 // watcher of its own.
+//
+// After the acknowledged writes a, b and c, one after the other, a watcher that gets
+//
+//   a b c      passes
+//   a c        has a missing_event, unless the kind may merge events
+//   a b b c    has a repeated_event, unless the kind may repeat them
+//   a c b      is out_of_order
 #include <algorithm>
 #include <array>
 #include <deque>
@@ -208,8 +215,9 @@ class WatchDecision {
       if (call.op == node::OpKind::remove && keys_.contains(call.key))
         keys_[call.key].deletes.push_back(&call);
       if (call.op != node::OpKind::put || !keys_.contains(call.key)) continue;
-      if (!keys_[call.key].writes.emplace(call.asked.value, &call).second)
+      if (keys_[call.key].writes.contains(call.asked.value))
         findings_.unknown = fmt::format("{} writes a value for the second time", call.name());
+      keys_[call.key].writes.emplace(call.asked.value, &call);
     }
     std::ranges::sort(write_ends_);
     std::ranges::sort(answers, {}, [](const Call* call) { return call->ended.line; });

@@ -49,7 +49,8 @@ class RevisionJudge {
   // A client's polls are in order, and one stream is served by one node.
   void judge_answer(const Call& call) {
     Stream& stream = streams_[{call.client, call.asked.stream}];
-    if (!std::exchange(stream.has_started, true)) stream.highest = {call.asked.after, nullptr};
+    if (!stream.has_started) stream.highest = {call.asked.after, nullptr};
+    stream.has_started = true;
     for (const node::WatchEvent& event :
          call.notified.empty() ? call.reply.events : call.notified) {
       if (event.type == node::WatchEvent::Type::progress) {

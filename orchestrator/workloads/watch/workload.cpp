@@ -67,7 +67,8 @@ class WatchGenerator final : public OperationGenerator {
   }
 
   std::optional<node::Operation> next_final(const std::string& id) override {
-    if (!std::exchange(is_finishing_, true)) {
+    if (!is_finishing_) {
+      is_finishing_ = true;
       // The last write may stay below a future revision, and a slow reader has no time for it.
       for (Watcher& watcher : watchers_) {
         if (watcher.revision > present_) watcher.begin_after(present_);
