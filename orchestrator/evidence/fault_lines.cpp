@@ -424,11 +424,13 @@ void read(Fields& f, Stalled& e) {
 void write(JsonLine& line, const AnsweredLate& e) {
   line.field("node", node::node_name(e.node)).field("client", e.client);
   if (e.reads) line.field("reads", *e.reads);
+  if (!e.queue_class.empty()) line.field("class", e.queue_class);
 }
 void read(Fields& f, AnsweredLate& e) {
   e.node = f.node("node");
   e.client = f.text("client");
   if (f.has("reads")) e.reads = f.flag("reads");
+  if (f.has("class")) e.queue_class = f.text("class");
 }
 
 void write(JsonLine& line, const ServiceProbed& e) {

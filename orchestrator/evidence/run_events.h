@@ -202,12 +202,13 @@ struct NotConverged {
   bool damaged = false;      // too many nodes refuse their damaged files
 };
 // A node has served a request later than its client would wait. There is at most one such line a
-// second for reads, and one for writes.
+// second for each class of requests.
 struct AnsweredLate {
   static constexpr std::string_view kName = "answered_late";
   raft::NodeId node;
   std::string client;
   std::optional<bool> reads{};  // older runs do not say
+  std::string queue_class{};    // "fetches of q1"; empty for other requests, and in older runs
 };
 
 // All running nodes were asked for a read or a write, by the workload or by a probe.

@@ -7,8 +7,7 @@
 //
 // 1. An outage begins with a request, and lasts until one succeeds. So in a healthy cluster the
 //    outages are no longer than the latencies.
-// 2. A pause between two requests belongs to it, unless the clients rested then, or the next
-// request
+// 2. A pause between two requests belongs to it, unless the clients rested then, or the next one
 //    succeeds in less time than the pause took. Nobody saw when in that pause the service returned.
 #pragma once
 

@@ -18,6 +18,15 @@ bool is_of_workload(std::string_view client) {
   return client.size() > 1 && client[0] == 'c' && std::ranges::all_of(client.substr(1), is_digit);
 }
 
+bool is_of_class(const evidence::AnsweredLate& late, const RequestClass& of) {
+  if (of == kOperations) return true;
+  if (!of.queue.empty()) {
+    if (!late.queue_class.empty()) return late.queue_class == of.text();
+    if (late.client == evidence::ServiceProbed::kClient) return false;  // no probe uses a queue
+  }
+  return late.reads.value_or(of.reads) == of.reads;
+}
+
 std::vector<Outage> clipped(std::vector<Outage> outages, Interval within) {
   for (Outage& one : outages) {
     one.from = std::max(one.from, within.from);
@@ -113,7 +122,7 @@ void Service::add(Series& series, const Sent& request) const {
 
 void Service::on_fault(const evidence::FaultEvent& event) {
   if (const auto* late = std::get_if<evidence::AnsweredLate>(&event.detail))
-    late_answers_.push_back({event.at, late->reads});
+    late_answers_.push_back({event.at, *late});
   const auto* probe = std::get_if<evidence::ServiceProbed>(&event.detail);
   if (probe == nullptr) return;
   has_probes_ = true;
@@ -194,8 +203,8 @@ std::optional<raft::Time> Service::last_success(const RequestClass& of, raft::Ti
 std::vector<raft::Time> Service::late_answers(const RequestClass& of, Interval within) const {
   std::vector<raft::Time> times;
   for (const LateAnswer& late : late_answers_) {
-    const bool is_of_class = of == kOperations || late.reads.value_or(of.reads) == of.reads;
-    if (is_of_class && within.from <= late.at && late.at <= within.to) times.push_back(late.at);
+    if (is_of_class(late.answer, of) && within.from <= late.at && late.at <= within.to)
+      times.push_back(late.at);
   }
   return times;
 }

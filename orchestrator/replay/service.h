@@ -78,7 +78,7 @@ class Service {
   };
   struct LateAnswer {
     raft::Time at{};
-    std::optional<bool> reads;
+    evidence::AnsweredLate answer;
   };
 
   void on_invoke(const evidence::Operation& event);

@@ -60,7 +60,8 @@ void ServiceProbe::on_request(raft::NodeId node, const node::ClientRequest& requ
   if (!of) return;
   const bool reads = of->reads;
   if (open_.size() == kMaxOpen) open_.erase(open_.begin());
-  open_.try_emplace({request.request, request.client}, Sent{reads, run_.now(), kind});
+  open_.try_emplace({request.request, request.client},
+                    Sent{reads, run_.now(), kind, of->queue.empty() ? "" : of->text()});
   if (run_.workload() == nullptr || !run_.workload()->has_client(request.client)) return;
   // No probe resembles a fetch, and a broker need not have registers to read.
   if (kind == node::OpKind::fetch) return;
@@ -102,12 +103,14 @@ void ServiceProbe::on_reply(raft::NodeId node, const node::ClientReply& reply,
 void ServiceProbe::on_served(raft::NodeId node, const std::string& client, const Sent& sent,
                              bool is_late) {
   Requests& requests = sent.reads ? reads_ : writes_;
-  if (is_late && run_.now() >= requests.next_late_line) {
-    requests.next_late_line = run_.now() + std::chrono::seconds(1);
-    run_.record(evidence::AnsweredLate{node, client, sent.reads});
+  raft::Time& next_late_line = requests.next_late_line[sent.queue_class];
+  if (is_late && run_.now() >= next_late_line) {
+    next_late_line = run_.now() + std::chrono::seconds(1);
+    run_.record(evidence::AnsweredLate{node, client, sent.reads, sent.queue_class});
   } else if (client == kProbeClient && requests.open_round) {
     run_.record(evidence::ServiceProbed{sent.reads, sent.at, true});
   }
+  if (sent.kind == node::OpKind::ack) return;  // a broker need not replicate one
   requests.last_success = run_.now();
   requests.asked.clear();
   requests.open_round.reset();

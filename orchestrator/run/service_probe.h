@@ -42,8 +42,8 @@ class ServiceProbe {
     bool reads = false;
     std::optional<node::OpKind> kind{};  // that the workload has used last
     raft::Time last_success{};
-    raft::Time next_late_line{};  // limits the lines about late answers to one a second
-    raft::Time fast_until{};      // after a failed round, the next outage may be near
+    std::map<std::string, raft::Time> next_late_line{};  // by `queue_class`: one line a second
+    raft::Time fast_until{};  // after a failed round, the next outage may be near
     std::map<raft::NodeId, raft::Time> asked{};  // by the workload, since the last success
     std::optional<raft::Time> open_round{};      // its beginning, while no node has served it
   };
@@ -51,6 +51,7 @@ class ServiceProbe {
     bool reads = false;
     raft::Time at{};
     node::OpKind kind{};
+    std::string queue_class{};  // empty for other requests
   };
 
   std::optional<raft::Time> due_at(const Requests& requests) const;

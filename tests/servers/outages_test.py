@@ -12,7 +12,8 @@ from server_kit import HERE, PYTHON, ToyCase
 
 GRACE = 8  # of the default election timeout, in seconds
 CLASS_OF = {"put": "writes", "get": "reads", "publish": "publishes", "fetch": "fetches"}
-REQUEST_OF = {"writes": "write", "reads": "read", "publishes": "publish", "fetches": "fetch"}
+REQUEST_OF = {"writes": "write", "reads": "read", "publishes": "publish", "fetches": "fetch",
+              "acks": "ack"}
 
 
 @dataclasses.dataclass
@@ -114,6 +115,18 @@ class Outages(ToyCase):
         for seed in range(*map(int, os.environ.get("SQUALL_DRAWS", "0:12").split(":"))):
             with self.subTest(seed=seed, schedule=drawn(seed)):
                 self.check_draw(seed)
+
+    def test_a_queue_that_hangs_is_no_pass_under_a_long_timeout(self):
+        workload = {"type": "queue", "rate": 10, "ttl": "200ms", "request_timeout": "30s",
+                    "give_up_after": "30s"}
+        for exit_code, length in [(UNKNOWN, 30), (PASS, 0)]:
+            self.play_schedule(Schedule(workload, ["publishes", "fetches"], how="hangs",
+                                        length=length), exit_code)
+
+    def test_refused_acks_are_an_outage(self):
+        workload = {"type": "queue", "keys": 1, "rate": 10, "ttl": "200ms"}
+        self.play_schedule(Schedule(workload, ["acks"], length=14), FAIL)
+        self.assertEqual(set(self.checks("fail")), {"liveness"})
 
     def test_a_threshold_names_a_class_or_a_queue(self):
         schedule = Schedule({"type": "queue", "keys": 2, "rate": 10, "ttl": "200ms"}, ["fetches"],

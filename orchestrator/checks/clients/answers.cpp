@@ -78,6 +78,7 @@ class AnswersCome final : public Check {
       judge_elections(owed);
       judge_service(owed);
     }
+    if (!doubt_.empty()) return cannot_tell(doubt_);
     const bool was_served = run().service().last_success(replay::kOperations) || has_served_unseen_;
     if (!was_served || until == run().incidents().start()) return {.applies = false};
     if (longest_ > run().incidents().service_grace() && longest_ <= patience())
@@ -125,6 +126,27 @@ class AnswersCome final : public Check {
       if (judge_lengths(owed, of, outages)) return;
     for (const auto& [of, outages] : all)
       if (judge_share(owed, of, outages)) return;
+    for (const replay::RequestClass& of : run().service().classes())
+      if (!of.queue.empty()) note_unproven_wait(owed, of);
+  }
+
+  // A broker may drop a request and serve the next one, and no probe can ask a queue. So a request
+  // that hangs for longer than the limit, while none succeeds, proves neither an outage nor
+  // service.
+  void note_unproven_wait(const Obligation& owed, const replay::RequestClass& of) {
+    for (const replay::Service::Sent& request : run().service().requests(of, owed)) {
+      const raft::Time from = std::max(request.from, owed.from);
+      const raft::Time due = from + patience();
+      const bool is_overdue = due < std::min(request.to, owed.to);
+      if (!is_overdue || !excuse_for_queue(owed, of.queue, request).empty()) continue;
+      const bool has_served_others = run().service().last_success(of, due) > from;
+      if (has_served_others) continue;
+      doubt_ = fmt::format(
+          "from {}, no {} succeeded within {:.1f} s, but too few were sent to prove an outage; "
+          "lower `request_timeout` and `give_up_after`",
+          run().incidents().clock(from), one_of(of), in_seconds(patience()));
+      return;
+    }
   }
 
   // Why the nodes that owe service may lack a quorum of the queue; empty if they have one.
@@ -305,6 +327,7 @@ class AnswersCome final : public Check {
   workloads::queue::Resizes resizes_;
   bool has_served_unseen_ = false;  // a probe, or a client that had given up
   raft::Duration longest_{};
+  std::string doubt_;
   raft::Time all_ready_{};
   std::optional<raft::Time> first_step_;
 };

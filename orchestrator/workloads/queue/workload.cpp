@@ -24,7 +24,7 @@ constexpr auto kQueueClasses = std::to_array<OperationClass>({
     {OpKind::publish, "publishes", "publish"},
     {OpKind::fetch, "fetches", "fetch", true},
     {OpKind::create_queue},
-    {OpKind::ack},
+    {OpKind::ack, "acks", "ack"},
     {OpKind::administer},
     {OpKind::inspect_queue},
 });

@@ -74,6 +74,13 @@ TEST(Outages, cover_each_wait_and_no_success) {
   }
 }
 
+TEST(Outages, of_one_queue_are_not_excused_by_late_answers_of_another) {
+  replay::Service service;
+  service.on_fault({{}, at(1), {}, evidence::AnsweredLate{{1}, "c1", false, "publishes of q2"}});
+  EXPECT_EQ(service.late_answers({"publishes", "publish", false, "q2"}, {at(0), at(2)}).size(), 1U);
+  EXPECT_EQ(service.late_answers({"publishes", "publish", false, "q1"}, {at(0), at(2)}).size(), 0U);
+}
+
 class ServiceIntervals : public testing::Test {
  protected:
   void probe(int second, bool served) {
@@ -193,6 +200,17 @@ TEST(Resizes, concern_a_queue_unless_it_has_its_first_size_for_certain) {
   // A request without an answer may still resize the next queue of that name.
   EXPECT_TRUE(is_resized_after(QueueChange::scale, Phase::info));
   EXPECT_TRUE(is_resized_after(QueueChange::remove, Phase::ok));
+}
+
+TEST(Voters, include_a_promoted_learner_that_names_no_members) {
+  checks::Voters voters({{1}, {2}, {3}}, true);
+  voters.on_named({3}, {});
+  for (const std::uint64_t node : {1U, 2U})
+    voters.on_named({node}, {{{1}, {2}}, {{3}}});
+  EXPECT_FALSE(voters.is_majority({{2}, {3}}, {}));
+  for (const std::uint64_t node : {1U, 2U})
+    voters.on_named({node}, {{{1}, {2}, {3}}, {}});
+  EXPECT_TRUE(voters.is_majority({{2}, {3}}, {}));
 }
 
 TEST(Voters, are_those_of_the_committed_configuration) {
