@@ -9,6 +9,12 @@ namespace {
 
 constexpr raft::Duration kShortestSamplePause{1'000'000};
 
+// A network with some latency is a healthy one.
+bool is_small_delay(const FaultStarted& fault, raft::Duration election_timeout) {
+  const auto* delay = fault.rule ? std::get_if<proxy::Delay>(&fault.rule->fault) : nullptr;
+  return delay != nullptr && delay->latency + delay->jitter <= election_timeout / 20;
+}
+
 }  // namespace
 
 raft::Duration pause_after_sample(raft::Duration since_start, raft::Duration took) {
@@ -24,7 +30,8 @@ void ResourceSampler::on_event(const RunEvent& event, raft::Duration since_start
   const auto* fault = get_event<FaultStarted>(event);
   const auto* ended = get_event<FaultEnded>(event);
   if (fault != nullptr) ++load_.faults;
-  if (fault != nullptr && fault->traits().lasts()) faults_.insert(fault->id);
+  if (fault != nullptr && fault->traits().lasts() && !is_small_delay(*fault, election_timeout_))
+    faults_.insert(fault->id);
   if (ended != nullptr) faults_.erase(ended->id);
   if (fault != nullptr || ended != nullptr || get_event<evidence::NodeReady>(event)) {
     disturbed_at_ = since_start;

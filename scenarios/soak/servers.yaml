@@ -448,10 +448,10 @@ motifs:
       - sleep: 1T..2T
       - set: {rate: $usual_rate}
 
-  # What leaks with each fault shows only after many. The pauses let the measurements tell these
-  # faults from the others.
+  # What leaks with each fault shows only after many. Only a settled cluster is compared with itself,
+  # so each burst is followed by the time to settle and to be sampled.
   one_fault_many_times:
-    weight: 4
+    weight: 3
     let:
       who: $node
       again:
@@ -462,9 +462,11 @@ motifs:
           - {with: $_kill, target: {of: one, except: $who}, restart_after: 0ms}
     steps:
       - set: {rate: 5}
-      - sleep: 3s
-      - repeat: {times: 20..24, steps: [$again, {sleep: 600ms}]}
-      - sleep: 3s
+      - repeat:
+          times: 5
+          steps:
+            - repeat: {times: 4..5, steps: [$again, {sleep: 400ms}]}
+            - sleep: 4s
       - set: {rate: $usual_rate}
 
   crash:
