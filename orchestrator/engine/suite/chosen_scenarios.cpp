@@ -74,6 +74,12 @@ std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path
   return why_no_disk_faults(scenario::kind_of(scenario.cluster.settings), options.simulate);
 }
 
+// A remedy for one error would mislead if another has none.
+std::string main_reason(const scenario::Errors& errors) {
+  const auto final = std::ranges::find_if(errors, [](const auto& one) { return one.key.empty(); });
+  return (final != errors.end() ? *final : errors.front()).message;
+}
+
 // Empty if one of the errors has no remedy.
 std::string keys_against(const scenario::Errors& errors) {
   std::set<std::string_view> keys;
@@ -102,7 +108,7 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
         const scenario::ReadResult plain = scenario::read_scenario(path);
         if (const auto* valid = std::get_if<scenario::Scenario>(&plain)) {
           if (is_wanted(*valid, path.string(), options))
-            skipped.push_back({path.string(), valid->name, found->front().message,
+            skipped.push_back({path.string(), valid->name, main_reason(*found),
                                topic_of(valid->tags), keys_against(*found)});
           continue;
         }

@@ -12,6 +12,7 @@
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
+#include "orchestrator/policy/ledger.h"
 #include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
@@ -129,6 +130,32 @@ std::vector<RunRecord::Proof> proofs_of(const BrokenRules& broken, const checks:
   return proofs;
 }
 
+bool is_promised(checks::Point point, const node::Promises& promises) {
+  using enum checks::Point;
+  if (point == read_deposed_leader || point == read_new_leader) return promises.fresh_reads;
+  const bool needs_disk =
+      point == sync_before_ack || point == restart_log || point == snapshot_restart;
+  return !needs_disk || promises.survives_power_loss;
+}
+
+// To reach a point shows that its rule held only if a violation would have failed the run.
+void sort_points(const checks::Result& result, const node::Promises& promises,
+                 RunRecord::Figures& figures) {
+  const std::vector<checks::LedgerEntry> ledger = checks::ledger_of(result.checks);
+  const auto is_waived = [&ledger](const checks::Rule* rule) {
+    const auto entry = std::ranges::find(ledger, rule->id, &checks::LedgerEntry::rule);
+    if (entry == ledger.end()) return false;
+    return !entry->allowed.empty() || (entry->is_suspended() && entry->judged == 0);
+  };
+  for (const checks::RaftRule& rule : checks::raft_rules()) {
+    for (const checks::Situation& one : rule.situations) {
+      const bool is_judged =
+          is_promised(one.point, promises) && std::ranges::none_of(rule.violated_by, is_waived);
+      (is_judged ? figures.reached : figures.unjudged)[one.point] = result.points[one.point];
+    }
+  }
+}
+
 // A violation that something may excuse is unknown too, but no later pass may replace it.
 bool has_missed_its_aim(const FinishedRun& run, const scenario::Scenario& scenario) {
   // Such a premise may have been missed by chance, unlike one that the nodes have refused.
@@ -214,7 +241,7 @@ class Rounds {
     record.system = run.result.system;
     record.figures.shows_commits =
         run.result.numbers.committed > 0 || scenario::offers(scenario, scenario::can::kCommits);
-    record.figures.reached = run.result.points;
+    sort_points(run.result, scenario::promises_of(scenario), record.figures);
     for (const std::string& id : scenario.points)
       record.figures.named[checks::find_point(id).value()] = 1;
     record.figures.is_known =

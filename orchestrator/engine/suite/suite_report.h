@@ -29,7 +29,8 @@ struct RunRecord {
     bool is_skipped = false;  // the nodes have refused a premise as something that they cannot do
     bool shows_commits = true;
     checks::PointCounts reached{};
-    checks::PointCounts named{};  // 1 for each point of its scenario
+    checks::PointCounts named{};     // 1 for each point of its scenario
+    checks::PointCounts unjudged{};  // reached too, but a violation would not have failed the run
   } figures{};
   std::string check{};       // that decided the verdict; empty after a pass or a harness error
   std::string message{};     // of that check, or the harness error

@@ -92,6 +92,8 @@ SuiteSummary::RuleRow row_of(const checks::RaftRule& rule, const RunRecords& run
     const bool aims_at_it = std::ranges::any_of(
         rule.situations,
         [&run](const checks::Situation& one) { return run.figures.named[one.point] > 0; });
+    for (const checks::Situation& situation : rule.situations)
+      row.unjudged += run.figures.unjudged[situation.point];
     row.violations += violates(run, rule) ? 1U : 0U;
     row.failed_attempts += aims_at_it && has_unexplained_failure(run) ? 1U : 0U;
   }
@@ -161,6 +163,7 @@ std::vector<Group> causes_of(const RunRecord& run) {
 
 std::string SuiteSummary::RuleRow::status() const {
   if (violations > 0) return fmt::format("VIOLATED in {}", evidence::grouped(violations));
+  if (held == 0 && unjudged > 0) return "not judged";
   if (held == 0) return is_in_doubt() ? "not shown*" : "never exercised";
   return "held " + evidence::count(held, "time") + (is_in_doubt() ? "*" : "");
 }

@@ -43,6 +43,7 @@ struct SuiteSummary {
     std::uint64_t violations = 0;  // runs
     // Runs that aimed at the rule, and broke one that is not in the table.
     std::uint64_t failed_attempts = 0;
+    std::uint64_t unjudged = 0;  // times that it was exercised, but waived or suspended
 
     bool is_in_doubt() const { return violations == 0 && failed_attempts > 0; }
     std::string status() const;
