@@ -198,6 +198,8 @@ std::string why_no_scale(const Measurement& run, const Timing& timing, unsigned 
     return run.trial.reason;
   if (run.successes.empty())
     return run.trial.check == "expectations" ? run.trial.reason : "no request succeeded";
+  // The timers give the scale, and the scenarios then fail a server that does not fail over.
+  if (timing.needed && election_timeout_of(run.timers)) return "";
   if (timing.needed) {
     return fmt::format("the cluster did not serve clients again after {} was cut off",
                        node::node_name(*timing.needed));
@@ -233,7 +235,7 @@ Calibration announce_scale(const Measurement& run, const Timing& timing,
   // A few samples show the short end of its range, so it is rounded up.
   const Seconds election = timeout ? *timeout + Seconds(0.099) : failover;
   Calibration measured{time_scale_for(election, timing.answer.value_or(Seconds{})), 0,
-                       timing.failover.has_value()};
+                       timing.failover || timing.needed};
   const std::string answer =
       timing.answer ? fmt::format("An answer took {:.0f} ms", 1000 * timing.answer->count())
                     : "No request was served at once";
