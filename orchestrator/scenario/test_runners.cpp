@@ -22,7 +22,18 @@ bool needs_project(const std::vector<std::string>& command, const std::filesyste
   if (runner == "go")
     return !has(
         [](const std::string& word) { return word.ends_with(".go") || word.starts_with("-C"); });
-  if (runner == "npm" || runner == "cargo" || runner == "make" || runner == "mvn") {
+  if (runner == "mvn")  // its -fae, -ff and -C name no file
+    return !has([](const std::string& word) {
+      return word == "-f" || word.starts_with("--file") || word.ends_with("pom.xml");
+    });
+  // Jest takes a path as a pattern, and looks for its tests below its configuration.
+  if (runner == "jest") {
+    return !has([](const std::string& word) {
+      return word == "-c" || word.starts_with("--config") || word.starts_with("--root") ||
+             word.starts_with("--projects");
+    });
+  }
+  if (runner == "npm" || runner == "cargo" || runner == "make") {
     return !has([](const std::string& word) {
       return std::ranges::any_of(
           std::array{"-C", "-f", "--file", "--directory", "--prefix", "--manifest-path"},
@@ -38,7 +49,6 @@ bool needs_project(const std::vector<std::string>& command, const std::filesyste
     constexpr std::array kFlagsWithPaths{"-c",          "--ignore",  "--deselect", "--junitxml",
                                          "--junit-xml", "--rootdir", "--cov"};
     if (std::ranges::count(kFlagsWithPaths, *std::prev(&word)) > 0) return false;
-    if (runner == "jest" && word.find("=/") != word.npos) return true;
     return word.starts_with('/') || word.starts_with('~') || word.find("{here}") != word.npos ||
            word == "--pyargs" || exists(word);
   };

@@ -76,7 +76,8 @@ class Suites(CounterCase):
                                    "def test_b(): time.sleep(99)\n")
         self.assertEqual(self.outcomes_of(FAIL, PYTEST + " test_hang.py"),
                          {"test_hang.test_a": "failed"})
-        self.assertEqual(self.outcomes_of(FAIL, "SQUALL_PROJECT=. sh -c 'cp old.xml r.xml; sleep 9'"),
+        command = "SQUALL_PROJECT=. sh -c 'cp old.xml r.xml; sleep 9'"
+        self.assertEqual(self.outcomes_of(FAIL, command),
                          {"old": "failed"})
         self.outcomes_of(UNKNOWN, "sleep 9")
 

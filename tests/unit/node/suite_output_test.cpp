@@ -140,6 +140,25 @@ TEST(SuiteOutput, JunitMayBeLargeAndColoured) {
   EXPECT_EQ(report.cases.back().output, "lost");
 }
 
+TEST(SuiteOutput, TwoTestsOfJestMayShareATitle) {
+  EXPECT_EQ(
+      outcomes_of(
+          junit_report_of(
+              "<testsuites name='jest tests'><testsuite><testcase name='a'><failure/></testcase>"
+              "<testcase name='a'/></testsuite></testsuites>")
+              .cases),
+      "a failed;a passed;");
+}
+
+TEST(SuiteOutput, AQuietCargoNamesItsFailureWithItsOutput) {
+  const TestCases cases = after_printing(
+                              "a --- FAILED\n---- a stdout ----\nlost\n\nfailures:\n    a\n"
+                              "test result: FAILED. 0 passed\n")
+                              .take_results();
+  ASSERT_EQ(outcomes_of(cases), "a failed;");
+  EXPECT_EQ(cases[0].output, "lost\n");
+}
+
 TEST(SuiteOutput, ANamesakeInAnotherSuiteIsNoRetry) {
   const auto outcomes_with = [](const std::string& between) {
     return outcomes_of(

@@ -71,6 +71,10 @@ class JunitReading {
  public:
   void on_start(std::string_view element, const char** attributes) {
     if (root.empty()) root = element;
+    // In JavaScript two tests may have one title, and a retry is listed only once.
+    for (const char* runner : {"jest tests", "vitest tests", "Mocha Tests"})
+      if (element == "testsuites" && xml_attribute(attributes, "name") == runner)
+        has_namesakes_ = true;
     const bool fails = element == "failure" || element == "error";
     if (element == "testsuite") suites_.push_back({xml_attribute(attributes, "name"), {}});
     if (element == "testcase") return begin_case(attributes);
@@ -81,6 +85,9 @@ class JunitReading {
     if (!open_) return;
     if (fails) open_->outcome = TestCase::Outcome::failed;
     if (element == "skipped" && !is_failure(*open_)) open_->outcome = TestCase::Outcome::skipped;
+    // CTest counts this as a failure too.
+    if (element == "skipped" && xml_attribute(attributes, "message") == "Unable to find executable")
+      open_->outcome = TestCase::Outcome::failed;
     if (element == "skipped" && xml_attribute(attributes, "type") == "todo") may_fail_ = true;
     if (element == "flakyFailure" || element == "flakyError") open_->is_retry = true;
     on_text(xml_attribute(attributes, "message") + '\n');
@@ -129,7 +136,8 @@ class JunitReading {
     test.output = without_colours(test.output);
     if (may_fail_) test.outcome = TestCase::Outcome::skipped;
     auto& failures = suites_.back().failures;
-    if (test.outcome == TestCase::Outcome::passed && failures.contains(test.name)) {
+    if (test.outcome == TestCase::Outcome::passed && failures.contains(test.name) &&
+        !has_namesakes_) {
       test.is_retry = true;
       while (const auto attempt = failures.extract(test.name))
         cases_.at(attempt.mapped()) = test;
@@ -144,6 +152,7 @@ class JunitReading {
   TestCases cases_;
   std::optional<TestCase> open_;
   bool may_fail_ = false;
+  bool has_namesakes_ = false;
 };
 
 }  // namespace

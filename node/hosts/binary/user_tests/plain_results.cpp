@@ -15,6 +15,8 @@ std::string text_between(std::string_view line, std::string_view start, std::str
 
 // "test store::keeps ... FAILED"
 std::optional<TestCase> cargo_test_in(std::string_view line) {
+  if (line.ends_with(" --- FAILED"))  // with --quiet
+    return TestCase{text_between(line, "", " --- "), TestCase::Outcome::failed};
   const std::string name = text_between(line, "test ", " ... ");
   if (name.empty()) return std::nullopt;
   if (line.ends_with(" ... FAILED")) return TestCase{name, TestCase::Outcome::failed};
@@ -52,7 +54,18 @@ std::string failure_named_in(std::string_view line) {
 
 }  // namespace
 
+// Cargo prints the output of each failed test at the end, below "---- NAME stdout ----".
+void PlainResults::follow_cargo_output(std::string_view line) {
+  const bool is_heading = line.starts_with("---- ") && line.ends_with(" stdout ----");
+  if (is_heading) cargo_test_ = text_between(line, "---- ", " stdout ----");
+  if (line == "failures:" || line == "successes:") cargo_test_.clear();
+  if (is_heading || line.empty() || cargo_test_.empty()) return;
+  const auto test = std::ranges::find(results_, cargo_test_, &TestCase::name);
+  if (test != results_.end()) add_test_output(test->output, std::string(line) + '\n');
+}
+
 void PlainResults::on_line(std::string_view line, std::uint64_t now_us) {
+  follow_cargo_output(line);
   if (line.starts_with("FAIL ") || line.starts_with("PASS "))
     is_in_failed_jest_file_ = line.starts_with("FAIL ");
   const bool is_of_jest =
@@ -66,6 +79,10 @@ void PlainResults::on_line(std::string_view line, std::uint64_t now_us) {
   if (test)
     std::erase_if(results_, [&test](const TestCase& one) { return one.name == test->name; });
   if (!test) test = cargo_test_in(line);
+  // An older Cargo with --quiet, or any with --nocapture, has no line with both name and result.
+  if (line.starts_with("test result: FAILED.") &&
+      std::ranges::none_of(results_, [](const TestCase& one) { return is_failure(one); }))
+    test = TestCase{"cargo test", TestCase::Outcome::failed};
   if (!test) return;
   test->ended_us = now_us;
   hold_test(results_, *std::move(test));

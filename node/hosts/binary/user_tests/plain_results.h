@@ -14,7 +14,10 @@ class PlainResults {
   const TestCases& results() const { return results_; }
 
  private:
+  void follow_cargo_output(std::string_view line);
+
   TestCases results_;
+  std::string cargo_test_;  // whose output is being printed
   bool is_in_failed_jest_file_ = false;
 };
 
