@@ -261,6 +261,7 @@ std::string java_or_node_place(const Lines& lines) {
     if (!place.empty() || !line.starts_with("at ") || has_part(line, "node:") ||
         begins_with_any(line, {"at java.", "at jdk.", "at sun."}))
       continue;
+    if (line.ends_with(" {")) line.remove_suffix(2);  // Node.js goes on with the error's fields
     line.remove_prefix(line.find_last_of("( ") + 1);
     if (has_part(line, ":") && !has_part(line, ".rs:")) place = line.substr(0, line.find(')'));
   }
