@@ -26,8 +26,8 @@ int socket_with(int (*attach)(int, const sockaddr*, socklen_t), std::uint32_t ip
 
 }  // namespace
 
-LoopbackRelay::LoopbackRelay(raft::NodeId node, std::vector<std::uint16_t> ports)
-    : address_(node::ip_of(node)),
+LoopbackRelay::LoopbackRelay(std::uint32_t address, std::vector<std::uint16_t> ports)
+    : address_(address),
       ports_(std::move(ports)),
       watched_(2 * kMaxConnections + ports_.size() + 1, {-1, POLLIN, 0}) {}
 

@@ -16,7 +16,7 @@ namespace debugging {
 
 class LoopbackRelay {
  public:
-  LoopbackRelay(raft::NodeId node, std::vector<std::uint16_t> ports);
+  LoopbackRelay(std::uint32_t address, std::vector<std::uint16_t> ports);
 
   // In the node's network namespace. It leaves out the ports that are taken.
   void listen() noexcept;

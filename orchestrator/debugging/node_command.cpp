@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #include "node/hosts/binary/lifecycle/server_machine.h"
-#include "node/hosts/binary/packets/packet.h"
+#include "node/hosts/binary/packets/address_file.h"
 #include "node/process/cpu_use.h"
 #include "node/process/descendants.h"
 #include "node/process/spawn.h"
@@ -36,7 +36,8 @@ std::string search_path() {
   return node::search_path_with(folders);
 }
 
-std::vector<std::string> environment_on(raft::NodeId node, const fs::path& folder) {
+std::vector<std::string> environment_on(raft::NodeId node, const std::string& address,
+                                        const fs::path& folder) {
   node::Variables variables = node::exported_variables();
   std::erase_if(variables, [](const auto& one) { return node::is_proxy_variable(one.first); });
   variables["PATH"] = search_path();
@@ -44,7 +45,7 @@ std::vector<std::string> environment_on(raft::NodeId node, const fs::path& folde
   variables["OLDPWD"] = fs::current_path(gone);
   variables["PWD"] = folder;
   variables["SQUALL_NODE"] = node::node_name(node);
-  variables["SQUALL_ADDRESS"] = node::address_of(node);
+  variables["SQUALL_ADDRESS"] = address;
   return node::environment_of(std::move(variables), {}, std::nullopt, {});
 }
 
@@ -58,10 +59,9 @@ std::vector<std::string> command_of(std::vector<std::string> words) {
 }
 
 std::vector<std::uint16_t> ports_on_own_address(const cluster::Sandbox* sandbox,
-                                                raft::NodeId node) {
+                                                const std::string& address) {
   std::vector<std::uint16_t> ports;
   if (sandbox == nullptr) return ports;
-  const std::string address = node::address_of(node);
   for (const node::Listener& one :
        node::read_listeners(fmt::format("/proc/{}", sandbox->first_process()))) {
     // A JVM listens on the IPv6 form of the address.
@@ -157,6 +157,8 @@ int run_on_node(cluster::SimulatedCluster& cluster, inspect::Inspector& inspecto
   const auto* scheduled = dynamic_cast<const cluster::ScheduledNode*>(state.server.get());
   const cluster::Sandbox* sandbox = scheduled != nullptr ? &scheduled->sandbox() : nullptr;
   fs::path folder = inspector.folder().node_state(node);
+  const node::AddressBook book = node::AddressFile(folder.parent_path()).read();
+  const std::string address = book.address_of(node);
   if (inspector.is_in_process(node)) {
     state.disk.copy_to(folder);
   } else {
@@ -168,8 +170,9 @@ int run_on_node(cluster::SimulatedCluster& cluster, inspect::Inspector& inspecto
     sandbox = &of_stopped_node.emplace(cluster::Sandbox::Plan{.node = node, .state = folder});
   if (sandbox != nullptr) folder = fs::path(cluster::kNodesInSandbox) / node::node_name(node);
   if (!inspector.is_in_process(node)) folder /= node::kWorkFolder;
-  Launch launch{sandbox, node::Executable(command_of(words), environment_on(node, folder)), folder,
-                words.empty(), LoopbackRelay(node, ports_on_own_address(sandbox, node))};
+  Launch launch{sandbox, node::Executable(command_of(words), environment_on(node, address, folder)),
+                folder, words.empty(),
+                LoopbackRelay(book.of(node).ip, ports_on_own_address(sandbox, address))};
   const auto parent = static_cast<pid_t>(::syscall(SYS_clone, SIGCHLD, 0, 0, 0, 0));
   if (parent < 0) throw std::system_error(errno, std::generic_category(), "fork");
   if (parent == 0) become_parent_of_command(launch);

@@ -66,6 +66,7 @@ class ClientHost final : public Host {
   void on_requests(std::vector<ClientRequest>& /*requests*/) override {}
   void on_maintain(const Maintain& order) override {
     if (order.command.empty()) return tests_.give_up(order.id, now_.mono);
+    pump_.follow_moves(now_);
     tests_.start(order);
   }
 

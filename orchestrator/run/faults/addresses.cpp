@@ -31,19 +31,27 @@ void Addresses::plan_swap(const std::vector<raft::NodeId>& nodes) {
     std::swap(nodes_[nodes[i - 1]].next_ip, nodes_[nodes[i]].next_ip);
 }
 
-bool Addresses::on_started(raft::NodeId node) {
-  const std::uint32_t next = std::exchange(nodes_[node].next_ip, 0);
-  nodes_[node].is_up = true;
-  if (next != 0) {
-    for (const raft::NodeId leaving : {book_.owner_of(next), node}) {
+// All nodes of a swap move with the first one, which needs their addresses for its command.
+void Addresses::move(raft::NodeId node) {
+  while (nodes_[node].next_ip != 0) {
+    const std::uint32_t next = std::exchange(nodes_[node].next_ip, 0);
+    const raft::NodeId displaced = book_.owner_of(next);
+    for (const raft::NodeId leaving : {displaced, node}) {
       node::AddressBook::Entry& entry = book_.of(leaving);
       if (entry.ip != 0) entry.previous_ip = std::exchange(entry.ip, 0);
     }
     book_.of(node).ip = next;
+    nodes_[node].has_moved = true;
+    node = displaced;
   }
+}
+
+bool Addresses::on_started(raft::NodeId node) {
+  nodes_[node].is_up = true;
+  move(node);
   RAFT_ASSERT(book_.owner_of(book_.of(node).ip) == node);
   update_record(node);
-  return next != 0;
+  return std::exchange(nodes_[node].has_moved, false);
 }
 
 void Addresses::on_exited(raft::NodeId node) {

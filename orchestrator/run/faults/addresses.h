@@ -31,7 +31,9 @@ class Addresses {
     std::uint32_t moves = 0;
     node::RecordState record = node::RecordState::current;
     bool is_up = false;
+    bool has_moved = false;  // since it last ran
   };
+  void move(raft::NodeId node);
   void update_record(raft::NodeId node);
 
   node::AddressBook book_;

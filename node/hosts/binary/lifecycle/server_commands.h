@@ -26,6 +26,7 @@ class ServerCommands {
   // Sets the members with which the server starts, and writes the kind's files.
   void configure(std::vector<raft::NodeId> members);
   const std::vector<raft::NodeId>& members() const { return placeholders_.members; }
+  const AddressBook& addresses() const { return addresses_; }
 
   // These throw if the program is not there. `what` names the command in that error.
   WatchedProcess::Plan in_work_folder(std::string_view what,

@@ -29,6 +29,8 @@ class Pump {
   Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const ServerSpec& spec, ToPeer to_peer);
 
   const AddressBook& addresses() const { return book_; }
+  // Brings them up to date, as each packet does.
+  void follow_moves(Instant now);
   // The faults that lookups have met since the last call.
   std::set<Notice> take_notices() { return std::exchange(notices_, {}); }
   // Of a packet to kMirror: whether it goes from the server to its driver.
@@ -60,7 +62,6 @@ class Pump {
 
  private:
   bool read_socket(Instant now);
-  void follow_moves(Instant now);
   // Empty if no node gets the packet.
   std::string with_first_addresses(std::string_view bytes);
   void answer_lookup(std::string_view bytes);

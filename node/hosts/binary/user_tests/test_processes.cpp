@@ -31,18 +31,19 @@ TestNews news_of(SdkAssertion::State state) {
   return state == SdkAssertion::State::held ? TestNews::sometimes_held : TestNews::sometimes_missed;
 }
 
-}  // namespace
-
-void TestProcesses::tell_of_nodes(bool has_host_names) {
+// A node may have moved since the last command.
+Variables variables_of_nodes(const ServerCommands& commands, bool has_host_names) {
   std::vector<std::string> names;
   std::vector<std::string> addresses;
-  for (const raft::NodeId member : commands_.members()) {
-    names.push_back(has_host_names ? node_name(member) : address_of(member));
-    addresses.push_back(address_of(member));
+  for (const raft::NodeId member : commands.members()) {
+    addresses.push_back(commands.addresses().address_of(member));
+    names.push_back(has_host_names ? node_name(member) : addresses.back());
   }
-  of_nodes_ = {{"SQUALL_NODES", fmt::format("{}", fmt::join(names, " "))},
-               {"SQUALL_ADDRESSES", fmt::format("{}", fmt::join(addresses, " "))}};
+  return {{"SQUALL_NODES", fmt::format("{}", fmt::join(names, " "))},
+          {"SQUALL_ADDRESSES", fmt::format("{}", fmt::join(addresses, " "))}};
 }
+
+}  // namespace
 
 void TestProcesses::start(const Maintain& order) {
   WatchedProcess::Plan plan;
@@ -59,7 +60,7 @@ void TestProcesses::start(const Maintain& order) {
   files_.open(file);
   set_up_runner(plan, file.parent_path(), exported_variables());
   Variables& environment = plan.options.environment;
-  environment.insert(of_nodes_.begin(), of_nodes_.end());
+  environment.merge(variables_of_nodes(commands_, has_host_names_));
   environment["ANTITHESIS_SDK_LOCAL_OUTPUT"] = file;
   environment["ANTITHESIS_OUTPUT_DIR"] = file.parent_path();
   plan.options.grace_seconds = 0;  // the host forwards no packets while it waits for the end

@@ -40,7 +40,7 @@ class TestProcesses {
         report_(std::move(report)) {}
 
   // Sets the variables that list the members. Without host names, both have their addresses.
-  void tell_of_nodes(bool has_host_names);
+  void tell_of_nodes(bool has_host_names) { has_host_names_ = has_host_names; }
   // `order.action` is the name of the command.
   void start(const Maintain& order);
   void read(raft::Time now);
@@ -94,7 +94,7 @@ class TestProcesses {
   const unsigned bit_;
   const Log log_;
   const Report report_;
-  Variables of_nodes_;
+  bool has_host_names_ = false;
   AssertionFiles files_;
   std::map<std::string, ProjectCopy> projects_;
   std::list<Running> running_;
