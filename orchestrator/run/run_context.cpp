@@ -143,19 +143,26 @@ void RunContext::change_addresses(const std::function<void(Addresses&)>& change)
   out_.actions.push_back(PublishAddresses{std::make_shared<node::AddressBook>(addresses_->book())});
 }
 
-// A real client would find the port of an absent node closed, and go to the next one.
+// A real client tries each of its nodes once, and passes over one whose port is closed. squall's
+// clients go on, so a success after more attempts is an error too.
 void RunContext::count_errors(const ClientOutput& out) {
   using Phase = evidence::Operation::Phase;
+  if (!workload_) return;
+  const auto& spec = scenario_.workload.value();
   for (const evidence::Operation& one : out.history) {
-    const bool has_failed = (one.phase == Phase::fail || one.phase == Phase::info) &&
-                            one.error != node::ClientError::mismatch;
-    if (!has_failed || !workload_ || !workload_->has_client(one.client)) continue;
-    const bool had_choice =
-        one.attempts <= scenario_.cluster.nodes && scenario_.workload.value().at.empty();
-    if (!had_choice || !asked_absent_node_.contains(one.client) || view_.connected().empty())
+    if (one.phase == Phase::invoke || !workload_->has_client(one.client)) continue;
+    const bool was_abandoned = abandoning_.erase(one.client) > 0;
+    const bool has_failed = one.phase != Phase::ok && one.error != node::ClientError::mismatch;
+    const bool ran_out_of_nodes = one.attempts > (spec.at.empty() ? scenario_.cluster.nodes : 1);
+    const bool would_pass_over =
+        spec.at.empty() && asked_absent_node_.contains(one.client) && !view_.connected().empty();
+    if (!was_abandoned && (ran_out_of_nodes || (has_failed && !would_pass_over)))
       view_.on_failed_operation();
   }
   for (const Request& request : out.requests) {
+    const raft::Duration cancel_after = request.request.cancel_after;
+    if (cancel_after.count() > 0 && cancel_after < spec.request_timeout)
+      abandoning_.insert(request.request.client);
     asked_absent_node_.erase(request.request.client);
     if (!has_clerks_ && (!view_.is_running(request.to) || !view_.at(request.to).ready))
       asked_absent_node_.insert(request.request.client);

@@ -234,6 +234,7 @@ class RunContext {
   std::set<raft::NodeId> disk_may_not_match_;
   std::unique_ptr<Addresses> addresses_ = addresses_for(scenario_);
   std::set<std::string> asked_absent_node_;  // the clients whose last attempt did
+  std::set<std::string> abandoning_;  // the clients that hang up early on their open operation
   Faults faults_{*this};
   Maintenance maintenance_{*this};
   std::optional<TestRunner> tests_;

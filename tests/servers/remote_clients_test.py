@@ -45,7 +45,8 @@ class RemoteClients(ToyCase):
         resets = "repeat: {times: 9, steps: [sleep: 50ms, {fault: reset, target: all, " \
                  "may_not_match: true}]}"
         self.play_on_store(PASS, "keys: 2", resets, "dies_of_hangup")
-        for workload in ("abandon: 30", "abandon: 0, request_timeout: 10ms", "remote_drivers: true"):
+        for workload in ("abandon: 30", "abandon: 0, request_timeout: 10ms",
+                         "remote_drivers: true"):
             with self.subTest(workload):
                 self.play_on_store(PASS, workload, resets)
                 self.play_on_store(FAIL, workload, resets, "dies_of_hangup")
@@ -59,6 +60,12 @@ class RemoteClients(ToyCase):
                                    "expect: {errors: {at_most: 0}}")
         history = map(json.loads, self.text_of("history.jsonl").splitlines())
         self.assertEqual({line["node"] for line in history if line.get("client") == "c2"}, {"n2"})
+
+    def test_errors_are_those_that_a_real_client_would_see(self):
+        no_errors = "sleep: 3s, expect: {errors: {at_most: 0}}"
+        self.play_on_store(PASS, "abandon: 30", no_errors)
+        self.play_on_store(FAIL, "at: [n1], mix: {read: 100}",
+                           "{fault: kill, target: n1, restart_after: 1s}, " + no_errors)
 
     def test_remote_drivers_on_processes(self):
         self.play_on_store(PASS, "remote_drivers: true",

@@ -176,6 +176,8 @@ void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
   }
   workloads::OperationGenerator::Call call = usage_->next(position_of(state), id, random_);
   Conduct conduct = draw_conduct(state, call.operation.kind);
+  if (call.pinned_to != raft::NodeId{} && !conduct.only.empty())
+    call.pinned_to = conduct.only.front();
   if (call.pinned_to != raft::NodeId{})
     conduct = {
         .only = {call.pinned_to}, .retry = false, .give_up_after = 2 * spec_.request_timeout};
