@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "raft/random.h"
 
@@ -61,10 +62,18 @@ class RandomSampler : public Sampler {
 
   // Nothing if the steps together break a rule that each one obeys.
   std::optional<Scenario> run() {
-    const YamlNode root = scenario_value(drawn_).sample(*this);
+    YamlNode root = scenario_value(drawn_).sample(*this);
+    for (YamlNode& part : root.children) {
+      std::erase_if(part.children, [&part](const YamlNode& one) {
+        const bool is_for_servers =
+            one.key == "at" || one.key == "abandon" || one.key == "remote_drivers";
+        return part.key == "workload" && is_for_servers;
+      });
+    }
     Reading reading{.file = "drawn.yaml"};
     Scenario scenario;
     scenario_value(scenario).read(root, reading);
+    if (reading.errors.empty()) fit_to_kinds(root, scenario, reading);
     if (!reading.errors.empty()) return std::nullopt;
     // The default kind has only registers.
     if (scenario.workload && !scenario.workload->is_of_registers()) return std::nullopt;

@@ -18,6 +18,8 @@ PLAIN_RENEWALS = choice("RENEWALS", "confirmed", "plain") == "plain"
 PAST_RANGES = choice("RANGES", "present", "past") == "past"
 PEER_SCHEME = "https" if choice("TLS", "none", "peers") == "peers" else "http"
 PEERS_BY_NAME = choice("PEERS", "addresses", "names") == "names"
+if PEERS_BY_NAME and PEER_SCHEME == "https":
+    raise SystemExit("PEERS=names and TLS=peers do not combine: each has its own command")
 PREVIOUS_VALUES = choice("EVENTS", "plain", "prev_kv") == "prev_kv"
 
 # With this header a member that knows no leader refuses at once, instead of waiting for one.

@@ -149,8 +149,6 @@ const std::vector<KindNeed>& kind_needs() {
         "reads through the log"},
        {"reads_from=any", "=read_index", "=unconfirmed", "=read_served"}},
       {kSessions, {"resend", "append"}},
-      {{[](Kind k) { return k.speaks.has_driver; }, "is no server with a driver"},
-       {"remote_drivers=true", "abandon"}},
       {{[](Kind k) { return k.sessions || k.speaks.gets_requests_once; }, kNoSessions},
        {"through_proxy=true"}},
       {{[](Kind k) { return has(k, kRead) || !k.takes_requests(); }, "has no read"}, {"get"}},
@@ -389,6 +387,12 @@ void refuse_workload(const YamlNode& file, const Scenario& scenario, const NodeK
   if (!kind.takes_requests())
     return reading.fail_for_kind(workload->key_at, "'workload'", kind, can::kRequests.lack,
                                  can::kRequests.key);
+  for (const char* key : {"at", "abandon", "remote_drivers"}) {
+    const YamlNode* given = workload->find(key);
+    if (given != nullptr && given->text != "false" && !kind.speaks.has_driver)
+      reading.fail_for_kind(given->key_at, fmt::format("'{}'", key), kind,
+                            "is no server with a driver", "");
+  }
   if (scenario.workload->is_of_registers() && has(kind, can::kRead)) return;
   const std::string_view type = name_of(scenario.workload->type);
   if (lists(kind.server().workloads, type)) return;

@@ -142,7 +142,7 @@ TEST(ReaderFaults, rejects_invalid_faults) {
           "5:13: expected one of partition, swizzle, delay, loss, duplicate, reorder, corrupt, "
           "bandwidth, limit_data, clog, hold, unreliable, long_reordering, reset, kill, terminate, "
           "wipe, power_loss, corrupt_file, blackout, restart_all, rolling_restart, pause, slow, "
-          "clock, freeze_timers, slow_disk, disk_error, disk_full, "
+          "clock, freeze_timers, resolver, dns, slow_disk, disk_error, disk_full, "
           "found 'kil'; did you mean 'kill'?"));
   EXPECT_THAT(
       step_errors({"{fault: [kill]}"}),
@@ -150,7 +150,7 @@ TEST(ReaderFaults, rejects_invalid_faults) {
           "5:13: expected one of partition, swizzle, delay, loss, duplicate, reorder, corrupt, "
           "bandwidth, limit_data, clog, hold, unreliable, long_reordering, reset, kill, terminate, "
           "wipe, power_loss, corrupt_file, blackout, restart_all, rolling_restart, pause, slow, "
-          "clock, freeze_timers, slow_disk, disk_error, disk_full, "
+          "clock, freeze_timers, resolver, dns, slow_disk, disk_error, disk_full, "
           "found a list; a fault is written like {fault: kill, target: leader}"));
   EXPECT_THAT(step_errors({"{fault: drop, percent: 5}"}),
               ElementsAre(HasSubstr("did you mean 'loss'?")));

@@ -119,10 +119,26 @@ TEST(Writer, random_scenarios_use_every_key) {
     const std::set<std::string> replaced = {"include", "with", "variables", "submit"};
     // Only a server has ports, locks, watches, processes, output and operators; shipped files have
     // them.
-    const std::set<std::string> of_servers = {
-        "port",    "ttl",      "process",           "text",       "new",
-        "deletes", "jumps",    "progress_requests", "slow_reads", "run",
-        "recover", "may_lose", "machine",           "tests",      "administration"};
+    const std::set<std::string> of_servers = {"port",
+                                              "ttl",
+                                              "process",
+                                              "text",
+                                              "new",
+                                              "deletes",
+                                              "jumps",
+                                              "progress_requests",
+                                              "slow_reads",
+                                              "run",
+                                              "recover",
+                                              "may_lose",
+                                              "machine",
+                                              "tests",
+                                              "administration",
+                                              "abandon",
+                                              "remote_drivers",
+                                              "address",
+                                              "lookups",
+                                              "record"};
     if (replaced.contains(word.key) || of_servers.contains(word.key) ||
         of_servers.contains(word.map))
       continue;
