@@ -68,6 +68,12 @@ class FaultsTookEffect final : public Check {
       resets_.on_started(*started, event.at);
     if (started && started->traits().acts_on == squall::ActsOn::names)
       of_names_.push_back({*started, event.at});
+    if (const auto* node = std::get_if<evidence::NodeStarted>(&event.detail);
+        node && !node->address.empty()) {
+      for (NameFault& one : of_names_)
+        if (event.at <= one.to && std::ranges::count(one.fault.targets, node->node) > 0)
+          one.has_moved = true;
+    }
     if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
       for (NameFault& one : of_names_)
         if (one.fault.id == ended->id) one.to = std::min(one.to, event.at);
@@ -118,7 +124,8 @@ class FaultsTookEffect final : public Check {
       if (has_met) ++effective;
       if (has_met || one.fault.may_not_match || !conclusion.unknown.empty()) continue;
       conclusion.unknown = fmt::format(
-          "the fault '{}' changed no lookup, so it tested nothing. Does the kind use {{host}}? "
+          "the fault '{}' changed no lookup, so it tested nothing. The kind may not use {{host}}, "
+          "or may cache its lookups. "
           "`may_not_match: true` allows this",
           one.fault.id);
     }
@@ -133,9 +140,23 @@ class FaultsTookEffect final : public Check {
     evidence::FaultStarted fault;
     raft::Time from;
     raft::Time to = raft::Time::max();
+    bool has_moved = false;  // one of its targets, in that time
   };
 
+  // A notice does not name the record, so it may be that of another fault.
+  bool has_changed_record(const NameFault& one, node::RecordState state) const {
+    if (state == node::RecordState::stale) return one.has_moved;
+    return state == node::RecordState::missing ||
+           std::ranges::any_of(run().incidents().outages(), [&one](const auto& down) {
+             return down.from <= one.to && one.from <= down.to &&
+                    std::ranges::count(one.fault.targets, down.node) > 0;
+           });
+  }
+
   bool has_met_lookup(const NameFault& one) const {
+    const auto* wrong =
+        one.fault.machine ? std::get_if<node::WrongRecord>(&*one.fault.machine) : nullptr;
+    if (wrong != nullptr && !has_changed_record(one, wrong->record)) return false;
     return std::ranges::any_of(run().incidents().notices(), [&one](const auto& notice) {
       if (notice.at < one.from || notice.at > one.to) return false;
       if (one.fault.fault == node::WrongRecord::kName)
