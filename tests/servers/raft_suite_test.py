@@ -3,6 +3,7 @@
 import json
 import pathlib
 import re
+import subprocess
 import sys
 
 from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, USAGE
@@ -46,6 +47,21 @@ class Words(Operations):
           start: {target: n1, as: missed}, sleep: 100ms,
           {only_if: {entry: {commands: missed, in: n3}}, expect: {down: n1}},
           heal: lost, agree: {nodes: 3}, expect: {entry: {commands: missed, in: n3}}""")
+
+    def test_a_stall_names_the_node_that_lags(self):
+        self.play(FAIL, """
+          elect: n1, agree: {nodes: 3},
+          {fault: hold, dst: n3, messages: [append_entries], entries: some},
+          agree: {nodes: 3, timeout: 2s}""")
+        clues = json.loads(self.text_of("result.json"))["why"]
+        self.assertIn(("lagging", "n3"), [(clue["id"], clue.get("node")) for clue in clues])
+
+    def test_logs_select_an_incarnation(self):
+        self.play(PASS, "elect: n1, {fault: kill, target: n2}, restart: n2, agree: {nodes: 3}")
+        printed = subprocess.run([SQUALL, "logs", "--json", "--node", "n2.2"], cwd=self.home,
+                                 check=True, capture_output=True, text=True).stdout
+        self.assertEqual({line["evidence"]["inc"] for line in map(json.loads, printed.splitlines())
+                          if line["file"].startswith("nodes/")}, {2})
 
     def test_a_large_value(self):
         self.play(PASS, "put: {key: x, value_size: 100000}, expect: {bytes: {at_least: 100000}}")

@@ -140,11 +140,12 @@ void explain_no_campaign(const Stall& stall, NodeId node, Clues& clues) {
   });
   clues.push_back(led.last->clue(
       "no_campaign", node,
-      fmt::format("{} has had no leader for {} from here, and has not asked for a vote{}.",
-                  name(node), in_seconds(stall.trace.now - led.last->at),
-                  denials ? fmt::format(". It denied {} meanwhile",
-                                        evidence::count(denials.count, "request"))
-                          : "")));
+      fmt::format(
+          "{} has had no leader for {} from here, and the wire shows no vote request of it{}.",
+          name(node), in_seconds(stall.trace.now - led.last->at),
+          denials
+              ? fmt::format(". It denied {} meanwhile", evidence::count(denials.count, "request"))
+              : "")));
 }
 
 void explain_raised_terms(const Stall& stall, Clues& clues) {

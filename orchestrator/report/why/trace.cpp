@@ -88,7 +88,9 @@ void Trace::on(const evidence::FaultEvent& event) {
     machines[ready->node].is_up = true;
   } else if (const auto* started = std::get_if<evidence::NodeStarted>(&event.detail)) {
     machines[started->node].started = now;
-    if (!started->address.empty()) note();
+    if (started->address.empty()) return;
+    note();
+    lasting_[name(started->node)] = faults.back();
   } else if (const auto* exited = std::get_if<evidence::NodeExited>(&event.detail)) {
     machines[exited->node].is_up = false;
     for (auto& [key, group] : groups) {
@@ -96,9 +98,12 @@ void Trace::on(const evidence::FaultEvent& event) {
     }
     if (!exited->expected) note();
   } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
-    if (fault->traits().lasts()) in_force_[fault->id] = *fault;
     note();
+    if (!fault->traits().lasts()) return;
+    in_force_[fault->id] = *fault;
+    lasting_[fault->id] = faults.back();
   } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
+    lasting_.erase(ended->id);
     if (in_force_.erase(ended->id) > 0) note();
   }
 }
@@ -121,6 +126,13 @@ void Trace::on(const evidence::Operation& event) {
     calls.push_back({std::move(invoked.mapped()), std::move(kept), reads});
     if (calls.size() > kMaxTraced) calls.pop_front();
   }
+}
+
+Clues Trace::lasting_faults() const {
+  Clues all;
+  for (const auto& [id, clue] : lasting_)
+    all.push_back(clue);
+  return all;
 }
 
 bool Trace::runs(NodeId node) const {

@@ -104,6 +104,8 @@ struct Trace {
   bool runs(NodeId node) const;
   bool is_cut(NodeId a, NodeId b) const;
   bool has_fault(NodeId node) const;
+  // The faults that are in force, and the last move of each node to another address.
+  Clues lasting_faults() const;
   bool is_majority(const std::set<NodeId>& nodes, NodeId according_to) const;
   // Why the peer cannot answer the node: "down", "paused" or "cut off"; else empty.
   std::string absence_of(NodeId peer, NodeId node) const;
@@ -125,6 +127,7 @@ struct Trace {
 
   Time start_{};
   std::map<std::string, evidence::FaultStarted> in_force_;
+  std::map<std::string, Clue> lasting_;  // by the id of the fault, or by the node that moved
   std::map<std::string, evidence::Operation> open_;
 };
 

@@ -87,6 +87,11 @@ Clues explain_stalls(const Trace& trace, Time from, evidence::Where failure) {
   const auto later = std::ranges::upper_bound(trace.faults, first, {}, &Clue::at);
   clues.insert(clues.begin(), later, later + std::min(kMaxFaults, trace.faults.end() - later));
   clues.insert(clues.begin(), later - std::min(kMaxFaults, later - trace.faults.begin()), later);
+  constexpr std::size_t kMaxWithFaults = 14;
+  for (const Clue& fault : trace.lasting_faults()) {
+    if (clues.size() < kMaxWithFaults && std::ranges::count(clues, fault.text, &Clue::text) == 0)
+      clues.push_back(fault);
+  }
   return clues;
 }
 
@@ -128,7 +133,7 @@ Clues explain_stall(const Stall& stall) {
     if (stall.trace.runs(node)) explain_silence(stall, node, clues);
   }
   explain_forgetting(stall.trace, stall.group, clues);
-explain_replication(stall, clues);
+  explain_replication(stall, clues);
   explain_elections(stall, clues);
   return clues;
 }
