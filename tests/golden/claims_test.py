@@ -53,9 +53,9 @@ class Claims(Case):
 
     def test_each_finding_in_a_server_is_published_and_tested(self):
         servers = ROOT / "scenarios/servers"
-        published = set(re.findall(r"\| `(\w+/\w+\.yaml)", text_of("docs/findings.md")))
+        published = set(re.findall(r"\| `([\w-]+/\w+\.yaml)", text_of("docs/findings.md")))
         signs = text_of("tests/servers/findings_test.py")
-        tested = set(re.findall(r'"(\w+/\w+\.yaml)"', signs))
+        tested = set(re.findall(r'"([\w-]+/\w+\.yaml)"', signs))
         known_bugs = {str(path.relative_to(servers)) for path in servers.glob("*/*.yaml")
                       if "known_bug" in path.read_text()}
         self.assertTrue(known_bugs)

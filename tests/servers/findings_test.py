@@ -9,6 +9,7 @@ from server_kit import HAS_OWN_ROOT, HERE, SERVERS, ClockCase, needs_debians_etc
 
 # What squall says of each finding, so that another failure does not pass for it.
 SIGNS = {
+    "consul/own_vote_twice.yaml": "fail election_safety.no_quorum",
     "consul/swapped_addresses.yaml": "fail expectations.unmet",
     "dqlite/damaged_segment.yaml": "fail no_stale_read.* with no value",
     "dqlite/write_twice.yaml": "fail linearizable",
@@ -41,7 +42,7 @@ SIGNS = {
     "ovsdb/truncated_leader.yaml": "fail no_crash.* assertion raft->commit_index",
     "ovsdb/write_twice.yaml": "fail linearizable",
     "redis-sentinel/lookups_hang.yaml": "fail expectations.unmet.* Failed to resolve hostname",
-"zookeeper/hole_after_disk_error.yaml": "fail forbidden_output.* set.lost_on_node",
+    "zookeeper/hole_after_disk_error.yaml": "fail forbidden_output.* set.lost_on_node",
     "zookeeper/power_loss_before_snapshot_sync.yaml": "fail no_crash.* No snapshot found",
     "nats/set_power_loss.yaml": r"as documented: [1-9][\d,]* of [\d,]+ acknowledged writes lost",
     "redis-sentinel/leader_in_a_minority.yaml": r" ([1-9][\d,]*) of (?!\1 )\S+ acknowledged writes",
@@ -60,9 +61,10 @@ class Shipped(ClockCase):
             self.skipTest(f"{path.parent.name} is not installed")
         if "etcdctl" in path.read_text() and not shutil.which("etcdctl"):
             self.skipTest("etcd-client is not installed")
-        if not HAS_OWN_ROOT and ("PEERS=names" in path.read_text() or "address:" in path.read_text()):
+        needs_names = "PEERS=names" in path.read_text() or "address:" in path.read_text()
+        if needs_names and not HAS_OWN_ROOT:
             self.skipTest("a chroot gives a node no host names")
-newer = []
+        newer = []
         if "needs_newer_version" in path.read_text():
             if not (binary := os.environ.get("SQUALL_NEWER_NATS")):
                 self.skipTest("SQUALL_NEWER_NATS does not name a binary of NATS 2.15")

@@ -109,7 +109,7 @@ HAS_OWN_ROOT = " / " in pathlib.Path("/proc/self/mounts").read_text()
 
 
 def needs_own_root(case):
-    return unittest.skipUnless(HAS_OWN_ROOT, "a chroot gives a node no root and no host names")(case)
+    return unittest.skipUnless(HAS_OWN_ROOT, "a chroot gives a node no root or host names")(case)
 
 
 def needs_debians_etcd(case):

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# A client that can reach only its own site gets errors, and never a stale answer.
 version: 1
 name: etcd client in a cut-off site
 description: The clients sit beside n3. Their connections break, and then their site is cut off.

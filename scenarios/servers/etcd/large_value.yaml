@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# A large entry must reach each follower, and come back intact.
 version: 1
 name: etcd large value
 description: A value just below etcd's limit of 1.5 MiB survives a restart, and one above does no harm.

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# Pods get a new address at each restart, and keep only their names.
 version: 1
 name: etcd at new addresses
 description: All members return at new addresses, and their names follow two seconds later.

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# An operator expects that clients do not notice an upgrade.
 version: 1
 name: etcd quiet rolling restart
 description: No client that reads sees an error during a rolling restart.

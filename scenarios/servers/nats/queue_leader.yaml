@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# Each stream has a Raft group of its own, so the fault must name its queue.
 version: 1
 name: nats queue leader
 description: The leader of one queue dies, and that queue serves again within 20 s.
