@@ -45,7 +45,7 @@ class SoakCase(Case):
 class Reports(SoakCase):
     def test_each_seed_is_a_case_and_earlier_ones_share_a_case(self):
         soak = [*SOAK, self.grammar("sleep: 1ms", rest="scenario: {workload: {}}"), *REPORTS]
-        self.squall(PASS, *soak, "--seeds", 2, says="seeds by workload: register 2")
+        self.squall(PASS, *soak, "--seeds", 2, "--details", says="seeds by workload: register 2")
         self.assertEqual(self.cases(), {"soak, seed 1": None, "soak, seed 2": None})
         self.squall(PASS, *soak, "--seeds", 3, "--resume")
         self.assertEqual(self.cases(), {"soak, seed 3": None, "2 seeds passed": None})

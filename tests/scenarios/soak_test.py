@@ -80,7 +80,7 @@ class Grammars(Case):
 
     def test_a_list_of_one_node_is_a_minority(self):
         self.squall(PASS, *SOAK, self.grammar("{fault: kill, target: [n1]}"), "--seeds", 1,
-                    says="[3-6] kills")
+                    says="[3-6] restarts")
 
     def test_rules_cannot_expand_without_a_limit(self):
         rules = "".join(f", r{i + 1}: [{f'$r{i}, ' * 10}]" for i in range(9))

@@ -59,7 +59,8 @@ TEST_F(Soaking, prints_the_totals_and_the_coverage) {
   EXPECT_EQ(go(), engine::kPass);
   EXPECT_THAT(json_, HasSubstr(R"("seed":6,)"));
   EXPECT_THAT(prose_, HasSubstr("2 passed, 0 failed"));
-  EXPECT_THAT(prose_, HasSubstr("never reached"));
+  EXPECT_THAT(prose_, testing::EndsWith("\nPASS\n"));
+  EXPECT_LE(std::ranges::count(prose_, '\n'), 12);
   EXPECT_THAT(*engine::text_of_file(options_.coverage), HasSubstr(R"("transition: timed_out":2)"));
 }
 

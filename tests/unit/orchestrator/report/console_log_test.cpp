@@ -85,6 +85,7 @@ TEST_F(ConsoleLogTest, a_failed_expectation_names_its_step_line_and_observation)
 
 TEST_F(ConsoleLogTest, stays_within_eighty_columns) {
   run::Expectation expectation;
+  expectation.met = true;
   expectation.text.append(50, 'x').append(1, ' ').append(50, 'y');
   for (int i = 0; i < 40; ++i)
     expectation.observed += "n" + std::to_string(i) + " applied 7, ";
@@ -140,9 +141,11 @@ TEST_F(ConsoleLogTest, prints_the_totals_of_the_clients_as_progress_every_five_s
     return testing::internal::GetCapturedStderr();
   };
   EXPECT_EQ(printed_at(4, 100), "");
-  EXPECT_EQ(printed_at(5, 1000), "   5.00  clients: 1000 ok (200/s), 1 failed, 2 unknown\n");
+  EXPECT_EQ(printed_at(5, 1000),
+            "   5.00  clients: 1000 ok (200/s), 1 without effect, 2 unknown\n");
   EXPECT_EQ(printed_at(6, 2000), "");
-  EXPECT_EQ(printed_at(10, 1500), "  10.00  clients: 1500 ok (100/s), 1 failed, 2 unknown\n");
+  EXPECT_EQ(printed_at(10, 1500),
+            "  10.00  clients: 1500 ok (100/s), 1 without effect, 2 unknown\n");
 }
 
 TEST_F(ConsoleLogTest, names_the_links_and_messages_of_a_fault) {
