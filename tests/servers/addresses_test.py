@@ -61,6 +61,8 @@ class Addresses(ToyCase):
     def test_a_fault_that_meets_no_lookup_is_no_pass(self):
         steps = "{fault: resolver, target: all, lookups: fail}, sleep: 1s"
         self.squall(UNKNOWN, "run", "--simulate", self.scenario(str(TOY), steps, LOAD))
+        steps = steps.replace("}", ", may_not_match: true}")
+        self.squall(PASS, "run", "--simulate", self.scenario(str(TOY), steps, LOAD))
 
     def test_only_a_server_has_an_address(self):
         self.squall(USAGE, "run", "--simulate",
