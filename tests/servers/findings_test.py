@@ -23,6 +23,7 @@ SIGNS = {
     "etcd/lease_after_clock_jump.yaml": "fail locks.* Lease never ends",
     "etcd/lease_after_stalled_disk.yaml": "fail locks.* Lease ends early",
     "etcd/stale_read_after_pause.yaml": "fail no_stale_read.* Stale read",
+    "etcd/stop_after_a_peer_moved.yaml": "fail no_crash.hung",
     "nats/compressed_tail.yaml": "fail queue.lost_message",
     "nats/diverged_replica.yaml": "fail state_machine_safety.* replica of n. has diverged",
     "nats/double_swap.yaml": "fail linearizable",
