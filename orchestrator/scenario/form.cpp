@@ -183,8 +183,9 @@ class ReadForm : public Form {
     const std::size_t errors = reading_.errors.size();
     value.read(*entry, reading_);
     if (reading_.errors.size() != errors) invalid_.push_back(key);
+    // A hint overwrites the field, and `if_supported` may yet drop an error about the kind.
     if (shows_hints() && reading_.errors.size() == errors + 1 &&
-        reading_.errors.back().at == entry->at)
+        reading_.errors.back().at == entry->at && !reading_.errors.back().is_about_kind)
       reading_.errors.back().message += hint_on_shape(*entry, value, reading_);
     return true;
   }
