@@ -3,7 +3,6 @@
 import json
 import pathlib
 import re
-import subprocess
 import sys
 
 from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, USAGE
@@ -53,13 +52,12 @@ class Words(Operations):
           elect: n1, agree: {nodes: 3},
           {fault: hold, dst: n3, messages: [append_entries], entries: some},
           agree: {nodes: 3, timeout: 2s}""")
-        clues = json.loads(self.text_of("result.json"))["why"]
-        self.assertIn(("lagging", "n3"), [(clue["id"], clue.get("node")) for clue in clues])
+        clues = json.loads((self.folder / "runs/latest/result.json").read_text())["why"]
+        self.assertIn(("lagging", "n3"), [(clue["clue"], clue.get("node")) for clue in clues])
 
     def test_logs_select_an_incarnation(self):
         self.play(PASS, "elect: n1, {fault: kill, target: n2}, restart: n2, agree: {nodes: 3}")
-        printed = subprocess.run([SQUALL, "logs", "--json", "--node", "n2.2"], cwd=self.home,
-                                 check=True, capture_output=True, text=True).stdout
+        printed = self.lines("logs", "--json", "--node", "n2.2")
         self.assertEqual({line["evidence"]["inc"] for line in map(json.loads, printed.splitlines())
                           if line["file"].startswith("nodes/")}, {2})
 
