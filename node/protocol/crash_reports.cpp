@@ -22,8 +22,9 @@ std::optional<std::string> captured(std::string_view line, const std::regex& pat
 
 // Each pattern gives the text of its groups.
 struct ReportShape {
-  const char* heading;
-  const char* body;  // each later line; a report that the process has outlived is no cause
+  const char* heading = nullptr;
+  // Each later line. A report that the process has outlived is no cause.
+  const char* body = nullptr;
   const char* detail = nullptr;  // the first match completes the cause
   const char* place = nullptr;   // the first match
 };

@@ -151,8 +151,8 @@ Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
     f.optional("through_proxy", flag(w.through_proxy));
     if (w.has_remote_drivers || !f.writing())
       f.optional("remote_drivers", flag(w.has_remote_drivers));
-    f.optional("abandon", maybe<unsigned>(
-                              w.abandon, [](unsigned& share) { return number(share, 0, 30); }));
+    f.optional("abandon",
+               maybe<unsigned>(w.abandon, [](unsigned& share) { return number(share, 0, 30); }));
     if (!w.at.empty() || !f.writing()) f.optional("at", nodes(w.at));
     f.check(std::ranges::all_of(w.at, [&c](raft::NodeId node) { return node.value <= c.nodes; }),
             {"at"}, "the cluster has no such node");

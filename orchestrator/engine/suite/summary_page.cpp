@@ -34,7 +34,8 @@ pre {{ white-space: pre-wrap; overflow-wrap: anywhere }}
 .point {{ display: block; white-space: nowrap }}
 .point:not(.reached) {{ color: var(--soft) }}
 </style>
-<script>if (matchMedia("(prefers-color-scheme: dark)").matches) document.documentElement.dataset.theme = "dark"</script>
+<script>if (matchMedia("(prefers-color-scheme: dark)").matches)
+  document.documentElement.dataset.theme = "dark"</script>
 <header><h1>squall</h1><span class="soft">the Raft suite</span></header>
 <main>
 )html";
@@ -93,7 +94,7 @@ std::string causes_part(const SuiteSummary& summary, const fs::path& out) {
         "\n",
         inert(cause.signature), evidence::count(cause.count, "run"),
         cause.is_known ? ", known" : "", inert(cause.message.substr(0, end)),
- diagram.empty() ? "" : "<pre>" + diagram + "</pre>", link(cause.folder, out, cause.path),
+        diagram.empty() ? "" : "<pre>" + diagram + "</pre>", link(cause.folder, out, cause.path),
         inert(cause.where), inert(cause.run_again));
   }
   return html;
@@ -133,7 +134,8 @@ std::string scenarios_part(const SuiteSummary& summary, const fs::path& out) {
       if (counts.at(i) > 0)
         totals.push_back(fmt::format("{} {}", counts.at(i), SuiteSummary::kOutcomeNames.at(i)));
     html += fmt::format(
-        R"(<details class="card scroll"><summary><b>{}</b> <span class="soft">{}</span></summary><table class="list"><tbody>)",
+        R"(<details class="card scroll"><summary><b>{}</b> <span class="soft">{}</span>)"
+        R"(</summary><table class="list"><tbody>)",
         topic, fmt::join(totals, ", "));
     for (const SuiteSummary::Case& one : summary.cases) {
       if (one.topic != topic) continue;
@@ -173,8 +175,9 @@ std::string summary_page(const SuiteSummary& summary, const fs::path& out, std::
   const std::string causes = causes_part(summary, out);
   const std::string rules = rules_part(summary);
   return fmt::format(kHead, fmt::arg("title", title), fmt::arg("style", report::page_style())) +
-         verdict_part(summary, title, setting, commit) + (summary.causes.size() <= kFewCauses ? causes + rules : rules + causes) + scenarios_part(summary, out) + skips_part(summary) +
-         "</main></html>\n";
+         verdict_part(summary, title, setting, commit) +
+         (summary.causes.size() <= kFewCauses ? causes + rules : rules + causes) +
+         scenarios_part(summary, out) + skips_part(summary) + "</main></html>\n";
 }
 
 }  // namespace engine

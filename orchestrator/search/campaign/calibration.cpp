@@ -297,7 +297,7 @@ Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsig
                       bool simulate, report::ConsoleLog& console) {
   Calibration slowest{.fails_over = true};
   for (const scenario::NodeKind* kind : kinds) {
-    const Calibration one = calibrate_one(*kind, nodes, simulate, console);
+    Calibration one = calibrate_one(*kind, nodes, simulate, console);
     if (one.exit_code != 0) return one;
     slowest.time_scale = std::max(slowest.time_scale, one.time_scale);
     slowest.fails_over = slowest.fails_over && one.fails_over;
