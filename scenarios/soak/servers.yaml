@@ -116,8 +116,8 @@ rules:
   _slow_maintenance:
     - {fault: slow_disk, target: $who, calls: sync, latency: 0.1T..0.5T, duration: 3T}
     - parallel:
-        - run: {action: $action, target: $who, timeout: 4T}
-        - run: {action: $action, target: $who, timeout: 4T}
+        - run: {action: $one_action, target: $who, timeout: 4T}
+        - run: {action: $another_action, target: $who, timeout: 4T}
         - serial:
             - sleep: 1ms..0.2T
             - {one_of: [{weight: 4, value: ~}, {transfer: {to: $node, timeout: 1T}}, [{sleep: 0.1T..1T}, $_strike]]}
@@ -577,9 +577,12 @@ motifs:
   # leader changes, or the node crashes. Its harm may show only after the next start.
   maintenance_on_a_slow_disk:
     only_for: actions
-    weight: 24
-    let: {who: busy}
+    weight: 60
+    let: {who: busy, one_action: $action, another_action: $action}
     steps:
+      # An action that fails each time counts as broken, so each first gets a fair chance.
+      - run: {action: $one_action}
+      - run: {action: $another_action}
       - {mark: busy, nodes: follower}
       - one_of:
           - weight: 2
@@ -587,10 +590,11 @@ motifs:
               - {fault: reset, target: busy}
               - {fault: partition, isolate: busy, duration: 2.5T}
               - set: {rate: 100}
-              - parallel:
-                  - sleep: 2.3T..2.5T
-                  # A new leader sends at once, where the old one may have backed off.
-                  - serial: [{sleep: 2T}, {set: {rate: 10}}, {transfer: {to: {of: follower, except: busy}, timeout: 0.3T}}]
+              - sleep: 1.8T
+              - set: {rate: 10}
+              # A new leader sends at once, where the old one may have backed off.
+              - transfer: {to: follower, timeout: 0.3T}
+              - sleep: 0.3T..0.5T
               - $_slow_maintenance
           - [{set: {rate: 10..30}}, $_slow_maintenance]
       - set: {rate: $usual_rate}
