@@ -16,7 +16,7 @@ RunRecord run_that_breaks(const std::string& path, const std::vector<std::string
   run.figures.exit_code = rules.empty() ? kPass : kFail;
   for (const std::string& rule : rules) {
     run.broken.push_back({rule});
-    run.proofs.push_back({rule + " in " + path, "nodes/n1.jsonl:7"});
+    run.proofs.push_back({(rule + " in ").append(path), "nodes/n1.jsonl:7"});
   }
   return run;
 }

@@ -111,10 +111,12 @@ class ServiceIntervals : public testing::Test {
   Seconds outages(const replay::RequestClass& of) const {
     return in_seconds(service_.outages(of, {at(0), at(100)}, 8s));
   }
-  Seconds writes_in_vain(std::vector<raft::NodeId> nodes) const {
+  Seconds writes_in_vain(const std::vector<raft::NodeId>& nodes) const {
     const checks::Obligation owed{{at(0), at(100)}, nodes, nodes.size() == 3};
-    return in_seconds(replay::outages_of(
-        checks::asked_in_vain(service_.requests(kWrites, owed), {owed, 3, 2s, true}), {}));
+    return in_seconds(
+        replay::outages_of(checks::asked_in_vain(service_.requests(kWrites, {owed.from, owed.to}),
+                                                 {owed, 3, 2s, true}),
+                           {}));
   }
 
  private:
