@@ -10,10 +10,11 @@
 namespace search {
 namespace {
 
-std::set<std::string> words_drawn_by(const Grammar& grammar, std::uint64_t seeds) {
+std::set<std::string> words_drawn_by(const Grammar& grammar, std::uint64_t seeds,
+                                     const Limits& limits = {}) {
   std::set<std::string> words;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-    Tree tree = tree_of(generate(grammar, {seed}));
+    Tree tree = tree_of(generate(grammar, {seed}, limits));
     walk(entry(tree, "steps"), [&](Tree& value) {
       words.insert(value.key == "fault" ? "fault: " + value.text : value.key);
     });
@@ -26,7 +27,7 @@ TEST(ShippedGrammars, draw_every_fault_and_step_of_the_language) {
   // `start`. Only a scenario knows what a `recover` may lose.
   std::set<std::string> drawn = {"expect", "agree", "attempts", "include", "submit", "recover"};
   drawn.merge(words_drawn_by(default_grammar(), 200));
-  drawn.merge(words_drawn_by(built_in_grammar("servers"), 60));
+  drawn.merge(words_drawn_by(built_in_grammar("servers"), 60, {.kind = "etcd:PEERS=names"}));
   scenario::Step any;
   scenario::Listing listing;
   scenario::step_value(any).list(listing);
