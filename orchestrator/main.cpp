@@ -17,6 +17,7 @@
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/commands/manual.h"
 #include "orchestrator/commands/options.h"
+#include "orchestrator/commands/packages.h"
 #include "orchestrator/commands/unknown_flag.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/page.h"
@@ -124,6 +125,14 @@ bool print_manual(const CLI::App& app, const std::string& option) {
   return !text.empty();
 }
 
+// `words` are a command and its arguments.
+int print_packages(const std::vector<std::string_view>& words) {
+  if (words.empty() || !executes_kinds(words)) return engine::kPass;
+  for (const std::string& name : commands::packages_for(words.front(), std::span(words).subspan(1)))
+    report::standard_output().print(report::printable(name) + '\n');
+  return engine::kPass;
+}
+
 // Removes the words after "--" from those of `squall debug`. CLI11 would take the first for RUN.
 std::vector<std::string> take_words_for_node(int& argc, char** argv) {
   if (argc < 2 || std::string_view(argv[1]) != "debug") return {};
@@ -156,6 +165,7 @@ int parse_and_run(int argc, char** argv) {
     return engine::kUsage;
   }
   if (argc == 2 && print_manual(app, argv[1])) return engine::kPass;
+  if (std::string_view(argv[1]) == "--packages") return print_packages({argv + 2, argv + argc});
   if (is_unknown_command(app, argv[1])) return engine::kUsage;
   if (executes_kinds({argv + 1, argv + argc})) scenario::build_kinds_with(engine::run_kind_build);
   try {

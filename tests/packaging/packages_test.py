@@ -26,13 +26,16 @@ class Packages(unittest.TestCase):
         self.home = pathlib.Path(folder.name)
         for name, text in STAND_INS.items():
             self.write(f"bin/{name}", f"#!/bin/sh\n{text}\n")
-        self.write("build/bin/squall", "#!/bin/sh\n")
+        self.write("build/bin/squall", '#!/bin/sh\n[ "$1" != --packages ] || exec "$0.real" "$@"')
+        shutil.copy(os.environ["SQUALL"], self.home / "build/bin/squall.real")
         self.write("checkout/squall", (ROOT / "squall").read_text())
-        self.write("checkout/node/adapters/db/db.yaml",
+        self.write("build/lib/squall/kinds/db.yaml",
                    "speaks: ip\npackage: [db-server,  # its program\n  'db-tools']\n"
                    "command:\n  - squall-test-db\n  - --flag\n")
         self.write("checkout/scenarios/servers/db/loss.yaml", 'cluster: {kind: "db:A=b", nodes: 3}')
         self.write("checkout/scenarios/plain.yaml", "# kind: db\ncluster: {nodes: 3}")
+        (self.home / "build/share").mkdir()
+        (self.home / "build/share/squall").symlink_to(self.home / "checkout")
         self.write("debs/db-server/lib/systemd/system/db.service", "")
         self.write("debs/db-server/usr/bin/squall-test-db", "")
         (self.home / "debs/db-server/usr/bin/db-alias").symlink_to("db-tool")
@@ -64,12 +67,14 @@ class Packages(unittest.TestCase):
     def test_a_service_is_unpacked_and_the_rest_is_installed(self):
         self.write("my kinds/mine.yaml", "speaks: ip\ncommand: [squall-test-db]\n"
                                          "package:\n  - db-server\n  - db-tools\nname: mine\n")
+        self.write("flow.yaml", '\ufeff{"speaks": "ip",\r\n "package": [db-server, db-tools]}\r\n')
         self.write("my kinds/s.yaml", "cluster:\n  kind: mine.yaml\n")
         self.write("checkout/tests/kinds/of_the_suite.txt", "# a comment\ndb\n")
         for arguments in (["soak", "--kind", "db"], ["run", "--kind=db:A=b --flag", "plain"],
                           ["kinds", "--verify", "my kinds/mine.yaml"], ["run", "my kinds/s.yaml"],
                           ["run", "checkout/scenarios/servers"], ["run", "servers/db/loss"],
-                          ["run", "loss"], ["test"], ["kinds", "--verify=db"],
+                          ["run", "loss"], ["test"], ["kinds", "--verify", "db"],
+                          ["soak", "--kind", "flow.yaml"],
                           ["soak", "--kind", r"my\ kinds/mine.yaml:A=b\ c"]):
             with self.subTest(arguments):
                 self.assertEqual(self.provided(*arguments),

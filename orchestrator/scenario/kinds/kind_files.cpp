@@ -10,6 +10,7 @@
 #include "default_kind.h"
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/packages.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/kinds/thresholds.h"
@@ -139,6 +140,15 @@ void add_advice_on_placeholders(Error& error) {
   }
 }
 
+// YAML reads a placeholder without quotes, such as {port}, as a map whose key has no value.
+bool has_bare_placeholder_at(Position at, const YamlNode& node) {
+  const bool is_placeholder = node.kind == YamlNode::Kind::map && node.children.size() == 1 &&
+                              node.children.front().kind == YamlNode::Kind::nothing;
+  if (is_placeholder && node.at == at) return true;
+  return std::ranges::any_of(
+      node.children, [at](const YamlNode& child) { return has_bare_placeholder_at(at, child); });
+}
+
 std::variant<NodeKind, Errors> read_kind(Document document, const std::string& source,
                                          const std::filesystem::path& path) {
   Reading reading{.file = path.string(), .errors = std::move(document.errors)};
@@ -157,7 +167,7 @@ std::variant<NodeKind, Errors> read_kind(Document document, const std::string& s
   for (Error& error : reading.errors) {
     // The position 1:1 also stands for a file that cannot be read, such as a pipe.
     const bool is_of_syntax = !document.complete && error.at != Position{1, 1};
-    if (is_of_syntax || error.message.find("found a map") != std::string::npos)
+    if (is_of_syntax || has_bare_placeholder_at(error.at, document.root))
       add_advice_on_placeholders(error);
   }
   if (!reading.errors.empty()) return std::move(reading.errors);
@@ -249,13 +259,21 @@ std::variant<NodeKind, Errors> read_cached(const std::string& source,
   return found;
 }
 
+bool is_name_of_kind(const std::string& source) {
+  return source.find_first_of("/.") == source.npos;
+}
+
+std::filesystem::path path_of_kind(const std::string& source, const std::filesystem::path& beside) {
+  if (is_name_of_kind(source)) return shipped_folder() / (source + ".yaml");
+  return is_present(beside / source) ? beside / source : std::filesystem::path(source);
+}
+
 std::variant<NodeKind, Errors> find_kind_file(const std::string& source,
                                               const std::filesystem::path& beside,
                                               const AfterColon& changes = {}) {
   if (source == default_kind().name) return default_kind();
-  const bool is_name = source.find_first_of("/.") == source.npos;
-  std::filesystem::path path = is_name ? shipped_folder() / (source + ".yaml") : beside / source;
-  if (!is_name && !is_present(path)) path = source;
+  const bool is_name = is_name_of_kind(source);
+  std::filesystem::path path = path_of_kind(source, beside);
   if (const std::string plain = with_plain_spaces(source); !is_present(path) && plain != source)
     return find_kind_file(plain, beside, changes);
   if (is_present(path)) {
@@ -449,6 +467,13 @@ std::vector<std::string> shipped_kinds() {
     if (file.path().extension() == ".yaml") names.insert(file.path().stem());
   }
   return {names.begin(), names.end()};
+}
+
+std::filesystem::path file_of_kind(const std::string& source, const std::filesystem::path& beside) {
+  const std::string expanded = with_home(source);
+  const std::string name = expanded.substr(0, colon_after_kind(expanded, beside));
+  const std::filesystem::path path = path_of_kind(name, beside);
+  return is_present(path) ? path : path_of_kind(with_plain_spaces(name), beside);
 }
 
 std::variant<NodeKind, Errors> find_kind(const std::string& source,
