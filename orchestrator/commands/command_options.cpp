@@ -195,6 +195,7 @@ Command declare_kinds(CLI::App& kinds) {
   kinds.add_option("KIND", *sources, "kind names or kind files")->default_str("all built-in kinds");
   CLI::Option* verify =
       kinds.add_flag("--verify")
+          ->disable_flag_override()
           ->description("execute each kind: smoke-test a server, check others for determinism");
   auto nodes = std::make_shared<unsigned>(3);
   kinds.add_option("--nodes", *nodes, "with --verify: the size of the cluster (default: 3)")
