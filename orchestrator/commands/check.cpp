@@ -14,6 +14,7 @@
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/why/why.h"
 #include "orchestrator/text/printable.h"
+#include "raft/assert.h"
 
 namespace commands {
 
@@ -40,6 +41,8 @@ int check(const CheckOptions& options) {
     }
     folder = std::filesystem::canonical(folder);  // runs/latest will soon be another run
     result = judge_again(folder, options.deep ? checks::Depth::files : checks::Depth::evidence);
+  } catch (const raft::AssertionFailed&) {
+    throw;  // a harness error, and no mistake of the user
   } catch (const std::exception& error) {
     fmt::print(stderr, "squall check: {}\n", report::printable(error.what()));
     return engine::kUsage;

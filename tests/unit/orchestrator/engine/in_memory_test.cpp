@@ -9,6 +9,7 @@
 #include "orchestrator/search/campaign/coverage.h"
 #include "orchestrator/search/grammar/generator.h"
 #include "orchestrator/search/grammar/tree.h"
+#include "raft/assert.h"
 
 namespace commands {
 namespace {
@@ -67,6 +68,20 @@ TEST_F(InMemory, a_pass_makes_no_file_and_a_failure_gets_its_folder) {
           engine::Keep::failed);
   EXPECT_EQ(failed.exit_code, engine::kFail);
   EXPECT_EQ(text_of(checks::judge(failed.folder)), text_of(failed.result));
+}
+
+// In memory, the checks get a node's event while the simulator may be running that node.
+TEST_F(InMemory, a_failed_assertion_of_the_judge_is_a_harness_error) {
+  class BrokenCheck : public evidence::Observer {
+    void on_node(const evidence::NodeEvent& event) override {
+      RAFT_ASSERT(event.role != raft::Role::leader);
+    }
+  };
+  for (const engine::Keep keep : {engine::Keep::never, engine::Keep::always}) {
+    BrokenCheck check;
+    EXPECT_EQ(run(scenario_from("steps: [{agree: {nodes: 3}}]"), keep, &check).exit_code,
+              engine::kHarnessError);
+  }
 }
 
 TEST_F(InMemory, a_failure_stands_if_its_files_cannot_be_written) {
