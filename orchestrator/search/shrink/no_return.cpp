@@ -94,7 +94,7 @@ void bisect_no_return(const Reruns& simulated, const scenario::Scenario& scenari
       fmt::format("\nsquall continued the run with other random numbers. Failures by {:.1f} s:\n{}",
                   std::chrono::duration<double>(horizon).count(), table));
   if (certain == 0)
-    return inquiry.say("The point of no return is the start: the steps alone decide.");
+    return inquiry.say("The point of no return is the start: it fails regardless of timing.");
   if (first == points.size())
     return inquiry.say("The violation was not certain even at its first wrong line.");
   const std::string after = first > 0 ? " after " + point_text(points[first - 1]) : "";
