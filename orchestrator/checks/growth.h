@@ -4,6 +4,12 @@
 //
 // A node is compared only with itself in the same state: in a cluster of the same size that is
 // healed, reconnected and settled (run/resource_sampler.h). Without such samples there is no note.
+//
+// The lowest sample of descriptors in each of the last four fifths of a run:
+//
+//   40  60  80 100     a note
+//   40 100 100 100     none: one step, as from a pool
+//   40  42  44  46     none: too little
 #pragma once
 
 #include <string>

@@ -2,6 +2,8 @@
 // No program repeats a request to another node forever, without backoff and with the same reply.
 // Its host sees all of its messages, while the log repeats only a part of them. So the host finds
 // the loop (node/hosts/program/livelock.h), writes a line about it, and ends the program.
+//
+// Example: a leader resends a rejected append at once, and never lowers its next index.
 #include <fmt/format.h>
 
 #include "node/protocol/rpc_texts.h"
@@ -24,7 +26,7 @@ class NoLivelock final : public Check {
   }
 
   // It detects only one kind of livelock, so finding none is not a pass.
-  Conclusion conclude(const Ending&) override { return {{}, {}, false}; }
+  Conclusion conclude(const Ending&) override { return {.applies = false}; }
 };
 
 }  // namespace

@@ -95,11 +95,14 @@ class LossFinder {
     raft::NodeId leader{};
     raft::Term term{};
     for (const Incidents::Election& election : incidents_.elections()) {
-      const raft::NodeId before = std::exchange(leader, election.winner);
+      const raft::NodeId before = leader;
+      const bool has_predecessor = before != raft::NodeId{};
       // Another node may have led a term in between, too briefly for squall to see it.
-      const bool skips_term = election.term.value > std::exchange(term, election.term).value + 1;
-      if (before == raft::NodeId{} || (before == leader && !skips_term) || election.at < first_step)
-        continue;
+      const bool skips_term = election.term.value > term.value + 1;
+      const bool is_failover = has_predecessor && (election.winner != before || skips_term);
+      leader = election.winner;
+      term = election.term;
+      if (!is_failover || election.at < first_step) continue;
       PermittedLoss& loss = add(Cause::failover, "the failover to " + node::node_name(leader),
                                 election.where, start_of_failover(election.at), election.at);
       loss.deposed = before == leader ? raft::NodeId{} : before;

@@ -59,7 +59,8 @@ void Incidents::on_fault(const evidence::FaultEvent& event) {
   } else if (const auto* disk = std::get_if<evidence::DiskEvent>(&detail)) {
     const node::DiskEffect effect = disk->report.effect;
     if (effect == node::DiskEffect::failed || effect == node::DiskEffect::full)
-      begin_outage({{event.at}, event.where, disk->node, std::nullopt, false});
+      begin_outage(
+          {{event.at}, event.where, disk->node, /*how=*/std::nullopt, /*process_ended=*/false});
   } else if (const auto* ready = std::get_if<evidence::NodeReady>(&detail)) {
     for (const std::size_t outage : std::exchange(open_outages_[ready->node], {}))
       outages_[outage].to = event.at;

@@ -62,11 +62,13 @@ std::optional<RequestClass> read_or_write(const node::Operation& operation) {
 
 void Service::on_invoke(const evidence::Operation& event) {
   if (is_of_workload(event.client)) {
-    if (invocations_++ == 0) workload_time_.from = event.at;
+    if (invocations_ == 0) workload_time_.from = event.at;
+    ++invocations_;
     workload_time_.to = event.at;
   }
-  if (waiting_++ == 0 && idle_since_ && event.at - *idle_since_ >= kMinRest)
-    silences_.push_back({*idle_since_, event.at});
+  const bool ends_silence = waiting_ == 0 && idle_since_ && event.at - *idle_since_ >= kMinRest;
+  if (ends_silence) silences_.push_back({*idle_since_, event.at});
+  ++waiting_;
   // Only a transaction's value tells its class, and a register's may be large.
   const std::string value = node::is_of_register(event.op) ? "" : event.value;
   std::optional<Open>& open = open_[event.client];
@@ -79,7 +81,8 @@ void Service::on_operation(const evidence::Operation& event) {
   using Phase = evidence::Operation::Phase;
   if (!is_precise_ && !is_of_workload(event.client)) return;
   if (event.phase == Phase::invoke) return on_invoke(event);
-  if (waiting_ > 0 && --waiting_ == 0) idle_since_ = event.at;
+  if (waiting_ == 1) idle_since_ = event.at;
+  if (waiting_ > 0) --waiting_;
   const std::optional<Open> open = std::exchange(open_[event.client], std::nullopt);
   if (!open || event.error == node::ClientError::malformed) return;
 
@@ -103,7 +106,8 @@ void Service::on_operation(const evidence::Operation& event) {
 // Merging the quick successes keeps the memory proportional to the faults. A long run is coarser.
 void Service::add(Series& series, const Sent& request) const {
   constexpr std::size_t kMany = 10'000;
-  const bool follows_refusal = std::exchange(series.was_refused, false);
+  const bool follows_refusal = series.was_refused;
+  series.was_refused = false;
   if (series.requests.empty()) return series.requests.push_back(request);
   Sent& last = series.requests.back();
   if (follows_refusal && request.from - last.served_until() >= kMinRest)

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records process exits, to name the fault that may have lost an acknowledged write.
+//
+// Example: a write is acknowledged at 1 s, and a read misses it at 5 s. n1 got SIGKILL at 2 s, and
+// n2 and n3 lost power at 3 s. The cause is the power loss, because only that changed a disk.
 #pragma once
 
 #include <optional>

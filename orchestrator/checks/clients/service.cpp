@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The faults hit a working cluster, and clients could have observed their damage. The other
 // black-box checks have only the history to judge, and an empty history contradicts nothing.
+//
+// This check never fails a run. It makes it `unknown`, or has no result:
+//
+//   put x: ok, power loss, get x: ok                no result: a lost write would have shown
+//   put x: ok, power loss, put x: ok, get x: ok     unknown: the second put hides a loss
+//   power loss, put x: ok, get x: ok                unknown: there was nothing to lose
+//   the last step pauses a node                     unknown: the pause had no time to act
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -11,6 +18,7 @@
 
 #include "node/protocol/requests.h"
 #include "orchestrator/checks/clients/from_clients.h"
+#include "raft/assert.h"
 
 namespace checks::from_clients {
 namespace {
@@ -33,9 +41,10 @@ class ServiceMetFaults final : public Check {
     const bool returns_state = is_cas || shape_of(event.op).reply == node::Returns::deliveries ||
                                shape_of(event.op).reply == node::Returns::grant ||
                                (is_ok && shape_of(event.op).reply == node::Returns::steps);
-    const Answer answer{event.at, is_read || returns_state,
-                        is_ok && !is_read && (!is_cas || event.swapped),
-                        event.op == node::OpKind::put};
+    const Answer answer{.at = event.at,
+                        .observes = is_read || returns_state,
+                        .writes = is_ok && !is_read && (!is_cas || event.swapped),
+                        .overwrites = event.op == node::OpKind::put};
     if (shape_of(event.op).reply == node::Returns::events) watched_.insert(event.key);
     if (answer.observes) last_observed_ = event.at;
     if (answer.writes && !first_written_) first_written_ = event.at;
@@ -115,7 +124,7 @@ class ServiceMetFaults final : public Check {
 
   Conclusion conclude(const Ending&) override {
     // The other checks say why a run ended early.
-    if (run().offers(evidence::offer::kApplied) || !finishing_) return {{}, {}, false};
+    if (run().offers(evidence::offer::kApplied) || !finishing_) return {.applies = false};
     // The user's tests may be the only clients, and squall cannot see what those write and read.
     const bool has_own_clients = first_invoked_ && *first_invoked_ < *finishing_;
     if (!run().offers(evidence::offer::kRequests) || (has_tests_ && !has_own_clients))
@@ -124,10 +133,11 @@ class ServiceMetFaults final : public Check {
          {lack_of_service(), unseen_power_losses(), lack_of_writes(), fault_without_time()}) {
       if (!gap.empty()) return cannot_tell(gap);
     }
-    return {{}, {}, false};
+    return {.applies = false};
   }
 
   std::string lack_of_service() const {
+    RAFT_ASSERT(finishing_);
     if (!first_invoked_ || *first_invoked_ >= *finishing_) return {};
     if (!first_served_ && !converges_) return "no operation succeeded, so nothing was judged";
     // A server has shown before the first step that it serves.
@@ -140,11 +150,13 @@ class ServiceMetFaults final : public Check {
   }
 
   std::string lack_of_writes() const {
+    RAFT_ASSERT(finishing_);
     if (!judges_history_) return {};
     // The finish writes too, but after all faults.
     const bool was_written = answered_late_ || (first_written_ && *first_written_ <= *finishing_);
-    const raft::Duration patience = 2 * run().course().settings().longest_timeout;
-    if (!was_written && first_attempt_ && *first_attempt_ + patience < *finishing_)
+    const raft::Duration timeout = 2 * run().course().settings().longest_timeout;
+    const bool had_time_to_write = first_attempt_ && *first_attempt_ + timeout < *finishing_;
+    if (had_time_to_write && !was_written)
       return "no write was acknowledged before the finish, so the reads had nothing to find";
     if (!first_written_ || !first_fault_ || last_observed_ >= first_fault_) return {};
     return "no read was answered after the first fault, so a lost write would not have shown";

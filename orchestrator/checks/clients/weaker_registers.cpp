@@ -8,6 +8,7 @@
 #include <string>
 
 #include "orchestrator/checks/clients/written_values.h"
+#include "raft/assert.h"
 
 namespace checks::from_clients {
 namespace {
@@ -25,10 +26,10 @@ constexpr Place kInitial = SIZE_MAX;
 
 class KeyReducer {
  public:
-  KeyReducer(History& history, const std::vector<OperationContext>& circumstances,
-             const Epoch& epoch, const Model& model)
+  KeyReducer(History& history, const std::vector<OperationContext>& contexts, const Epoch& epoch,
+             const Model& model)
       : history_(history),
-        facts_(circumstances),
+        contexts_(contexts),
         epoch_(epoch),
         writes_once_(model.writes_once),
         fresh_reads_(model.fresh_reads) {}
@@ -39,7 +40,7 @@ class KeyReducer {
       values_.add(history_.values.at(operation.argument), operation.kind == Kind::append, place);
     has_appends_ = has_appends_ || operation.kind == Kind::append;
     overwrites_ = overwrites_ || operation.kind == Kind::write || operation.kind == Kind::cas;
-    if (epoch_.has(facts_[place].began)) places_.push_back(place);
+    if (epoch_.has(contexts_[place].began)) places_.push_back(place);
   }
 
   bool can_judge() const { return places_.empty() || !needs_names() || !values_.is_ambiguous(); }
@@ -53,10 +54,10 @@ class KeyReducer {
  private:
   const Operation& at(Place place) const { return history_.operations[place]; }
   bool needs_names() const { return !writes_once_ || !epoch_.is_first(); }
-  bool has_ended(Place place) const { return facts_[place].ended < epoch_.until; }
+  bool has_ended(Place place) const { return contexts_[place].ended < epoch_.until; }
 
   bool is_refused(Place place) const {
-    return facts_[place].failed || at(place).outcome == Outcome::cas_failed;
+    return contexts_[place].failed || at(place).outcome == Outcome::cas_failed;
   }
   // Nobody saw an effect of the write, so the reduced history has none.
   bool is_dropped(Place place) const { return is_refused(place) && !seen_writes_.contains(place); }
@@ -66,7 +67,7 @@ class KeyReducer {
     const Operation& operation = at(place);
     if (!has_ended(place)) return std::nullopt;
     if (operation.outcome == Outcome::cas_failed) return operation.output;
-    if (operation.outcome != Outcome::ok || facts_[place].failed) return std::nullopt;
+    if (operation.outcome != Outcome::ok || contexts_[place].failed) return std::nullopt;
     if (operation.kind == Kind::cas) return operation.expected;
     return operation.kind == Kind::read ? std::optional(operation.output) : std::nullopt;
   }
@@ -77,8 +78,10 @@ class KeyReducer {
       if (!seen) continue;
       if (fresh_reads_ || at(place).kind != Kind::read) last_seen_[*seen] = at(place).call;
       std::set<Place> parts;
-      for (const Place* write : values_.parts_of(history_.values.at(*seen)).writes)
-        has_copies_ = !parts.insert(*write).second || has_copies_;
+      for (const Place* write : values_.parts_of(history_.values.at(*seen)).writes) {
+        has_copies_ = has_copies_ || parts.contains(*write);
+        parts.insert(*write);
+      }
       seen_writes_.merge(parts);
     }
   }
@@ -94,9 +97,9 @@ class KeyReducer {
     std::set<Place> kept;
     for (const Place* write : parts.writes) {
       if (*write == kInitial) break;
-      if (!epoch_.has(facts_[*write].began)) {
+      if (!epoch_.has(contexts_[*write].began)) {
         // An old put that was still in flight may have landed on a write of the epoch.
-        const bool was_over = at(*write).ret != kNever && facts_[*write].ended <= epoch_.from;
+        const bool was_over = at(*write).ret != kNever && contexts_[*write].ended <= epoch_.from;
         if (at(*write).kind != Kind::append && !was_over) return std::nullopt;
       } else if (!writes_once_ && (at(*write).ret >= call || is_dropped(*write))) {
         return std::nullopt;
@@ -126,7 +129,9 @@ class KeyReducer {
     const std::optional<Value> output = reduce_value(operation.output, operation.call);
     operation.output = output.value_or(linearizability::kNil);
     // Where values are not unique, no other check finds a lost write.
-    if (!fresh_reads_ && !(values_.is_ambiguous() && facts_[place].is_settled)) operation.call = 0;
+    const bool must_be_fresh =
+        fresh_reads_ || (values_.is_ambiguous() && contexts_[place].is_settled);
+    if (!must_be_fresh) operation.call = 0;
     return output ? std::optional(operation) : std::nullopt;
   }
 
@@ -147,6 +152,7 @@ class KeyReducer {
   }
 
   std::optional<Operation> as_refusal(Operation operation) {
+    RAFT_ASSERT(operation.ret != kNever);
     const bool shows_value = operation.outcome == Outcome::cas_failed;
     if (!shows_value && operation.outcome != Outcome::cas_failed_without_output)
       return std::nullopt;
@@ -154,8 +160,8 @@ class KeyReducer {
     // The reduced history lacks writes that nobody saw, and any of these may be the reason for a
     // refusal. But not if the expected value is still there afterwards.
     const auto again = last_seen_.find(operation.expected);
-    if (!shows_value && (again == last_seen_.end() || again->second < operation.ret))
-      return std::nullopt;
+    const bool is_seen_afterwards = again != last_seen_.end() && again->second >= operation.ret;
+    if (!shows_value && !is_seen_afterwards) return std::nullopt;
     const std::optional<Value> value =
         reduce_value(shows_value ? operation.output : operation.expected, operation.call);
     if (!value) return std::nullopt;
@@ -170,13 +176,13 @@ class KeyReducer {
       return operation;
     }
     // Only a value that is the epoch's own stands for one state.
-    return *value == operation.expected && (epoch_.is_first() || *value != linearizability::kNil)
-               ? std::optional(operation)
-               : std::nullopt;
+    const bool is_of_epoch =
+        *value == operation.expected && (epoch_.is_first() || *value != linearizability::kNil);
+    return is_of_epoch ? std::optional(operation) : std::nullopt;
   }
 
   History& history_;
-  const std::vector<OperationContext>& facts_;
+  const std::vector<OperationContext>& contexts_;
   const Epoch& epoch_;
   bool writes_once_;
   bool fresh_reads_;
@@ -191,12 +197,13 @@ class KeyReducer {
 
 }  // namespace
 
-Reduced reduce(History& history, const std::vector<OperationContext>& circumstances,
-               const Epoch& epoch, const Model& model) {
+Reduced reduce(History& history, const std::vector<OperationContext>& contexts, const Epoch& epoch,
+               const Model& model) {
+  RAFT_ASSERT(contexts.size() >= history.operations.size());
   std::map<std::uint32_t, KeyReducer> keys;
   for (Place place = 0; place < history.operations.size(); ++place) {
-    if (circumstances[place].began.began >= epoch.until) break;
-    keys.try_emplace(history.operations[place].key, history, circumstances, epoch, model)
+    if (contexts[place].began.began >= epoch.until) break;
+    keys.try_emplace(history.operations[place].key, history, contexts, epoch, model)
         .first->second.add(place);
   }
   Reduced reduced;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reduces the weaker register models to linearizability. The reduced history is linearizable if the
 // system satisfies the model, so the same checker judges it.
+//
+// Example: "a" and then "b" are appended and acknowledged, and a later read returns "a". If reads
+// may be stale, its call moves to the start of the run, and the history is linearizable. A read
+// of "ba" fails in either model.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +28,7 @@ struct Reduced {
   std::vector<std::uint32_t> unjudged_keys;  // their values do not name their writes
 };
 
-// The operations of one epoch. `circumstances` belong to the operations of `history`, which also
+// The operations of one epoch. `contexts` belong to the operations of `history`, which also
 // gets the new values.
 //
 // If a write may take effect several times before its answer, its last effect stands for it. An
@@ -34,8 +38,7 @@ struct Reduced {
 //
 // After a permitted loss, the writes of the epoch start from whatever was left. So the older writes
 // are taken out of all values.
-Reduced reduce(linearizability::History& history,
-               const std::vector<OperationContext>& circumstances, const Epoch& epoch,
-               const Model& model);
+Reduced reduce(linearizability::History& history, const std::vector<OperationContext>& contexts,
+               const Epoch& epoch, const Model& model);
 
 }  // namespace checks::from_clients

@@ -1,4 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+// Each disk fault has hit a node's data. Otherwise it has tested nothing, and the run is `unknown`,
+// unless the fault has `may_not_match`.
+//
+//   syncs of *.wal shall fail, and the node syncs no such file            unknown
+//   all nodes lose power after a write, and none has touched its folder   unknown
+//   a node that has written nothing loses power before the first write    pass
 #include <algorithm>
 #include <map>
 
@@ -7,6 +13,7 @@
 #include "node/protocol/requests.h"
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/evidence/describe.h"
+#include "raft/assert.h"
 
 namespace checks {
 namespace {
@@ -40,9 +47,10 @@ class DiskFaultsTookEffect final : public Check {
 
   void on_operation(const evidence::Operation& event) override {
     if (event.phase != evidence::Operation::Phase::ok || first_write_ <= event.at) return;
-    if (event.op == node::OpKind::cas ? event.swapped
-                                      : !node::only_reads({event.op, {}, event.value, {}}))
-      first_write_ = event.at;
+    const bool has_written = event.op == node::OpKind::cas
+                                 ? event.swapped
+                                 : !node::only_reads({event.op, {}, event.value, {}});
+    if (has_written) first_write_ = event.at;
   }
 
  private:
@@ -60,7 +68,7 @@ class DiskFaultsTookEffect final : public Check {
 
   void on_start(const evidence::FaultStarted& fault) {
     if (!fault.traits().touches_disk()) return;
-    if (fault.traits().lasts()) return lasting_.push_back({fault, false});
+    if (fault.traits().lasts()) return lasting_.push_back({.fault = fault});
     Strike& strike = strikes_.emplace_back();
     for (const raft::NodeId node : fault.targets) {
       if (!impacts_[node].empty()) strike[node] = impacts_[node].size() - 1;
@@ -86,6 +94,7 @@ class DiskFaultsTookEffect final : public Check {
   const evidence::DiskEvent* miss_of(const Strike& strike) const {
     const evidence::DiskEvent* first = nullptr;
     for (const auto& [node, index] : strike) {
+      RAFT_ASSERT(index < impacts_.at(node).size());
       const auto& [at, miss] = impacts_.at(node)[index];
       if (!miss || miss->report.effect == DiskEffect::unseen) return nullptr;
       const bool has_had_time = first_write_ <= at - time_to_replicate();
@@ -115,7 +124,7 @@ class DiskFaultsTookEffect final : public Check {
   }
 
   Conclusion conclude(const Ending&) override {
-    if (lasting_.empty() && strikes_.empty()) return {{}, {}, false};
+    if (lasting_.empty() && strikes_.empty()) return {.applies = false};
     std::uint64_t effective = 0;
     for (const Strike& strike : strikes_) {
       const evidence::DiskEvent* miss = miss_of(strike);

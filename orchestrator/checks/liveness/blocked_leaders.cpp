@@ -24,20 +24,23 @@ void BlockedLeaders::on_node(const evidence::NodeEvent& event) {
   if (open == open_.end()) {
     const auto* commit = std::get_if<evidence::CommitAdvanced>(&event.detail);
     if (commit != nullptr && leads)
-      open_[event.node] = {event.node, commit->commit_index, event.at, event.at, event.where};
+      open_[event.node] = {.leader = event.node,
+                           .index = commit->commit_index,
+                           .from = event.at,
+                           .to = event.at,
+                           .where = event.where};
     return;
   }
   Block& block = open->second;
   if (!std::holds_alternative<evidence::Started>(event.detail)) block.to = event.at;
-  if (leads && !std::holds_alternative<evidence::Applied>(event.detail) &&
-      !std::holds_alternative<evidence::Persisted>(event.detail)) {
-    return;
-  }
+  const bool makes_progress = std::holds_alternative<evidence::Applied>(event.detail) ||
+                              std::holds_alternative<evidence::Persisted>(event.detail);
+  if (leads && !makes_progress) return;
   if (block.to - block.from >= kMinBlockTime) blocks_.push_back(block);
   open_.erase(open);
 }
 
-std::optional<BlockedLeaders::Block> BlockedLeaders::longer_than(raft::Duration patience) const {
+std::optional<BlockedLeaders::Block> BlockedLeaders::longer_than(raft::Duration limit) const {
   std::vector<Block> all = blocks_;
   for (const auto& [node, block] : open_)
     all.push_back(block);
@@ -46,7 +49,7 @@ std::optional<BlockedLeaders::Block> BlockedLeaders::longer_than(raft::Duration 
       return std::ranges::count(fault.nodes, block.leader) > 0 && fault.from <= block.to &&
              fault.to >= block.from;
     };
-    if (block.to - block.from >= patience && std::ranges::none_of(faults_, excuses)) return block;
+    if (block.to - block.from >= limit && std::ranges::none_of(faults_, excuses)) return block;
   }
   return std::nullopt;
 }

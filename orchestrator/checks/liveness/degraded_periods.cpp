@@ -27,7 +27,8 @@ void DegradedPeriods::on_fault(const evidence::FaultEvent& event) {
     // A clock jump ends a leadership before the node's confirmation of that fault arrives.
     if (fault->machine) over_.push_back({event.at - kConfirmationTime, event.at});
   } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
-    if (const auto began = faults_.extract(ended->id)) over_.push_back({began.mapped(), event.at});
+    const auto began = faults_.extract(ended->id);
+    if (!began.empty()) over_.push_back({began.mapped(), event.at});
   }
 }
 

@@ -2,6 +2,9 @@
 // The periods in which a correct node may answer late or not at all, although Connectivity calls it
 // and its links steady: under a little loss or delay, during a large write, and when it refuses
 // messages. On real processes that may be so at any time.
+//
+// Example: a simulated node appends entries at 100 ms and has persisted them at 108 ms. That
+// exceeds kSlowWrite, so the span is degraded. With a write of 3 ms it is not.
 #pragma once
 
 #include <map>

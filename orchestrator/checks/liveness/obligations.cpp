@@ -237,10 +237,14 @@ std::vector<Isolation> isolations_in(const replay::Replay& run) {
   for (const raft::Time now : health.moments()) {
     health.advance_to(now);
     for (raft::NodeId node{1}; node.value <= run.incidents().nodes(); ++node) {
-      if (const std::optional<raft::Time> from = health.isolated_from(node)) {
-        if (open.try_emplace(node, all.size()).second) all.push_back({{*from, run.now()}, node});
-      } else if (const auto ended = open.extract(node)) {
-        all[ended.mapped()].to = now;
+      const std::optional<raft::Time> from = health.isolated_from(node);
+      const bool was_isolated = open.contains(node);
+      if (from && !was_isolated) {
+        open[node] = all.size();
+        all.push_back({{*from, run.now()}, node});
+      } else if (!from && was_isolated) {
+        all[open[node]].to = now;
+        open.erase(node);
       }
     }
   }

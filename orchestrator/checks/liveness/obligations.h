@@ -4,6 +4,13 @@
 // either all nodes are healthy and connected, or a majority of the voters is, the kind promises
 // `available: majority`, and each other node is down, paused or cut off in both directions.
 // Small delays and instant actions are no faults.
+//
+// With the voters n1, n2 and n3, and that promise:
+//
+//   n3 is killed, or isolated          n1 and n2 owe service
+//   only the link n1-n3 is cut         nobody does: n3 may keep deposing a leader through n2
+//   n2 and n3 are killed               nobody does
+//   a client's link drops packets      nobody does
 #pragma once
 
 #include "orchestrator/replay/replay.h"

@@ -89,7 +89,7 @@ std::optional<Throughput::Collapse> Throughput::collapse(raft::Time healed,
   const std::optional<raft::Duration> earlier = best_latency_before(from);
   if (!earlier) return std::nullopt;
   const raft::Duration slow = std::max(kMinSlowWrite, kCollapseFactor * *earlier);
-  Collapse found{from, finishing_, 0, {}, *earlier, {}};
+  Collapse found{.from = from, .to = finishing_, .earlier_latency = *earlier, .where = {}};
   unsigned slow_periods = 0;
   for (const auto& [began, period] : periods_) {
     if (began < from || began + kThroughputPeriod > finishing_) continue;

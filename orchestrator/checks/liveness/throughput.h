@@ -2,6 +2,10 @@
 // Whether the cluster ends its run much slower than it has been. The measure is the time that it
 // spends on a write: the time in which clients wait, divided by the writes that they get done. More
 // load raises the latency, but not this time.
+//
+// Example: writes took 2 ms in the best half second. After the faults have healed, each of at
+// least three half seconds up to the finish spends 50 ms on a write. That is over 20 times as
+// long, and a collapse. One half second with 30 ms among them refutes it.
 #pragma once
 
 #include <cstdint>

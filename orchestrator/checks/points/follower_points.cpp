@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "raft/assert.h"
+
 namespace checks {
 
 using node::WireType;
@@ -73,9 +75,13 @@ void FollowerPoints::on_append(const Step& step) {
 void FollowerPoints::on_answer(const Step& step, PointCounts& reached) {
   const node::WireMessage& answer = step.message;
   const bool accepts = answer.success != false;
-  if (const auto stale = unanswered_.stale.extract(step.wire.peer); !stale.empty()) {
-    for (const Point point : stale.mapped())
-      reached[point] -= answer.acknowledges() ? 1U : 0U;
+  const auto stale = unanswered_.stale.extract(step.wire.peer);
+  if (!stale.empty()) {
+    if (!answer.acknowledges()) return;
+    for (const Point point : stale.mapped()) {
+      RAFT_ASSERT(reached[point] > 0);
+      --reached[point];
+    }
     return;
   }
   if (!accepts) {
@@ -87,9 +93,11 @@ void FollowerPoints::on_answer(const Step& step, PointCounts& reached) {
   for (const Point point : std::exchange(unanswered_.if_accepted, {}))
     ++reached[point];
   const Shown& now = step.server.shown;
-  if (now.matched > step.before.matched && unanswered_.syncs &&
-      std::exchange(unanswered_.syncs, std::nullopt) < step.server.syncs)
-    ++reached[Point::sync_before_ack];
+  const bool acknowledges_new_entries = now.matched > step.before.matched && unanswered_.syncs;
+  if (acknowledges_new_entries) {
+    if (unanswered_.syncs < step.server.syncs) ++reached[Point::sync_before_ack];
+    unanswered_.syncs.reset();
+  }
   if (step.replaces_entries) ++reached[Point::conflict_replaced];
   if (step.replaces_entries && step.before.last.index > now.last.index)
     ++reached[Point::conflict_longer_tail];
@@ -104,8 +112,10 @@ void FollowerPoints::on_answer(const Step& step, PointCounts& reached) {
 // shows a snapshot only by sending it, unless the snapshot came from a leader.
 void FollowerPoints::look_for_kept_log(const Step& step, PointCounts& reached) {
   const node::WireMessage& message = step.message;
-  if (step.wire.is_sent && message.type == WireType::install_snapshot &&
-      committed_at_restart_ > 0 && message.log_index.value_or(0) <= committed_at_restart_) {
+  const bool sends_snapshot = step.wire.is_sent && message.type == WireType::install_snapshot;
+  const bool predates_restart =
+      committed_at_restart_ > 0 && message.log_index.value_or(0) <= committed_at_restart_;
+  if (sends_snapshot && predates_restart) {
     ++reached[Point::snapshot_restart];
     committed_at_restart_ = 0;
   }

@@ -1,5 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The coverage points of a follower's log, from the messages of one server.
+//
+// An append only prepares a point; the follower's answer counts it. With the entries 1 to 5, which
+// it has acknowledged to the present leader:
+//
+//   it gets an append after entry 8, and rejects it      check_beyond_log
+//   it gets entries 2 and 3 again, and accepts them      conflict_late_append
+//   it gets entry 6, syncs, and acknowledges it          sync_before_ack
+//   it gets entry 6, and crashes before it answers       no point
 #pragma once
 
 #include <map>

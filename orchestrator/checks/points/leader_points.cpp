@@ -2,6 +2,7 @@
 #include "orchestrator/checks/points/leader_points.h"
 
 #include "orchestrator/checks/wire/wire_check.h"
+#include "raft/assert.h"
 
 namespace checks {
 namespace {
@@ -12,6 +13,7 @@ using replay::wire::share_of;
 
 // Figure 8 (c): the leader speaks, and has not committed an old entry although a majority has it.
 bool holds_back_old_entry(const replay::wire::Step& step, const replay::wire::WireState& wire) {
+  RAFT_ASSERT(step.leading != nullptr);
   const replay::wire::Candidacy& leader = *step.leading;
   if (!leader.last_entry || leader.commit_index >= leader.last_entry->index) return false;
   const replay::wire::Configurations voters = wire.configurations(step);
@@ -39,18 +41,20 @@ void count_leader_points(const replay::wire::Step& step, const replay::wire::Wir
                          PointCounts& reached) {
   const node::WireMessage& message = step.message;
   const replay::wire::Shown& own = step.before;
-  if (!step.wire.is_sent && own.role == raft::Role::leader && message.term == own.term &&
-      message.acknowledges() && own.commit_index < message.log_index &&
-      message.log_index < own.last.index)
-    ++reached[Point::commit_partial_ack];
+  const bool receives_ack = !step.wire.is_sent && own.role == raft::Role::leader &&
+                            message.term == own.term && message.acknowledges();
+  const bool is_inside_uncommitted_tail =
+      own.commit_index < message.log_index && message.log_index < own.last.index;
+  if (receives_ack && is_inside_uncommitted_tail) ++reached[Point::commit_partial_ack];
   if (step.leading == nullptr || !message.is_append() || wire.is_forming(step.event.at)) return;
   if (step.leading->commit_index > step.commit_before) count_commit(step, wire, reached);
   if (holds_back_old_entry(step, wire)) ++reached[Point::commit_old_term];
-  replay::wire::for_each_entry(
-      message, [&](replay::wire::Position at, const node::WireEntry& entry) {
-        if (entry.change != node::WireChange::none && at.term == message.term && at > own.last)
-          ++reached[Point::members_change];
-      });
+  replay::wire::for_each_entry(message,
+                               [&](replay::wire::Position at, const node::WireEntry& entry) {
+                                 const bool is_new = at.term == message.term && at > own.last;
+                                 if (is_new && entry.change != node::WireChange::none)
+                                   ++reached[Point::members_change];
+                               });
 }
 
 }  // namespace checks

@@ -2,6 +2,9 @@
 // The coverage points that relate a line of the clients or of the network to the role that a node
 // had at that time. The files are read in any order, so such a line waits until the nodes' have
 // caught up.
+//
+// Example: n1 leads term 2 until 5 s, and n2 leads term 3 from 4 s. A read that is sent to n1 at
+// 4.5 s reaches read_deposed_leader. One at 4.995 s does not: n1 may have resigned when it arrives.
 #pragma once
 
 #include <deque>

@@ -172,10 +172,10 @@ void TransitionPoints::on_message(const evidence::MessageEvent& message, raft::T
   if (message.type != proxy::MessageType::request_vote || !message.reply) return;
   if (message.fate == proxy::Fate::held || message.fate == proxy::Fate::delayed) {
     kept_votes_.try_emplace({link, message.number}, at);
-  } else if (const auto kept = kept_votes_.extract({link, message.number});
-             arrives && !kept.empty()) {
-    roles.on_late_vote(message.dst, kept.mapped(), at);
+    return;
   }
+  const auto kept = kept_votes_.extract({link, message.number});
+  if (arrives && !kept.empty()) roles.on_late_vote(message.dst, kept.mapped(), at);
 }
 
 }  // namespace checks

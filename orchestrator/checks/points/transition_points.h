@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The coverage points of a Raft that logs its transitions with their causes. A message that changes
 // nothing leaves no transition, so the points about late messages come from the network's lines.
+//
+// Example: a follower logs `vote_denied` with the reason `voted_for_other`, and the candidate's log
+// is up to date. That reaches vote_second_candidate, and vote_after_restart if the follower cast
+// its vote in an earlier incarnation.
 #pragma once
 
 #include <map>

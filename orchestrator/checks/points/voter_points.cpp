@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "raft/assert.h"
+
 namespace checks {
 
 using node::WireType;
@@ -120,7 +122,10 @@ void VoterPoints::on_answer(const Step& step, PointCounts& reached) {
   if (answered == unanswered.end()) --answered;
   const Request request = *answered;
   unanswered.erase(unanswered.begin(), answered + 1);
-  if (grants && request.is_stale) --reached[Point::stale_vote_request];
+  if (grants && request.is_stale) {
+    RAFT_ASSERT(reached[Point::stale_vote_request] > 0);
+    --reached[Point::stale_vote_request];
+  }
   if (grants && is_binding && request.is_at_candidate) ++reached[Point::term_candidate_yields];
   const bool was_taken_up = !request.may_be_ignored || (is_binding && answer.term == request.term);
   if (grants || !was_taken_up) return;

@@ -3,6 +3,12 @@
 //
 // A denial does not say why. It counts for a rule only if no other rule explains it: the voter
 // holds no lease, and either is free to vote, or has a log that is no better than the candidate's.
+//
+// n2 has voted for n1 in term 3 and has not heard a leader since. It denies a request of n3
+//
+//   for term 3, with an equal log        vote_second_candidate
+//   for term 4, with a shorter log       log_shorter
+//   for term 3, with a shorter log       no point: either rule explains the denial
 #pragma once
 
 #include <map>

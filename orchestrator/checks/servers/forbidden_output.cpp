@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // A server produces no output that its kind forbids. The node's host finds it, and the policy
 // decides whether a fault explains it.
+//
+// Example: a kind forbids "checksum mismatch". The line fails a run with partitions. It passes
+// after a `corrupt_file` on that node if the kind lists this fault as its explanation.
 #include <fmt/format.h>
 
 #include "orchestrator/checks/servers/from_servers.h"

@@ -239,7 +239,7 @@ class ReplicasAgree final : public Check {
       return findings;
     }
     if (!record_.has_converged() || run().incidents().nodes() == 1 || record_.has_one_member())
-      return {{}, {}, false};
+      return {.applies = false};
     return cannot_tell(record_.has_samples()
                            ? "no two replicas reported the same position, so none were compared"
                            : "no driver answered `replica`, so no replicas were compared");

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The user's own test commands run to their ends, exit with 0, and fail no assertion. At least one
 // of them must have met the faults, or their pass would say nothing.
+//
+//   a command exits with 1 after a fault                    tests.exit_code
+//   it does so in a run without faults                      tests.without_faults
+//   a test of its suite fails, and then the runner hangs    tests.exit_code
+//   all commands have passed before the first fault         unknown
+//   they pass, but none reaches a node after that fault     unknown
 #include <map>
 #include <set>
 #include <utility>
@@ -11,6 +17,7 @@
 
 #include "orchestrator/checks/servers/from_servers.h"
 #include "orchestrator/evidence/describe.h"
+#include "raft/assert.h"
 
 namespace checks::from_servers {
 namespace {
@@ -40,7 +47,8 @@ class TestsPass final : public Check {
     if (commands_.empty()) return;
     Disturbances& some =
         fault->fault == evidence::FaultStarted::kMaintenance ? commands_run_ : faults_;
-    if (some.begun++ == 0) some.first_at = event.at;
+    if (some.begun == 0) some.first_at = event.at;
+    ++some.begun;
   }
 
  private:
@@ -111,7 +119,11 @@ class TestsPass final : public Check {
     std::vector<Failure>& failures = failed_cases_[news.report.id];
     std::erase_if(failures, [&](const Failure& one) { return one.detail == test.name; });
     if (!has_failed) return;
-    failures.push_back({&kTestExit, test.name, evidence::failure_of(test), event.where, event.at});
+    failures.push_back({.rule = &kTestExit,
+                        .detail = test.name,
+                        .account = evidence::failure_of(test),
+                        .where = event.where,
+                        .at = event.at});
     if (test.ended_us > 0) failures.back().ended = raft::Time(test.ended_us);
   }
 
@@ -135,7 +147,11 @@ class TestsPass final : public Check {
     std::string account =
         fmt::format("{}. Its output is in nodes/client.stderr.", evidence::sentence_of(test));
     if (!unmodelled_.empty()) account += fmt::format(" Before that, {}.", unmodelled_);
-    unreported_.push_back({&rule, detail, std::move(account), event.where, event.at});
+    unreported_.push_back({.rule = &rule,
+                           .detail = detail,
+                           .account = std::move(account),
+                           .where = event.where,
+                           .at = event.at});
     // A fault is logged once it is confirmed, but a server closes its port long before it exits.
     // The run waits for that confirmation, so defer the report until a fault or the end is logged.
     if (!is_calm()) report_failures();
@@ -163,7 +179,7 @@ class TestsPass final : public Check {
     for (const auto& [id, command] : running_)
       release_cases(id);
     report_failures();
-    if (commands_.empty()) return {{}, {}, false};
+    if (commands_.empty()) return {.applies = false};
     ledger().count(kTestExit, passed_);
     std::vector<std::string> missed;
     for (const auto& [message, has_held] : sometimes_) {
@@ -185,6 +201,7 @@ class TestsPass final : public Check {
     if (!is_complete_) return "the run ended before all tests had their turn";
     if (are_all_skipped()) return "the suite skipped all its tests";
     const Disturbances faults = disturbances();
+    RAFT_ASSERT(faults.met <= faults.begun);
     if (faults.met == 0 && faults.begun > 0) {
       return "the tests had ended before the first fault began. Let them run longer, or begin a "
              "name with serial_driver_ to have it repeated";

@@ -62,7 +62,8 @@ class Known {
     auto& [age, state] =
         states_[{&step.cluster, kScope == kOfCluster ? raft::NodeId{} : step.event.node}];
     const std::pair now(step.cluster.serial, kScope == kWhileRemembered ? step.server.memory : 0);
-    if (std::exchange(age, now) != now) state = State();
+    if (age != now) state = State();
+    age = now;
     return state;
   }
 

@@ -58,8 +58,9 @@ void Membership::on_voters(Position last, const std::vector<raft::NodeId>& voter
   if (last.index == 0) {
     first_voters_ = {voters.begin(), voters.end()};
   } else {
-    changes_.try_emplace({last.index, last.term},
-                         Change{{.change = WireChange::set, .nodes = voters}, true});
+    changes_.try_emplace(
+        {last.index, last.term},
+        Change{{.change = WireChange::set, .nodes = voters}, /*is_of_snapshot=*/true});
   }
 }
 
@@ -75,7 +76,8 @@ void Membership::note_named(const std::vector<raft::NodeId>& voters) {
 }
 
 void Membership::on_unseen_changes(Position last) {
-  changes_.try_emplace({last.index, last.term}, Change{{.change = WireChange::unknown}, true});
+  changes_.try_emplace({last.index, last.term},
+                       Change{{.change = WireChange::unknown}, /*is_of_snapshot=*/true});
 }
 
 bool Membership::waits_for_commits() const {

@@ -159,7 +159,8 @@ void Server::bound_by_sent(raft::NodeId self, const node::WireMessage& message, 
   // A thread of a deposed leader may still send in the old term, from the log of the new one.
   if (asks || message.term < newest_leader_term) return;
   effect.leading = own;
-  effect.takes_office = !std::exchange(own->leads, true);
+  effect.takes_office = !own->leads;
+  own->leads = true;
   effect.commit_before = own->commit_index;
   if (effect.takes_office && own->last_entry) {
     own->log.add(*own->last_entry);

@@ -23,8 +23,10 @@ void WireState::on_node(const evidence::NodeEvent& event) {
   Server& server = cluster.servers[event.node];
   if (const auto* totals = std::get_if<evidence::WireTotals>(&event.detail))
     on_totals(server, *totals);
-  if (const auto* synced = std::get_if<evidence::LogSynced>(&event.detail))
-    has_synced_ = std::exchange(server.syncs, synced->syncs) != synced->syncs;
+  if (const auto* synced = std::get_if<evidence::LogSynced>(&event.detail)) {
+    has_synced_ = server.syncs != synced->syncs;
+    server.syncs = synced->syncs;
+  }
   milestones_.on_node(event, has_synced_);
   const auto* noticed = std::get_if<evidence::Noticed>(&event.detail);
   if (noticed != nullptr && noticed->what == node::Notice::emptied_disk) forget_promises(server);

@@ -22,6 +22,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/workloads/analysis.h"
 #include "orchestrator/workloads/shipped.h"
+#include "raft/assert.h"
 
 namespace workloads {
 namespace {
@@ -91,6 +92,7 @@ class LockDecision {
                                 {Tone::documented, "as documented"},
                                 {Tone::wrong, "violation"}};
     for (auto& [key, lock] : locks_) {
+      RAFT_ASSERT(lock.by_answer.size() == lock.grants.size());
       judge_tokens(lock);
       judge_leases(lock);
       judge_end(lock);
@@ -125,7 +127,7 @@ class LockDecision {
         if (grant != grant_of.end()) note_use(lock.grants[grant->second], call, ttl);
       } else if (call.ok()) {
         grant_of[{call.key, call.asked.owner}] = lock.grants.size();
-        lock.grants.push_back({&call, &call, nullptr, ttl});
+        lock.grants.push_back({.acquire = &call, .last_kept = &call, .ttl = ttl});
         ++grants_;
       }
     }
@@ -187,7 +189,8 @@ class LockDecision {
       }
       const auto lower = std::ranges::partition_point(
           peaks, [&grant](const Grant* peak) { return peak->token() >= grant.token(); });
-      const Grant* earlier = std::exchange(by_token[grant.token()], &grant);
+      const Grant* earlier = by_token[grant.token()];
+      by_token[grant.token()] = &grant;
       if (lower != peaks.begin() && (earlier == nullptr || earlier < *(lower - 1)))
         earlier = *(lower - 1);
       if (earlier != nullptr) {
@@ -249,7 +252,8 @@ class LockDecision {
       const Grant* rival = nullptr;
       for (auto other = place + 1; other != by_answer.end(); ++other) {
         const Call& acquire = *(*other)->acquire;
-        if (!grant.outlasts(acquire) || (proof && proof->ended.line < acquire.ended.line)) break;
+        const bool has_earlier_proof = proof != nullptr && proof->ended.line < acquire.ended.line;
+        if (has_earlier_proof || !grant.outlasts(acquire)) break;
         // Its answer may have been slow, and its lease over before this one began.
         if (!(*other)->outlasts(*grant.acquire)) continue;
         proof = &acquire;
@@ -304,6 +308,7 @@ class LockDecision {
     return ends_of_pauses(std::max(lock.longest_ttl / 2, record_.incidents.election_timeout()));
   }
   raft::Time undisturbed_since(const Call& answer, const std::vector<raft::Time>& pauses) const {
+    RAFT_ASSERT(!pauses.empty() && pauses.front() <= answer.ended.at);
     return std::max(record_.incidents.stable_since(answer.ended.at),
                     *(std::ranges::upper_bound(pauses, answer.ended.at) - 1));
   }
@@ -355,6 +360,7 @@ class LockDecision {
     for (const Call* call : lock.calls) {
       if (call->op != node::OpKind::acquire) continue;
       if (call->ok()) {
+        RAFT_ASSERT(granted != lock.by_answer.end());
         holder = *granted++;
         if (holder->release == nullptr || !holder->release->ok()) holder = nullptr;
         releases_ += holder != nullptr ? 1U : 0U;
@@ -368,7 +374,8 @@ class LockDecision {
       const raft::Time calm = undisturbed_since(*call, pauses);
       const bool may_be_taken =
           unanswered && release.began.at - std::max(calm, *unanswered) <= limit_of(lock);
-      if (calm > holder->acquire->began.at || may_be_taken || is_taken_during(lock, *call) ||
+      const bool was_disturbed = calm > holder->acquire->began.at;
+      if (was_disturbed || may_be_taken || is_taken_during(lock, *call) ||
           has_rival(lock, *holder)) {
         continue;
       }
@@ -423,11 +430,10 @@ class LockDecision {
     if (!changed_hands) findings_.unknown = "no lock was granted twice, so nothing was judged";
     for (const auto& [key, lock] : locks_) {
       const auto by_finish = [](const Call* call) { return call->is_final(); };
-      const auto settles = [](const Call* call) { return call->is_final() && call->ok(); };
-      if (std::ranges::none_of(lock.calls, by_finish) || std::ranges::any_of(lock.calls, settles) ||
-          endless_keys_.contains(key)) {
-        continue;
-      }
+      const auto succeeds = [](const Call* call) { return call->is_final() && call->ok(); };
+      const bool finish_failed =
+          std::ranges::any_of(lock.calls, by_finish) && std::ranges::none_of(lock.calls, succeeds);
+      if (!finish_failed || endless_keys_.contains(key)) continue;
       findings_.unknown = fmt::format(
           "the finish did not get {}, but the cluster did not answer undisturbed for long enough "
           "to tell whether its lease would end",

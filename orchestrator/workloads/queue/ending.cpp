@@ -8,6 +8,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/workloads/queue/drain.h"
+#include "raft/assert.h"
 
 namespace workloads::queue {
 namespace {
@@ -31,10 +32,13 @@ class EndingOfQueue {
 
   void judge_service() {
     const std::vector<const Call*>& fetches = queue_.final_fetches;
-    const auto failing = std::find_if(fetches.rbegin(), fetches.rend(), std::mem_fn(&Call::ok));
-    if (failing == fetches.rbegin() || !is_long(**failing.base(), *fetches.back())) return;
+    const auto last_ok = std::find_if(fetches.rbegin(), fetches.rend(), std::mem_fn(&Call::ok));
+    const bool ends_with_failures = last_ok != fetches.rbegin();
+    if (!ends_with_failures) return;
+    const Call& first_failure = **last_ok.base();
+    if (!spans_grace_period(first_failure, *fetches.back())) return;
     if (may_lack_quorum()) return allow(kQueueStuck, "no fetch from " + weakened_name());
-    report(kStuck, **failing.base(), *fetches.back(), "no fetch succeeded");
+    report(kStuck, first_failure, *fetches.back(), "no fetch succeeded");
   }
 
   // The last answer of each node that can be compared.
@@ -69,11 +73,12 @@ class EndingOfQueue {
     const bool is_undone = resize != nullptr && !have_members_of(resize->asked, replicas);
     const bool has_equal_members = have_equal_members(replicas) && !is_undone;
     if (has_equal_members && have_equal_content(replicas)) return;
+    RAFT_ASSERT(!queue_.inspections.empty());
     const Call& first = *queue_.inspections.front();
     const Call& last = *queue_.inspections.back();
     const auto has_late_answer = [&](const auto& replica) {
       return std::ranges::any_of(queue_.inspections, [&](const Call* call) {
-        return call->node == replica.first && is_long(first, *call);
+        return call->node == replica.first && spans_grace_period(first, *call);
       });
     };
     if (!std::ranges::all_of(replicas, has_late_answer)) {
@@ -104,7 +109,7 @@ class EndingOfQueue {
   void allow(const Rule& rule, std::string what) {
     analysis_.findings.allowed.emplace_back(&rule, std::move(what));
   }
-  bool is_long(const Call& first, const Call& last) const {
+  bool spans_grace_period(const Call& first, const Call& last) const {
     return last.ended.at - first.began.at >= record_.incidents.grace();
   }
   // Its server may refuse its files, or may lack what they had.

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the drain has shown of a queue as a whole: whether it serves, and whether its replicas
 // agree.
+//
+//   the last fetches all fail, for the whole grace period       queue.unavailable
+//   two nodes report different digests, also after that time    queue.replicas_differ
+//   they differ, but were asked for a shorter time              unknown
+//   a node of a healthy cluster never reports its replica       unknown
 #pragma once
 
 #include "orchestrator/workloads/analysis.h"

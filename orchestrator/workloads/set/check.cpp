@@ -21,6 +21,7 @@
 #include "orchestrator/history/models/set_fates.h"
 #include "orchestrator/workloads/analysis.h"
 #include "orchestrator/workloads/shipped.h"
+#include "raft/assert.h"
 
 namespace workloads {
 namespace {
@@ -47,7 +48,7 @@ using linearizability::ElementFate;
 using linearizability::SetOperation;
 
 // The most severe first.
-enum SetHarm : std::uint8_t {
+enum SetAnomaly : std::uint8_t {
   kLost,
   kLostUnacknowledged,
   kLostOnNode,
@@ -57,13 +58,13 @@ enum SetHarm : std::uint8_t {
   kResurrected,
   kMissingAtLast,
   kStale,
-  kSetHarms,
+  kSetAnomalies,
 };
 struct SetRule {
   Metric metric;
   const char* lane = nullptr;
 };
-constexpr std::array<SetRule, kSetHarms> kSetRules = {{
+constexpr std::array<SetRule, kSetAnomalies> kSetRules = {{
     {{&kLostElement, "Lost write", "acknowledged writes lost"}, "lost"},
     {{&kLostElement, "Lost write", "unacknowledged elements read and then lost",
       "an element that a read has returned stays in the set."},
@@ -91,12 +92,13 @@ class SetDecision {
     for (const ElementFate& fate : fates_)
       judge(fate);
     draw();
-    for (std::size_t harm = 0; harm < kSetHarms; ++harm) {
-      const std::uint64_t of = harm == kLost                 ? settled_
-                               : harm == kLostUnacknowledged ? seen_unacknowledged_
-                               : harm == kOfFailedAdd        ? failed_
-                                                             : known_;
-      findings_.tallies.push_back({kSetRules[harm].metric, of, harm == kLost});
+    for (std::size_t anomaly = 0; anomaly < kSetAnomalies; ++anomaly) {
+      const std::uint64_t of = anomaly == kLost                 ? settled_
+                               : anomaly == kLostUnacknowledged ? seen_unacknowledged_
+                               : anomaly == kOfFailedAdd        ? failed_
+                                                                : known_;
+      findings_.tallies.push_back(
+          {.metric = kSetRules[anomaly].metric, .of = of, .shows_zero = anomaly == kLost});
     }
     conclude();
     return std::move(analysis_);
@@ -108,7 +110,8 @@ class SetDecision {
     std::set<std::pair<std::uint32_t, std::uint32_t>> added;
     for (const Call& call : record_.calls) {
       const bool reads = call.op == node::OpKind::read_set;
-      if (reads ? !call.ok() : call.op != node::OpKind::add) continue;
+      const bool is_answered_read = reads && call.ok();
+      if (!is_answered_read && call.op != node::OpKind::add) continue;
       const SetOperation operation = operation_of(call, keys.number_of(call.key));
       if (reads && call.is_final())
         final_reads_[{operation.key, call.node}].push_back(calls_.size());
@@ -149,6 +152,7 @@ class SetDecision {
   }
 
   const Call& call_of(const SetOperation* operation) const {
+    RAFT_ASSERT(operation != nullptr && calls_.size() == history_.operations.size());
     return *calls_[static_cast<std::size_t>(operation - history_.operations.data())];
   }
   // "the read c2/9 on n3 at 5.120 s"
@@ -170,19 +174,19 @@ class SetDecision {
   }
 
   // The first of `proof` is the wrong read.
-  Violation& add_violation(SetHarm harm, const ElementFate& fate, std::string account,
+  Violation& add_violation(SetAnomaly anomaly, const ElementFate& fate, std::string account,
                            const std::array<const SetOperation*, 4>& proof) {
     const auto call = [&](std::size_t i) { return proof.at(i) ? &call_of(proof.at(i)) : nullptr; };
     const bool is_acknowledged = fate.add != nullptr && fate.add->completed;
-    Violation& violation = analysis_.add(kSetRules[harm].metric, std::move(account),
+    Violation& violation = analysis_.add(kSetRules[anomaly].metric, std::move(account),
                                          {call(0), call(1), call(2), call(3)});
     violation.subject_at = call_of(is_acknowledged ? fate.add : fate.first_with).ended.at;
-    harmed_[harm].emplace_back(&fate, analysis_.latest());
+    anomalous_[anomaly].emplace_back(&fate, analysis_.latest());
     return violation;
   }
-  Violation& add_miss(SetHarm harm, const ElementFate& fate, std::string account,
+  Violation& add_miss(SetAnomaly anomaly, const ElementFate& fate, std::string account,
                       const std::array<const SetOperation*, 4>& proof) {
-    Violation& violation = add_violation(harm, fate, std::move(account), proof);
+    Violation& violation = add_violation(anomaly, fate, std::move(account), proof);
     violation.missing = call_of(fate.add).as_write();
     return violation;
   }
@@ -191,16 +195,19 @@ class SetDecision {
   // that wait, if the node of `last` lacked the element in two of its reads.
   std::optional<Timing> wait_for(const ElementFate& fate, const SetOperation* last) const {
     const std::vector<std::size_t>& reads = final_reads_.at({fate.key, call_of(last).node});
-    if (model_.fresh_set_reads || reads.size() < 2 ||
-        history_.operations[reads[reads.size() - 2]].call <= fate.known->ret) {
-      return std::nullopt;
-    }
+    if (model_.fresh_set_reads || reads.size() < 2) return std::nullopt;
+    const bool missed_it_twice =
+        history_.operations[reads[reads.size() - 2]].call > fate.known->ret;
+    if (!missed_it_twice) return std::nullopt;
     return wait_between(*calls_[reads.front()], call_of(last));
   }
 
   void judge(const ElementFate& fate) {
     known_ += fate.known != nullptr ? 1U : 0U;
-    if (fate.add == nullptr || (fate.first_with && fate.first_with->ret < fate.add->call)) {
+    RAFT_ASSERT(fate.add != nullptr || fate.first_with != nullptr);
+    const bool was_read_before_any_add =
+        fate.add == nullptr || (fate.first_with && fate.first_with->ret < fate.add->call);
+    if (was_read_before_any_add) {
       add_violation(kNeverAdded, fate, how_known(fate) + ", but no client had added it",
                     {fate.first_with});
       return;
@@ -241,7 +248,12 @@ class SetDecision {
     };
     const std::optional<Timing> wait =
         fate.final_without == nullptr ? std::nullopt : wait_for(fate, fate.final_without);
-    if (fate.final_without != nullptr && fate.final_with == nullptr) {
+    const bool is_in_no_final_read = fate.final_without != nullptr && fate.final_with == nullptr;
+    // A node has later elements, or has had time to catch up.
+    const bool is_lost_on_a_node = fate.was_skipped || wait;
+    // judge_return() reports that.
+    const bool came_back = fate.final_with != nullptr && fate.missed != nullptr;
+    if (is_in_no_final_read) {
       // A read that may be stale does not show since when the element is lost.
       const SetOperation* first =
           model_.fresh_set_reads && fate.gone ? fate.gone : fate.final_without;
@@ -249,7 +261,7 @@ class SetDecision {
                lacks(first, ", and no final read has it"),
                {first, fate.known, fate.last_with, fate.final_without})
           .late = wait;
-    } else if (fate.was_skipped || wait) {
+    } else if (is_lost_on_a_node) {
       const std::string how =
           wait ? fmt::format("after a wait of {:.1f} s",
                              std::chrono::duration<double>(call_of(fate.final_without).ended.at -
@@ -261,7 +273,7 @@ class SetDecision {
                      fmt::format(" {}, while {} has it", how, shown(fate.final_with))),
                {fate.final_without, fate.known, fate.final_with})
           .late = wait;
-    } else if (fate.gone != nullptr && (fate.final_with == nullptr || fate.missed == nullptr)) {
+    } else if (fate.gone != nullptr && !came_back) {
       add_miss(fate.final_with ? kStale : kMissingAtLast, fate, lacks(fate.gone, ""),
                {fate.gone, fate.known});
     }
@@ -285,6 +297,7 @@ class SetDecision {
   }
 
   void conclude() {
+    RAFT_ASSERT(settled_ <= acknowledged_ && covered_ <= acknowledged_);
     findings_.saw =
         fmt::format("{} and {} of {}", evidence::count(acknowledged_, "acknowledged add"),
                     evidence::count(reads_, "read"), evidence::count(history_.keys.size(), "set"));
@@ -319,9 +332,9 @@ class SetDecision {
           {place->second, at.at, at.at, tone, at.line, record_.elements.texts()[fate.element]});
       drawn.insert(&fate);
     };
-    for (std::size_t harm = 0; harm < kSetHarms; ++harm) {
-      for (const auto& [fate, violation] : harmed_[harm]) {
-        mark(*fate, kSetRules[harm].lane, Tone::plain);
+    for (std::size_t anomaly = 0; anomaly < kSetAnomalies; ++anomaly) {
+      for (const auto& [fate, violation] : anomalous_[anomaly]) {
+        mark(*fate, kSetRules[anomaly].lane, Tone::plain);
         picture.shapes.back().violations = {violation};
       }
     }
@@ -351,7 +364,7 @@ class SetDecision {
   // Into `calls_`, by key and node.
   std::map<std::pair<std::uint32_t, raft::NodeId>, std::vector<std::size_t>> final_reads_;
   // Each element with its violation.
-  std::array<std::vector<std::pair<const ElementFate*, std::size_t>>, kSetHarms> harmed_;
+  std::array<std::vector<std::pair<const ElementFate*, std::size_t>>, kSetAnomalies> anomalous_;
   std::uint64_t reads_ = 0;
   std::uint64_t known_ = 0;  // elements that were acknowledged or read
   std::uint64_t acknowledged_ = 0;

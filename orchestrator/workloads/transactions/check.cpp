@@ -22,6 +22,7 @@
 #include "orchestrator/workloads/analysis.h"
 #include "orchestrator/workloads/shipped.h"
 #include "orchestrator/workloads/transactions/lists.h"
+#include "raft/assert.h"
 
 namespace workloads {
 namespace {
@@ -79,10 +80,10 @@ constexpr AnomalyRule kAnomalyRules[] = {
     {"G1a", &kAbortedRead, "Aborted read"},
     {"duplicate", &kDuplicatedAppend, "Duplicated append"},
     {"G1b", &kIntermediateRead, "Intermediate read"},
-    {"incompatible", &kIncompatibleOrders, "Incompatible orders", false},
+    {"incompatible", &kIncompatibleOrders, "Incompatible orders", /*is_in_one_read=*/false},
     {"internal", &kInternalInconsistency, "Internal inconsistency"},
-    {"reordered", &kReorderedAppends, "Reordered appends", false},
-    {"", &kCycle, "Cycle", false},
+    {"reordered", &kReorderedAppends, "Reordered appends", /*is_in_one_read=*/false},
+    {"", &kCycle, "Cycle", /*is_in_one_read=*/false},
 };
 
 const AnomalyRule* rule_of(const linearizability::Anomaly& anomaly) {
@@ -145,7 +146,7 @@ class TransactionDecision {
       judge_around_losses();
     }
     draw_clients();
-    findings_.tallies = {{kLostAppends, settled_, true},
+    findings_.tallies = {{.metric = kLostAppends, .of = settled_, .shows_zero = true},
                          {kAppendsLostOnNodes, settled_},
                          {kRepeatedTransaction, calls_.size()},
                          {kForkedRead, calls_.size()}};
@@ -217,6 +218,7 @@ class TransactionDecision {
 
   void report_loss(const ListElement& append, const Call& writer, const FinalList& without,
                    const FinalList* with) {
+    RAFT_ASSERT(writer.ok() && writer.precedes(*without.call));
     const bool has_waited = without.last_but_one && writer.precedes(*without.last_but_one);
     // Otherwise the model judges it, as a stale read or as another order.
     if (with != nullptr && !has_waited) return;
@@ -302,6 +304,7 @@ class TransactionDecision {
         });
       }
     }
+    RAFT_ASSERT(examined.calls.size() == history.transactions.size());
     examined.found = examine_transactions(history, consistency_of(model_.isolation));
     std::ranges::sort(examined.found.anomalies, {}, rule_of);
     return examined;
@@ -335,7 +338,7 @@ class TransactionDecision {
       report_anomalies(examine(epoch));
     set_undone_aside();
     const Examined spared = examine({});
-    report_anomalies(spared, true);
+    report_anomalies(spared, /*spans_losses=*/true);
     measure_allowed_cycles(spared);
   }
 
@@ -385,6 +388,7 @@ class TransactionDecision {
       std::vector<const Call*> involved;  // the latest first
       for (const Call* call : examined.calls)
         if (std::ranges::count(anomaly.lines, call->ended.line) > 0) involved.push_back(call);
+      RAFT_ASSERT(!involved.empty());
       const Write earliest = involved.front()->as_write();
       std::ranges::sort(involved, std::greater{}, [](const Call* one) { return one->ended.line; });
       Violation& violation = analysis_.add(

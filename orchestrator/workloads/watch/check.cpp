@@ -22,6 +22,7 @@
 #include "orchestrator/workloads/shipped.h"
 #include "orchestrator/workloads/watch/revisions.h"
 #include "orchestrator/workloads/watch/silence.h"
+#include "raft/assert.h"
 
 namespace workloads {
 namespace {
@@ -49,7 +50,7 @@ const Rule kEventIsMissing{"watch.missing_event", Rule::safety, "Watches",
                            by::kAnyLoss | by::kMergedEvents};
 
 // The most severe first.
-enum WatchHarm : std::uint8_t {
+enum WatchAnomaly : std::uint8_t {
   kEventOfNoWrite,
   kEventOfFailedWrite,
   kDisagreement,
@@ -58,9 +59,9 @@ enum WatchHarm : std::uint8_t {
   kRepeatedWrite,
   kSilent,
   kMissingEvent,
-  kWatchHarms,
+  kWatchAnomalies,
 };
-constexpr std::array<Metric, kWatchHarms> kWatchRules = {{
+constexpr std::array<Metric, kWatchAnomalies> kWatchRules = {{
     {&kUnwrittenEvent, "Never written", "events of no write"},
     {&kFailedWriteHasEvent, "Event of a failed write", "events of failed writes"},
     {&kWatchersDisagree, "Watchers disagree", "events on which watchers disagree"},
@@ -175,15 +176,15 @@ class WatchDecision {
         const std::string& client = one->first.first;
         if (begins_client) analysis_.picture.add_lane(fmt::format("{} {}", name, client));
         const auto next = std::next(one);
-        begins_client = one->second.is_last =
-            next == key.watchers.end() || next->first.first != client;
+        one->second.is_last = next == key.watchers.end() || next->first.first != client;
+        begins_client = one->second.is_last;
         one->second.lane = analysis_.picture.lanes.size() - 1;
         judge_watcher(key, client, one->second);
       }
     }
-    for (std::size_t harm = 0; harm < kWatchHarms; ++harm) {
-      const bool is_of_writes = harm == kMissingEvent || harm == kSilent;
-      findings_.tallies.push_back({kWatchRules[harm], is_of_writes ? due_ : events_});
+    for (std::size_t anomaly = 0; anomaly < kWatchAnomalies; ++anomaly) {
+      const bool is_of_writes = anomaly == kMissingEvent || anomaly == kSilent;
+      findings_.tallies.push_back({kWatchRules[anomaly], is_of_writes ? due_ : events_});
     }
     judge_revisions(record_, analysis_);
     findings_.saw = fmt::format("{} at {}, with {}", evidence::count(events_, "event"),
@@ -279,10 +280,10 @@ class WatchDecision {
   }
 
   // The first of `proof` is the wrong answer. `missing` is the write whose loss would explain it.
-  Violation& add_violation(WatchHarm harm, std::string account,
+  Violation& add_violation(WatchAnomaly anomaly, std::string account,
                            std::initializer_list<const Call*> proof,
                            const Call* missing = nullptr) {
-    Violation& violation = analysis_.add(kWatchRules[harm], std::move(account), proof);
+    Violation& violation = analysis_.add(kWatchRules[anomaly], std::move(account), proof);
     if (missing != nullptr) violation.missing = missing->as_write();
     return violation;
   }
@@ -360,10 +361,10 @@ class WatchDecision {
                              const Received& received) {
     const Call* call = arrival.call;
     const Call* write = key.write_of(arrival);
-    const auto differs = [&](WatchHarm harm, const Arrival& first) {
-      add_violation(harm, fmt::format("{}, but {}", shown(first), shown(arrival)),
+    const auto differs = [&](WatchAnomaly anomaly, const Arrival& first) {
+      add_violation(anomaly, fmt::format("{}, but {}", shown(first), shown(arrival)),
                     {call, first.call}, earlier_of(key.write_of(first), write));
-      return harm == kDisagreement ? " differs" : " written again";
+      return anomaly == kDisagreement ? " differs" : " written again";
     };
     if (const Arrival* rival = key.rival_of(arrival)) return differs(kDisagreement, *rival);
     if (const auto own = received.by_value.find(arrival.event->value);
@@ -390,6 +391,7 @@ class WatchDecision {
     const Call* write = key.write_of(arrival);
     const Arrival* higher = received.last_above(arrival.event->revision);
     const Call* later_write = key.write_of(received.latest_write);
+    RAFT_ASSERT(write != nullptr && later_write != nullptr);
     const bool is_overtaken = write->ok() && write->precedes(*later_write);
     if (higher == nullptr && !is_overtaken) return nullptr;
     const Arrival& before = higher != nullptr ? *higher : received.latest_write;
@@ -433,8 +435,9 @@ class WatchDecision {
         next = std::min(
             next, std::ranges::upper_bound(revisions, other->event->revision) - revisions.begin());
       }
-      const Gap gap{write, other, static_cast<std::size_t>(next)};
-      if (judge_silence(key, watcher, received, gap, silences)) continue;
+      const Gap gap{.write = write, .elsewhere = other, .next = static_cast<std::size_t>(next)};
+      const bool is_reported = judge_silence(key, watcher, received, gap, silences);
+      if (is_reported) continue;
       if (next < std::ssize(lines)) {
         report_gap(key, watcher, received, gap);
       } else if (watcher.is_last) {
@@ -456,7 +459,7 @@ class WatchDecision {
       const Call& last = *silence->last;
       const std::string account = fmt::format(
           "{}, but {} got it only at {}, although its watch answered until {}, {}",
-          evidence_of(Gap{&write, nullptr, 0}), last.client, record_.clock(arrival.call->ended.at),
+          evidence_of(Gap{.write = &write}), last.client, record_.clock(arrival.call->ended.at),
           record_.clock(last.ended.at), between(*silence->first, last));
       add_violation(kSilent, account, {&last, &write}, &write).late =
           Timing{silence->first->ended.at, silence->excess};
@@ -532,20 +535,22 @@ class WatchDecision {
     return arrival.call->precedes(write) || key.write_of(arrival)->precedes(write);
   }
 
-  Violation& add_gap(WatchHarm harm, std::string account, const OneWatcher& watcher, const Gap& gap,
-                     std::initializer_list<const Call*> proof, const Call* missing) {
+  Violation& add_gap(WatchAnomaly anomaly, std::string account, const OneWatcher& watcher,
+                     const Gap& gap, std::initializer_list<const Call*> proof,
+                     const Call* missing) {
     ++due_;
-    Violation& violation = add_violation(harm, std::move(account), proof, missing);
+    Violation& violation = add_violation(anomaly, std::move(account), proof, missing);
     violation.subject_at = std::min(violation.seen, gap.written());
     violation.seen = std::max(violation.seen, gap.written());
     const std::string name =
         gap.elsewhere ? std::to_string(gap.elsewhere->event->revision) : gap.write->asked.value;
-    draw(watcher, **proof.begin(), name + " missing", true);
+    draw(watcher, **proof.begin(), name + " missing", /*is_wrong=*/true);
     return violation;
   }
 
   void report_gap(const WatchedKey& key, const OneWatcher& watcher, const Received& received,
                   const Gap& gap) {
+    RAFT_ASSERT(gap.next < received.in_order.size());
     const Arrival& after = received.in_order[gap.next];
     const Arrival* before = gap.next == 0 ? nullptr : &received.in_order[gap.next - 1];
     const Call* earlier = before != nullptr ? before->call : watcher.answers.front();

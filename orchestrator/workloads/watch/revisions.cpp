@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "raft/assert.h"
 
 namespace workloads {
 namespace {
@@ -86,6 +87,7 @@ class RevisionJudge {
   }
 
   std::string notified(const Shown& progress) const {
+    RAFT_ASSERT(progress.call != nullptr);
     const Call& call = *progress.call;
     return fmt::format("{} was notified of progress up to revision {} by {} at {}", call.name(),
                        progress.revision, node::node_name(call.node), record_.clock(call.ended.at));

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "raft/assert.h"
+
 namespace workloads {
 
 Silences::Silences(std::span<const Call* const> answers, const replay::Incidents& incidents)
@@ -10,6 +12,7 @@ Silences::Silences(std::span<const Call* const> answers, const replay::Incidents
       timeout_(
           std::max<raft::Duration>(10 * incidents.election_timeout(), std::chrono::seconds(1))),
       waited_(answers.size()) {
+  RAFT_ASSERT(!answers.empty());
   Stretch open;
   const auto close = [this](const Stretch& stretch) {
     if (waited_[stretch.last] - waited_[stretch.first] > timeout_) of_streams_.push_back(stretch);
@@ -34,6 +37,7 @@ Silences::Silences(std::span<const Call* const> answers, const replay::Incidents
 }
 
 std::optional<Silence> Silences::since(raft::Time time, const Stretch& stretch) const {
+  RAFT_ASSERT(stretch.first <= stretch.last && stretch.last < answers_.size());
   const auto from =
       std::ranges::lower_bound(answers_, time, {}, [](const Call* one) { return one->ended.at; });
   const auto first = std::max(stretch.first, static_cast<std::size_t>(from - answers_.begin()));

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The times in which a watch kept answering without events, while nothing disturbed the cluster.
 // An event that is due and does not come in such a time is missing, not late.
+//
+// Example: the election timeout is 1 s, so an event may take 10 s. A write is acknowledged at 2 s,
+// and an open stream answers each second without events until 14 s. That is a silence, with an
+// excess of 2 s. A fault at 8 s would restart the count.
 #pragma once
 
 #include <optional>
