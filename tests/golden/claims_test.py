@@ -30,7 +30,8 @@ class Claims(Case):
                 self.assertRegex(options, option + r"\s", command)
 
     def test_the_manual_names_every_command(self):
-        table = text_of("docs/README.md").split("## Commands\n\n")[1].split("\n\n")[0]
+        page = text_of("docs/reference/commands.md")
+        table = page.split("## Overview\n\n")[1].split("\n\n")[0]
         self.assertEqual(set(re.findall(r"`squall ([a-z-]+)", table)), self.commands())
 
     def test_each_option_of_an_example_exists(self):
