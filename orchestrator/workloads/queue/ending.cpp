@@ -58,8 +58,15 @@ class EndingOfQueue {
     const auto& outages = record_.incidents.outages();
     const bool are_all_healthy =
         std::ranges::none_of(outages, [this](const auto& one) { return is_impaired(one); });
+    const Replicas compared = replicas();
     for (raft::NodeId node{1}; node.value <= record_.incidents.nodes(); ++node) {
-      if (std::ranges::count(queue_.inspections, node, &Call::node) > 0) continue;
+      if (compared.contains(node)) continue;
+      const bool has_answered = std::ranges::count(queue_.inspections, node, &Call::node) > 0;
+      if (has_answered) {
+        allow(kQueueCopiesDiffer, fmt::format("no comparison of {} on {}, which is damaged or down",
+                                              quoted_name(), node::node_name(node)));
+        continue;
+      }
       const std::string silence = fmt::format("{} never answered `inspect_queue` for {}",
                                               node::node_name(node), quoted_name());
       // A driver may need the other nodes for its answer.
@@ -70,8 +77,8 @@ class EndingOfQueue {
 
   void judge(const Replicas& replicas) {
     const Call* resize = queue_.last_resize();
-    const bool is_undone = resize != nullptr && !have_members_of(resize->asked, replicas);
-    const bool has_equal_members = have_equal_members(replicas) && !is_undone;
+    const bool lacks_resize = resize != nullptr && !have_members_of(resize->asked, replicas);
+    const bool has_equal_members = have_equal_members(replicas) && !lacks_resize;
     if (has_equal_members && have_equal_content(replicas)) return;
     RAFT_ASSERT(!queue_.inspections.empty());
     const Call& first = *queue_.inspections.front();
@@ -93,12 +100,12 @@ class EndingOfQueue {
       answers.push_back(node::node_name(node) + " reports " +
                         (text.empty() ? "no replica" : fmt::format("{:?}", text.substr(0, 200))));
     }
-    report(
-        has_equal_members ? kCopies : kMembers, first, last,
-        fmt::format("{}: {}",
-                    is_undone ? resize->name() + " was not in effect" : "the nodes did not agree",
-                    fmt::join(answers, ", ")));
-    if (is_undone) analysis_.findings.violations.back().missing = resize->as_write();
+    report(has_equal_members ? kCopies : kMembers, first, last,
+           fmt::format(
+               "{}: {}",
+               lacks_resize ? resize->name() + " was not in effect" : "the nodes did not agree",
+               fmt::join(answers, ", ")));
+    if (lacks_resize) analysis_.findings.violations.back().missing = resize->as_write();
   }
 
  private:
@@ -112,7 +119,7 @@ class EndingOfQueue {
   bool spans_grace_period(const Call& first, const Call& last) const {
     return last.ended.at - first.began.at >= record_.incidents.grace();
   }
-  // Its server may refuse its files, or may lack what they had.
+  // The node never came back, or its server may refuse its files or lack what they had.
   bool is_impaired(const replay::Incidents::Outage& outage) const {
     return outage.how == node::ProcessEnd::damaged ||
            (outage.to == raft::Time::max() && outage.from < record_.calls.back().began.at);

@@ -4,8 +4,12 @@
 //
 //   the last fetches all fail, for the whole grace period       queue.unavailable
 //   two nodes report different digests, also after that time    queue.replicas_differ
+//   they list different members                                 queue.members_differ
 //   they differ, but were asked for a shorter time              unknown
 //   a node of a healthy cluster never reports its replica       unknown
+//
+// A node that has a damaged file or stays down is not compared. If the queue was resized, it may
+// then lack a quorum, and is not judged at all. The ledger shows both.
 #pragma once
 
 #include "orchestrator/workloads/analysis.h"
