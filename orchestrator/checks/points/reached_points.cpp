@@ -44,6 +44,7 @@ void ReachedPoints::on_step(const replay::wire::Step& step) {
       own->second.log.last_up_to(*step.message.log_index).term == shown.term;
   const bool has_committed =
       acknowledges_own_entry || (latest.term == shown.term && latest.has_committed);
+  // Its messages still show a leader, but its driver or a restart has said otherwise.
   const bool has_resigned = shown.role == raft::Role::leader && latest.role != raft::Role::leader &&
                             step.leading == nullptr;
   if (has_resigned) return;

@@ -119,7 +119,7 @@ void VoterPoints::on_answer(const Step& step, PointCounts& reached) {
   if (unanswered.empty()) return;
   auto answered =
       is_binding ? std::ranges::find(unanswered, answer.term, &Request::term) : unanswered.end();
-  if (answered == unanswered.end()) --answered;
+  if (answered == unanswered.end()) --answered;  // no term tells, so take the newest
   const Request request = *answered;
   unanswered.erase(unanswered.begin(), answered + 1);
   if (grants && request.is_stale) {
@@ -137,9 +137,10 @@ void VoterPoints::on_answer(const Step& step, PointCounts& reached) {
 // term, it has entered that term, so no lease has made it ignore the candidate.
 void VoterPoints::count_withheld_votes(const Step& step, PointCounts& reached) {
   for (auto& [sender, unanswered] : std::exchange(memory_.requests, {})) {
+    const bool is_binding = sender.second;
     for (const Request& request : unanswered) {
       const bool has_entered =
-          sender.second && step.before.sent_term < request.term && request.term < step.message.term;
+          is_binding && step.before.sent_term < request.term && request.term < step.message.term;
       for (const Point point : request.if_denied)
         reached[point] += has_entered ? 1U : 0U;
     }
@@ -150,7 +151,7 @@ void VoterPoints::on_campaign(const Step& step, PointCounts& reached) {
   const node::WireMessage& request = step.message;
   const Shown& own = step.server.shown;
   if (own.role != raft::Role::candidate && own.role != raft::Role::pre_candidate)
-    return;  // it left late
+    return;  // the request was sent before it changed its role
   if (request.type == WireType::request_vote && request.term > vote_.term)
     vote_ = {request.term, step.event.node, step.event.incarnation};
   offered_ = own.last;

@@ -33,7 +33,7 @@ class VoterPoints {
   struct Request {
     std::uint64_t term = 0;
     std::vector<Point> if_denied{};
-    bool may_be_ignored = false;  // for a lease, unless the denial has the request's term
+    bool may_be_ignored = false;  // a lease explains a denial that keeps the voter's term
     bool is_stale = false;
     bool is_at_candidate = false;
   };
@@ -44,7 +44,7 @@ class VoterPoints {
     bool got_timeout_now = false;
     std::uint64_t led_term = 0;
     std::set<raft::NodeId> asked;  // in its current round of requests
-    // Unanswered, by their candidate and whether they are binding.
+    // Unanswered, by their candidate and whether they are binding: a RequestVote, and no PreVote.
     std::map<std::pair<raft::NodeId, bool>, std::vector<Request>> requests;
     std::set<Point> if_it_times_out;
     bool has_pre_vote_beside_leader = false;

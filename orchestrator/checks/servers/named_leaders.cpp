@@ -3,6 +3,9 @@
 //
 //   n1: "n2 leads term 3"   n3: "n3 leads term 4"   pass, even at the same moment
 //   n1: "n2 leads term 3"   n3: "n3 leads term 3"   two_leaders, even an hour apart
+//
+// A `recover` step starts the terms anew. A report during one may be of either cluster, and is
+// skipped.
 #include "orchestrator/checks/servers/named_leaders.h"
 
 #include <algorithm>
@@ -31,10 +34,10 @@ Findings NamedLeaders::findings(const replay::Incidents& incidents) {
   for (const Report& report : reports_) {
     const replay::Incidents::Fault* recovery = incidents.recovery_before(report.at);
     if (recovery != nullptr && report.at < recovery->to) continue;
-    const raft::Time history = recovery != nullptr ? recovery->from : raft::Time{};
-    const Report*& earlier = first.try_emplace({history, report.term}, &report).first->second;
-    const bool is_reported = earlier == nullptr;
-    if (is_reported || earlier->leader == report.leader) continue;
+    const raft::Time cluster_since = recovery != nullptr ? recovery->from : raft::Time{};
+    const Report*& earlier = first.try_emplace({cluster_since, report.term}, &report).first->second;
+    const bool has_violation = earlier == nullptr;
+    if (has_violation || earlier->leader == report.leader) continue;
     findings.violations.push_back(conflict(*earlier, report, incidents));
     earlier = nullptr;
   }

@@ -32,9 +32,10 @@ std::vector<Violation> Resignations::judge(const replay::Replay& run, Ledger& le
   if (!incidents.reports_leader()) ledger.suspend(kLeaderStays, {}, "the driver names no leader");
   if (incidents.promises().members_may_change && incidents.member_lists().empty())
     ledger.suspend(kLeaderStays, {}, "the voters were not known");
-  // It takes one or two election timeouts. The rest is for a driver's cached status.
+  // A leader resigns within two election timeouts, but its driver's status may be cached.
   const raft::Duration limit = incidents.service_grace() / 2;
   std::vector<Violation> found;
+  // An isolation ends when its node exits or is paused.
   for (const Isolation& isolation : isolations_in(run)) {
     if (!claims_.contains(isolation.node)) continue;
     for (const Claim& claim : claims_.at(isolation.node)) {
