@@ -4,64 +4,20 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <deque>
 #include <string>
+#include <vector>
+
+#include <regex.h>
 
 #include "node/protocol/crash_reports.h"
+#include "raft/assert.h"
 
 namespace node {
 namespace {
 
 // A level is near the start of its line, and a line may have a megabyte.
 constexpr std::size_t kMaxLogHeadBytes = 300;
-
-constexpr auto kLogLayouts = std::to_array<LogLayout>({
-    {"glog, klog", "%l%9 %9:%9:%9", "E20300102 03:04:05.000006  4711 log.cpp:12] Fail to open",
-     LogLevel::error},
-    {"Redis", "%9:%w %9 %w %9 %9:%9:%9.%9 %r ", "7:X 01 Jan 2030 03:04:05.006 # +sdown master",
-     LogLevel::warn},
-    {"capnslog", "%9-%w %w %l | ", "2030-01-02 03:04:05.000006 C | etcdmain: listen tcp",
-     LogLevel::error},
-    {"logrus", "%L[%9", "ERRO[0012] cannot open the log", LogLevel::error},
-    {"PostgreSQL", "%9-%~ [%9] %~LOG:  ", "2030-01-02 03:04:05.006 UTC [71] LOG:  redo starts",
-     LogLevel::info},
-    {"PostgreSQL", "%9-%~ %L:  ", "2030-01-02 03:04:05.006 UTC [71] ann@shop FATAL:  no role",
-     LogLevel::error},
-    {"MySQL", "%9-%~ %9 [Note] ", "2030-01-02  3:04:05 0 [Note] WSREP: Shifting", LogLevel::info},
-    {"Tarantool", "%9-%w %w [%9] %~ %l> ",
-     "2030-01-02 03:04:05.006 [71] main/103/init F> can't initialize", LogLevel::error},
-    {"Ceph", "%9-%9-%9T%w %w -1 ", "2030-01-02T03:04:05.006+0000 7f4eb0839640 -1 mon.n1 failed",
-     LogLevel::error},
-    {"Ruby", "%l, [%9-", "W, [2030-01-02T03:04:05.000006 #71]  WARN -- : slow", LogLevel::warn},
-    {"systemd", "<%p>", "<3>cannot open the log", LogLevel::error},
-    {"Erlang", "=%L REPORT=", "=ERROR REPORT==== 2-Jan-2030::03:04:05.000006 ===", LogLevel::error},
-    {"hclog, zap, slog, log4j, tracing, spdlog, syslog and others", "%h",
-     "03:04:05.006 [raft apply thread] ERROR a.b.Node - failed", LogLevel::error},
-    {"Java", "Exception in thread ", "Exception in thread \"main\" java.io.IOException: full",
-     LogLevel::error},
-    {"Python", "Traceback (most recent", "Traceback (most recent call last):", LogLevel::error},
-    {"Rust", "thread '%~ panicked at ",
-     "thread 'main' panicked at src/main.rs:2:5:", LogLevel::error},
-    {"libstdc++", "terminate called ", "terminate called without an active exception",
-     LogLevel::error},
-    {"glibc", "%~: Assertion `", "db: log.c:12: append: Assertion `n > 0' failed.",
-     LogLevel::error},
-    {"sanitizers", "==%9==%L: ", "==71==ERROR: AddressSanitizer: heap-use-after-free",
-     LogLevel::error},
-    {"Ceph", "*** Caught signal ", "*** Caught signal (Segmentation fault) **", LogLevel::error},
-    {"Erlang",
-     "=CRASH REPORT=", "=CRASH REPORT==== 2-Jan-2030::03:04:05.000006 ===", LogLevel::error},
-    {"JVM", "# A fatal error ", "# A fatal error has been detected", LogLevel::error},
-    {"JVM", "# There is insufficient ", "# There is insufficient memory", LogLevel::error},
-    {"JVM", "Terminating due to ", "Terminating due to java.lang.OutOfMemoryError",
-     LogLevel::error},
-    {"Node.js", "%~Error [ERR_", "AssertionError [ERR_ASSERTION]: no leader", LogLevel::error},
-    {"Python", "  + Exception Group ", "  + Exception Group Traceback", LogLevel::error},
-    {"Python", "Fatal Python error: ", "Fatal Python error: Aborted", LogLevel::error},
-    {"Rust", "fatal runtime error: ", "fatal runtime error: stack overflow", LogLevel::error},
-    {"Zig", "thread %9 panic: ", "thread 71 panic: integer overflow", LogLevel::error},
-    {"Zig", "Segmentation fault at ", "Segmentation fault at address 0x0", LogLevel::error},
-    {"Zig", "/%~.zig:%9:%9: 0x", "/src/log.zig:7:5: 0x1044179 in append (db)", LogLevel::error},
-});
 
 // The characters by which a layout marks each level.
 struct LevelMarks {
@@ -128,52 +84,115 @@ std::optional<LogLevel> level_after_head(std::string_view line) {
   return std::nullopt;
 }
 
-std::size_t length_of_run(std::string_view text, int (*belongs)(int)) {
-  const auto is_in = [belongs](unsigned char c) { return belongs(c) != 0; };
-  return static_cast<std::size_t>(std::ranges::find_if_not(text, is_in) - text.begin());
+std::optional<LogLevel> level_by_letter(std::string_view mark) {
+  return kLetters.level_of(mark.front());
+}
+std::optional<LogLevel> level_by_redis_sign(std::string_view mark) {
+  return kRedisSigns.level_of(mark.front());
+}
+std::optional<LogLevel> level_by_priority(std::string_view mark) {
+  return kSyslogPriorities.level_of(mark.front());
 }
 
-std::optional<LogLevel> match_shape(std::string_view shape, std::string_view line,
-                                    std::optional<LogLevel> level) {
-  while (!shape.empty() && level) {
-    if (line.empty()) return std::nullopt;
-    const char code = shape[0] == '%' ? shape[1] : '\0';
-    std::size_t length = code != '\0' || shape[0] == line[0] ? 1 : 0;
-    shape.remove_prefix(code == '\0' ? 1 : 2);
-    switch (code) {
-      case 'h':
-        return level_after_head(line);
-      case '~':
-        for (; !line.empty(); line.remove_prefix(1)) {
-          if (const auto found = match_shape(shape, line, level)) return found;
-        }
-        return std::nullopt;
-      case '9':
-        length = length_of_run(line, ::isdigit);
-        break;
-      case 'w':
-        length = length_of_run(line, ::isgraph);
-        break;
-      case 'L':
-        length = length_of_run(line, ::isupper);
-        if (length > 0) level = log_level_from(line.substr(0, length));
-        break;
-      case 'l':
-        level = level_of_letter(line[0]);
-        break;
-      case 'r':
-        level = kRedisSigns.level_of(line[0]);
-        break;
-      case 'p':
-        level = kSyslogPriorities.level_of(line[0]);
-        break;
-      default:
-        break;
-    }
-    if (length == 0) return std::nullopt;
-    line.remove_prefix(length);
+constexpr auto kLogLayouts = std::to_array<LogLayout>({
+    {"glog, klog", "([A-Z])[0-9]+ [0-9]+:[0-9]+:[0-9]+",
+     "E20300102 03:04:05.000006  4711 log.cpp:12] Fail to open", LogLevel::error, level_by_letter},
+    {"Redis", R"([0-9]+:[^ ]+ [0-9]+ [^ ]+ [0-9]+ [0-9]+:[0-9]+:[0-9]+\.[0-9]+ ([-.*#]) )",
+     "7:X 01 Jan 2030 03:04:05.006 # +sdown master", LogLevel::warn, level_by_redis_sign},
+    {"capnslog", R"([0-9]+-[^ ]+ [^ ]+ ([A-Z]) \| )",
+     "2030-01-02 03:04:05.000006 C | etcdmain: listen tcp", LogLevel::error, level_by_letter},
+    {"logrus", R"(([A-Z]+)\[[0-9]+)", "ERRO[0012] cannot open the log", LogLevel::error,
+     log_level_from},
+    {"PostgreSQL", R"([0-9]+-.* \[[0-9]+] .*LOG:  )",
+     "2030-01-02 03:04:05.006 UTC [71] LOG:  redo starts", LogLevel::info},
+    {"PostgreSQL", "[0-9]+-([^:]|:[^ ]|: [^ ])*:? ([A-Z]+):  ",
+     "2030-01-02 03:04:05.006 UTC [71] ann@shop FATAL:  no role", LogLevel::error, log_level_from},
+    {"MySQL", R"([0-9]+-.* [0-9]+ \[Note] )", "2030-01-02  3:04:05 0 [Note] WSREP: Shifting",
+     LogLevel::info},
+    {"Tarantool", R"([0-9]+-[^ ]+ [^ ]+ \[[0-9]+] [^>]* ([A-Z])> )",
+     "2030-01-02 03:04:05.006 [71] main/103/init F> can't initialize", LogLevel::error,
+     level_by_letter},
+    {"Ceph", "[0-9]+-[0-9]+-[0-9]+T[^ ]+ [^ ]+ -1 ",
+     "2030-01-02T03:04:05.006+0000 7f4eb0839640 -1 mon.n1 failed", LogLevel::error},
+    {"Ruby", R"(([A-Z]), \[[0-9]+-)", "W, [2030-01-02T03:04:05.000006 #71]  WARN -- : slow",
+     LogLevel::warn, level_by_letter},
+    {"systemd", "<([0-7])>", "<3>cannot open the log", LogLevel::error, level_by_priority},
+    {"Erlang", "=([A-Z]+) REPORT=", "=ERROR REPORT==== 2-Jan-2030::03:04:05.000006 ===",
+     LogLevel::error, log_level_from},
+    {"hclog, zap, slog, log4j, tracing, spdlog, syslog and others", "",
+     "03:04:05.006 [raft apply thread] ERROR a.b.Node - failed", LogLevel::error, level_after_head},
+    {"Java", "Exception in thread ", "Exception in thread \"main\" java.io.IOException: full",
+     LogLevel::error},
+    {"Python", R"(Traceback \(most recent)", "Traceback (most recent call last):", LogLevel::error},
+    {"Rust", "thread '.* panicked at ",
+     "thread 'main' panicked at src/main.rs:2:5:", LogLevel::error},
+    {"libstdc++", "terminate called ", "terminate called without an active exception",
+     LogLevel::error},
+    {"glibc", ".*: Assertion `", "db: log.c:12: append: Assertion `n > 0' failed.",
+     LogLevel::error},
+    {"sanitizers", "==[0-9]+==([A-Z]+): ", "==71==ERROR: AddressSanitizer: heap-use-after-free",
+     LogLevel::error, log_level_from},
+    {"Ceph", R"(\*\*\* Caught signal )", "*** Caught signal (Segmentation fault) **",
+     LogLevel::error},
+    {"Erlang",
+     "=CRASH REPORT=", "=CRASH REPORT==== 2-Jan-2030::03:04:05.000006 ===", LogLevel::error},
+    {"JVM", "# A fatal error ", "# A fatal error has been detected", LogLevel::error},
+    {"JVM", "# There is insufficient ", "# There is insufficient memory", LogLevel::error},
+    {"JVM", "Terminating due to ", "Terminating due to java.lang.OutOfMemoryError",
+     LogLevel::error},
+    {"Node.js", R"(.*Error \[ERR_)", "AssertionError [ERR_ASSERTION]: no leader", LogLevel::error},
+    {"Python", R"(  \+ Exception Group )", "  + Exception Group Traceback", LogLevel::error},
+    {"Python", "Fatal Python error: ", "Fatal Python error: Aborted", LogLevel::error},
+    {"Rust", "fatal runtime error: ", "fatal runtime error: stack overflow", LogLevel::error},
+    {"Zig", "thread [0-9]+ panic: ", "thread 71 panic: integer overflow", LogLevel::error},
+    {"Zig", "Segmentation fault at ", "Segmentation fault at address 0x0", LogLevel::error},
+    {"Zig", R"(/.*\.zig:[0-9]+:[0-9]+: 0x)", "/src/log.zig:7:5: 0x1044179 in append (db)",
+     LogLevel::error},
+});
+
+// A POSIX extended regular expression for the start of a line.
+class LineStart {
+ public:
+  explicit LineStart(std::string_view pattern) {
+    const int error = ::regcomp(&compiled_, ('^' + std::string(pattern)).c_str(), REG_EXTENDED);
+    RAFT_ASSERT(error == 0);
   }
-  return level;
+  LineStart(const LineStart&) = delete;
+  LineStart& operator=(const LineStart&) = delete;
+  ~LineStart() { ::regfree(&compiled_); }
+
+  bool matches(const std::string& line) const {
+    return ::regexec(&compiled_, line.c_str(), 0, nullptr, 0) == 0;
+  }
+
+  // The whole line if the pattern has no group. Precondition: matches(line), which is faster.
+  std::string_view last_group(const std::string& line) const {
+    if (compiled_.re_nsub == 0) return line;
+    std::vector<regmatch_t> groups(compiled_.re_nsub + 1);
+    const int error = ::regexec(&compiled_, line.c_str(), groups.size(), groups.data(), 0);
+    RAFT_ASSERT(error == 0);
+    return {line.begin() + groups.back().rm_so, line.begin() + groups.back().rm_eo};
+  }
+
+ private:
+  regex_t compiled_{};
+};
+
+std::optional<LogLevel> level_of_head(const std::string& head, const LogLayout& layout,
+                                      const LineStart& pattern) {
+  if (!pattern.matches(head)) return std::nullopt;
+  return layout.read_level != nullptr ? layout.read_level(pattern.last_group(head)) : layout.level;
+}
+
+std::string head_of_line(std::string_view line) {
+  return std::string(line.substr(0, kMaxLogHeadBytes));
+}
+
+std::deque<LineStart> compile_layouts() {
+  std::deque<LineStart> patterns;
+  for (const LogLayout& layout : kLogLayouts)
+    patterns.emplace_back(layout.pattern);
+  return patterns;
 }
 
 }  // namespace
@@ -183,12 +202,16 @@ std::span<const LogLayout> log_layouts() {
 }
 
 std::optional<LogLevel> level_by_layout(const LogLayout& layout, std::string_view line) {
-  return match_shape(layout.shape, line.substr(0, kMaxLogHeadBytes), layout.level);
+  return level_of_head(head_of_line(line), layout, LineStart(layout.pattern));
 }
 
 std::optional<LogLevel> level_of_plain_line(std::string_view line) {
-  for (const LogLayout& layout : kLogLayouts) {
-    if (const auto level = level_by_layout(layout, line)) return level;
+  // glibc locks a pattern while it matches, and a forked worker would inherit another thread's
+  // lock.
+  thread_local const std::deque<LineStart> kPatterns = compile_layouts();
+  const std::string head = head_of_line(line);
+  for (std::size_t i = 0; i < kLogLayouts.size(); ++i) {
+    if (const auto level = level_of_head(head, kLogLayouts.at(i), kPatterns[i])) return level;
   }
   return is_failed_assertion(line) ? std::optional(LogLevel::error) : std::nullopt;
 }
@@ -199,15 +222,16 @@ std::optional<LogLevel> level_of_letter(char letter) {
 
 bool continues_log_record(std::string_view line) {
   line = line.substr(0, kMaxLogHeadBytes);
-  for (const std::string_view shape :
-       {" ", "\t", "Caused by", "goroutine %9 ", "created by ", "[signal ", "panic(",
-        "stack backtrace", "note: ", "During handling of ", "The above exception ", "*** ", "#",
-        "%9-%~ DETAIL:  ", "%9-%~ HINT:  ", "%9-%~ CONTEXT:  ", "%9-%~ STATEMENT:  "}) {
-    if (match_shape(shape, line, LogLevel::info)) return true;
-  }
+  thread_local const LineStart kDetail(
+      "([ \t#]|Caused by|goroutine [0-9]+ |created by |\\[signal |panic\\(|stack backtrace|note: |"
+      "During handling of |The above exception |\\*\\*\\* |"
+      "[0-9]+-.* (DETAIL|HINT|CONTEXT|STATEMENT):  )");
+  if (kDetail.matches(std::string(line))) return true;
   // An exception, as in "a.b.Timeout: why" or "KeyError: 1", or a function of Go: "main.f(0x1)".
   const std::string_view name = line.substr(0, line.find_first_of(":("));
-  return length_of_run(name, ::isalpha) > 0 && name.find(' ') == name.npos &&
+  const bool starts_with_letter =
+      !name.empty() && std::isalpha(static_cast<unsigned char>(name.front())) != 0;
+  return starts_with_letter && name.find(' ') == name.npos &&
          (name.find('.') != name.npos || name.ends_with("Error") || name.ends_with("Exception"));
 }
 

@@ -13,14 +13,11 @@ namespace node {
 
 struct LogLayout {
   std::string_view name;
-  // How a line begins. Each character stands for itself, apart from these:
-  //   %9  digits     %w  a word up to the next space     %~  any text, as short as possible
-  //   %h  a head: the times, PIDs and names before the first word of prose, and then a level
-  //   %L  the level as a word     %l  as a letter     %r  as a sign of Redis
-  //   %p  as a priority of syslog
-  std::string_view shape;
+  std::string_view pattern;  // a POSIX extended regular expression for the start of a line
   std::string_view sample;
-  LogLevel level;  // of the sample, and of each line if the shape has none
+  LogLevel level;  // of the sample, and of each line unless there is a `read_level`
+  // Gets the pattern's last group, or the line if there is no group.
+  std::optional<LogLevel> (*read_level)(std::string_view) = nullptr;
 };
 
 // The first one that matches counts.
