@@ -9,7 +9,8 @@ import {clock, duration} from "./view.js";
 export function partsOf(message) {
   const [text, ...drawing] = message.split("\n\n");
   const [, rule, finding] = /^([^:]*: (?:[^"]|"[^"]*")*?(?:\.|"[^"]*\.")) (?!")(.+)$/s.exec(text) ?? [text, "", text];
-  return {rule, finding, drawing: drawing.join("\n\n")};
+  // The page shows the finding before the rule that it contradicts.
+  return {rule, finding: finding.replace(/^But /, ""), drawing: drawing.join("\n\n")};
 }
 
 function violationCard(panel) {
