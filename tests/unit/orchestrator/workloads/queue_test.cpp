@@ -154,6 +154,25 @@ TEST(QueueCheck, compares_the_members_with_a_confirmed_change_after_a_grace_peri
   EXPECT_EQ(outcome(2, 2), "unknown");
 }
 
+TEST(QueueCheck, shows_that_it_has_not_compared_a_damaged_replica) {
+  for (const bool is_damaged : {false, true}) {
+    QueueRun run;
+    if (is_damaged) run.end_process(3, node::ProcessEnd::damaged);
+    for (const unsigned node : {1U, 2U, 3U, 1U, 2U, 3U}) {
+      run.invoke("final", OpKind::inspect_queue, "q1");
+      node::ReplyFields replica{.members = {"n1", "n2", "n3"}};
+      replica.digest = node == 3 ? "b" : "a";
+      run.answer("final", replica, node);
+      run.wait(10'000);
+    }
+    EXPECT_EQ(run.drained(), is_damaged ? "pass" : "queue.replicas_differ");
+    const auto is_excused = [](const checks::LedgerEntry& entry) {
+      return entry.rule == "queue.replicas_differ" && !entry.allowed.empty();
+    };
+    EXPECT_EQ(std::ranges::any_of(run.result().ledger, is_excused), is_damaged);
+  }
+}
+
 TEST(QueueCheck, demands_order_only_where_it_is_promised) {
   for (const bool is_promised : {false, true}) {
     QueueRun run({.queues_keep_order = is_promised});
