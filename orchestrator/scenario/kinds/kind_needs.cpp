@@ -613,8 +613,8 @@ static void refuse_beyond_limits(const YamlNode& node, const Scenario& scenario,
                                  const NodeKind& kind, Reading& reading) {
   if (node.key == "value_size" && !kind.speaks.is_binary() &&
       std::strtoull(node.text.c_str(), nullptr, 10) > node::kMaxValue)
-    reading.fail(node.at,
-                 fmt::format("only a server takes values of more than {} bytes", node::kMaxValue));
+    reading.fail_for_kind(node.at, "'value_size'", kind,
+                          fmt::format("takes values of at most {} bytes", node::kMaxValue));
   if (node.key == "errors" && node.find("type") == nullptr && !scenario.workload)
     reading.fail(
         node.at,
