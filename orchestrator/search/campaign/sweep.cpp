@@ -108,6 +108,7 @@ scenario::Scenario with_power_loss(scenario::Scenario scenario, const SweepPoint
   scenario.steps.assign(1, {.action = scenario::BlockStep{Kind::race, std::move(rivals)}});
   scenario.finish.converge = true;
   scenario.thresholds = {};  // they were chosen for the whole scenario
+  scenario.points.clear();   // so were these, and the power loss ends the steps
   return scenario;
 }
 

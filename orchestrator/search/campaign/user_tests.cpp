@@ -28,6 +28,7 @@ scenario::Scenario without_steps(scenario::Scenario scenario, std::uint64_t seed
   scenario.seed = seed;
   scenario.steps = {{.action = scenario::SleepStep{kBaselineTime}}};
   scenario.thresholds = {};
+  scenario.points.clear();
   scenario.time_limit = std::max(scenario.time_limit, scenario::Scenario{}.time_limit);
   return scenario;
 }
