@@ -60,6 +60,7 @@ struct Reading {
   std::vector<Sighting> sightings{};
   std::size_t with_fields = 0;  // calls
   std::size_t with_term = 0;
+  std::size_t compressed = 0;
   std::string problem{};  // the first one, with a call that may be Raft's
   bool is_cut_short = false;
   std::string question{};
@@ -82,6 +83,7 @@ Reading read_as(RpcSpec spec, const Traffic& traffic) {
                                             : connection->feed(piece.from, piece.bytes)) {
         reading.with_fields += call.body.is_scalar() ? 0U : 1U;
         reading.with_term += stated_term(call.body) ? 1U : 0U;
+        reading.compressed += call.is_compressed ? 1U : 0U;
         if (hides_a_message(call) && !is_ignored(reading.spec, call) && ++problems == 1)
           reading.problem = call.problem;
         reading.sightings.push_back(
@@ -103,8 +105,10 @@ bool is_readable(const Reading& reading) {
 auto merit_of(const Reading& reading) {
   if (reading.is_cut_short) return std::tuple(false, std::size_t{0}, false, false);
   const bool has_terms = reading.with_term > 0;
-  return std::tuple(has_terms, has_terms ? reading.with_term : reading.with_fields,
-                    is_readable(reading), !reading.sightings.empty());
+  // A magic number of compression shows as well as fields do that a body begins there.
+  const std::size_t recognized = reading.with_fields + reading.compressed;
+  return std::tuple(has_terms, has_terms ? reading.with_term : recognized, is_readable(reading),
+                    !reading.sightings.empty());
 }
 
 // A number in the prefix says which message of protobuf follows, but not by its name. It is the one
@@ -232,9 +236,7 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
     return trial;
   }
   std::string cause = reading.problem.empty() ? "no message has fields" : reading.problem;
-  const bool is_compressed = std::ranges::any_of(
-      reading.sightings, [](const Sighting& one) { return one.call.is_compressed; });
-  if (given.schema.empty() && reading.with_fields == 0 && !is_compressed)
+  if (given.schema.empty() && reading.with_fields == 0 && reading.compressed == 0)
     cause += ". If the messages are protobuf, name their file under `wire`: `proto: raft.proto`";
   const bool knows_framing =
       !given.framing.empty() || !greeted.empty() || std::get<3>(merit_of(reading));
