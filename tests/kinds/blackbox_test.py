@@ -21,13 +21,11 @@ class Simulated(Case):
 
     def test_all_blackbox_scenarios_apply_to_a_slow_kind_that_states_nothing(self):
         kind = self.server(SLOW_SERVER)
-        output = self.squall(PASS, "run", "--simulate", "--kind", kind, BLACKBOX,
-                             says=r"a failover \d\.\d+ s. So the time scale is [1-9]\d")
+        self.squall(PASS, "run", "--simulate", "--kind", kind, BLACKBOX, "--junit", "j.xml",
+                    says=r"a failover \d\.\d+ s. So the time scale is [1-9]\d")
         scenarios = [path.read_text() for path in BLACKBOX.glob("*.yaml")]
         for_servers = sum("workload: {type: " in text for text in scenarios)
-        self.assertEqual(output.count("does not apply"), for_servers)
-        self.assertEqual(output.count("is no server with a driver"), for_servers)
-        self.assertEqual(output.count(f"skipped {BLACKBOX}"), for_servers)
+        self.assertEqual((self.folder / "j.xml").read_text().count("<skipped"), for_servers)
         self.assertGreaterEqual(len(scenarios) - for_servers, 15)
 
     def test_a_quick_kind_is_hardly_stretched(self):
@@ -49,7 +47,7 @@ class Simulated(Case):
         self.assertEqual(self.as_run(), first)
 
     def test_soak_measures_the_scale_and_counts_operations_under_faults(self):
-        output = self.squall(PASS, "soak", "--simulate", "--seeds", 30, "--kind",
+        output = self.squall(PASS, "soak", "--simulate", "--seeds", 30, "--details", "--kind",
                              self.server(SLOW_SERVER), says="grammar 'blackbox'.* time scale is")
         self.assertRegex(output, "operations succeeded while faults were in force")
         self.assertNotIn("warning", output)
@@ -81,7 +79,7 @@ class Simulated(Case):
         kind = self.server(persists=False)
         self.squall(USAGE, "run", "--simulate", "--kind", kind, BLACKBOX / "blackout.yaml",
                     says="persists nothing")
-        self.squall(PASS, "soak", "--simulate", "--seeds", 30, "--kind", kind, says=" 0 kills")
+        self.squall(PASS, "soak", "--simulate", "--seeds", 30, "--kind", kind, says=" 0 restarts")
 
 
 class OnProcesses(Case):

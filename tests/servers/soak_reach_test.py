@@ -65,7 +65,7 @@ motif_count: 1
 last: []
 """)
         self.squall(PASS, "soak", "g.yaml", "--simulate", "--kind", TOY, "--faults", "kill",
-                    "--seeds", 1, "--markdown", "m.md", "--coverage", "c.json",
+                    "--seeds", 1, "--markdown", "m.md", "--coverage", "c.json", "--details",
                     says="what happened.*membership changes none: needs `serves: .members.`")
         self.assertRegex((self.folder / "m.md").read_text(),
                          "snapshots installed +none: not visible without `wire`")
