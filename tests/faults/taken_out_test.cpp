@@ -19,6 +19,9 @@ class NetworkScenario : public testing::TestWithParam<std::filesystem::path> {
       const auto* expectation = std::get_if<evidence::Expectation>(&event.detail);
       if (expectation && !expectation->met) return expectation->text;
     }
+    for (const checks::CheckResult& check : run.result.checks) {
+      if (check.name == "points" && check.verdict != checks::Verdict::pass) return check.message;
+    }
     return {};
   }
   // The ids of the faults of the network, in their order.
@@ -26,6 +29,7 @@ class NetworkScenario : public testing::TestWithParam<std::filesystem::path> {
     std::vector<std::string> ids;
     for (const scenario::Step& step : scenario_.steps) {
       const auto* fault = std::get_if<scenario::FaultStep>(&step.action);
+      if (step.if_supported) continue;  // it is for servers
       if (fault && !std::holds_alternative<scenario::KillFault>(fault->fault))
         ids.push_back(fault->id);
     }

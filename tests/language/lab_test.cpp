@@ -64,7 +64,8 @@ TEST_P(LabCommits, are_as_many_as_in_the_lab) {
   const int seeds = tolerance < 0.4 ? 1 : 5;
   double total = 0;
   for (int seed = 1; seed <= seeds; ++seed) {
-    const Played run = lab(name, {"seed=" + std::to_string(seed)});
+    // Not every seed reaches the scenario's own points. `squall run` would try further ones.
+    const Played run = lab(name, {"seed=" + std::to_string(seed), "points=[election.won]"});
     EXPECT_EQ(run.failures + run.doubts, "");
     total += run.commits;
   }

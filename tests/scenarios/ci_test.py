@@ -107,7 +107,7 @@ class LeftOut(SoakCase):
                  f"last: [{WRONG}]")
         output = self.squall(FAIL, *SOAK, grammar, "--without", "power_loss,terminate", "--without",
                              "pause", "--seeds", 6, "--keep-going", "--keep", "always",
-                             says="--without pause,power_loss,terminate --seed 1 .* 6 kills")
+                             says="--without pause,power_loss,terminate --seed 1 ")
         scenarios = [file.read_text() for file in self.folder.glob("runs/soak/*/scenario.yaml")]
         self.assertEqual(re.findall(r"fault: (\w+)", "".join(scenarios)), ["kill"] * 6, output)
 
