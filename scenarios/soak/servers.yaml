@@ -588,13 +588,15 @@ motifs:
           - weight: 2
             value:
               - {fault: reset, target: busy}
-              - {fault: partition, isolate: busy, duration: 2.5T}
+              - {fault: partition, isolate: busy, duration: 2T}
               - set: {rate: 100}
               - sleep: 1.8T
               - set: {rate: 10}
+              - {fault: hold, messages: [install_snapshot], dst: busy, duration: 1.8T}
               # A new leader sends at once, where the old one may have backed off.
-              - transfer: {to: follower, timeout: 0.3T}
-              - sleep: 0.3T..0.5T
+              - parallel:
+                  - transfer: {to: follower, timeout: 0.3T}
+                  - sleep: 1.6T..1.8T
               - $_slow_maintenance
           - [{set: {rate: 10..30}}, $_slow_maintenance]
       - set: {rate: $usual_rate}
