@@ -193,7 +193,10 @@ struct NodeSentence {
     return fmt::format("{} {}: {}", e.is_sent ? "sends to" : "gets from", node::node_name(e.peer),
                        node::text_of(e.message));
   }
-  std::string operator()(const evidence::LogSynced&) const { return "has synced its log"; }
+  // A restarted node repeats its count, which is no new sync.
+  std::string operator()(const evidence::LogSynced& e) const {
+    return fmt::format("has synced its log {} so far", evidence::count(e.syncs, "time"));
+  }
   std::string operator()(const evidence::WireTotals& e) const {
     return fmt::format("{} of {} bytes on its Raft port were decoded{}", e.decoded,
                        e.decoded + e.undecoded, e.problem.empty() ? "" : "; " + e.problem);
