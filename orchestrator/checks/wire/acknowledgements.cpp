@@ -78,6 +78,10 @@ class Acknowledgements final : public WireCheck {
       follower.arrived[at.term] = at.index;
       // The server may have created other entries itself, as a leader or when it bootstrapped.
       if (!follower.led_by_others.contains(at.term)) return;
+      // It does not store a rival of a committed entry, and may answer with its commit index. That
+      // a leader sends one is for leader_completeness to judge.
+      const bool is_already_committed = at.index <= step.before.commit_index;
+      if (is_already_committed) return;
       follower.unsynced.try_emplace(message.term, Unsynced{Cited(step), at.index})
           .first->second.last = at.index;
     });

@@ -34,6 +34,20 @@ TEST(OnTheWire, a_pass_counts_what_it_has_judged) {
     EXPECT_THAT(story.said, testing::HasSubstr(count));
 }
 
+TEST(OnTheWire, the_ack_of_a_committed_index_needs_no_sync) {
+  for (const Number commit_index : {1U, 2U}) {
+    Story s;
+    s.pass(1, 2, append(1, 1, 1, 1, {{1, "b"}}));
+    s.sync(2);
+    s.pass(2, 1, ack(1, 2));
+    s.pass(1, 2, append(1, 2, 1, commit_index));
+    s.pass(3, 2, append(2, 1, 1, 1, {{2, "c"}}));
+    s.pass(2, 3, ack(2, 2));
+    s.sync(2);
+    EXPECT_EQ(std::ranges::count(s.broken(), *kEarly.begin()), commit_index == 1 ? 1 : 0);
+  }
+}
+
 TEST(OnTheWire, only_the_first_copy_of_an_entry_needs_a_sync) {
   breaks(kEarly, [](Story& s, bool is_wrong) {
     s.pass(1, 2, append(1, 1, 1, 1, {{1, "b"}}));
