@@ -320,13 +320,32 @@ class WatchDecision {
     judge_gaps(key, watcher, received);
   }
 
+  // Only its revision names a delete. Once a disk has lost entries, the replicas may give one
+  // delete different revisions, so an unknown one need not be invented.
+  bool may_be_renumbered_delete(const WatchedKey& key, const Arrival& arrival) const {
+    const bool is_delete = arrival.event->type == node::WatchEvent::Type::deletion;
+    const bool follows_a_delete =
+        !key.deletes.empty() && !arrival.call->precedes(*key.deletes.front());
+    const auto has_lost_entries = [&arrival](const replay::Incidents::Outage& outage) {
+      return (outage.how == node::ProcessEnd::wiped || outage.how == node::ProcessEnd::damaged) &&
+             outage.from <= arrival.call->ended.at;
+    };
+    return is_delete && follows_a_delete &&
+           std::ranges::any_of(record_.incidents.outages(), has_lost_entries);
+  }
+
   // This and the next two report one violation at most, and return its word for the picture.
   const char* judge_arrival(const WatchedKey& key, const OneWatcher& watcher,
                             const Arrival& arrival, Received& received) {
     const Call* call = arrival.call;
     const node::WatchEvent& event = *arrival.event;
     const Call* write = key.write_of(arrival);
-    if (write == nullptr || call->precedes(*write)) {
+    const bool lacks_write = write == nullptr || call->precedes(*write);
+    if (lacks_write && may_be_renumbered_delete(key, arrival)) {
+      add_violation(kDisagreement, shown(arrival) + ", but no delete had that revision", {call});
+      return " differs";
+    }
+    if (lacks_write) {
       add_violation(kEventOfNoWrite, shown(arrival) + ", which nobody had written", {call});
       return " never written";
     }

@@ -30,6 +30,22 @@ struct WatchRun : WrittenRun {
   }
 };
 
+TEST(WatchCheck, lets_a_wiped_disk_renumber_a_delete_but_not_invent_one) {
+  const auto verdict = [](bool is_wiped, bool is_deleted) {
+    WatchRun run;
+    if (is_wiped) run.end_process(2, node::ProcessEnd::wiped);
+    if (is_deleted) {
+      run.invoke("c1", OpKind::remove, "w1");
+      run.answer("c1", {.revision = 11});
+    }
+    run.get({{2, "a"}, {5, "b"}, {9, "c"}, {10, "", node::WatchEvent::Type::deletion}});
+    return run.result().verdict;
+  };
+  EXPECT_EQ(verdict(true, true), Verdict::unknown);
+  EXPECT_EQ(verdict(false, true), Verdict::fail);
+  EXPECT_EQ(verdict(true, false), Verdict::fail);
+}
+
 TEST(WatchCheck, names_each_wrong_sequence) {
   const std::pair<Events, const char*> cases[] = {
       {{{2, "a"}, {5, "b"}, {9, "c"}}, "pass"},
