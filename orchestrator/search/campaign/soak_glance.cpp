@@ -71,6 +71,18 @@ std::vector<std::string> never_tried(const Campaign& campaign) {
   return items;
 }
 
+// A pass then says nothing about maintenance, not even that its commands exist.
+std::vector<std::string> with_untried_actions(std::vector<std::string> notes,
+                                              const Recoveries& recoveries) {
+  std::string names;
+  for (const auto& [action, count] : recoveries.actions) {
+    if (count.tried > 0) return notes;
+    names += (names.empty() ? "" : ", ") + action;
+  }
+  if (!names.empty()) notes.push_back(fmt::format("no maintenance: {} never ran", names));
+  return notes;
+}
+
 std::string first_notes(const std::vector<std::string>& notes) {
   constexpr std::size_t kMaxLines = 3;
   std::string whole;
@@ -95,7 +107,8 @@ std::string glance_at(const Campaign& campaign, const std::vector<std::string>& 
   if (recoveries.longest.seconds > 0)
     text += glance_line(fmt::format("longest outage: {} (seed {})", recoveries.longest.text(),
                                     recoveries.longest_seed));
-  return text + glance_list("never tried: ", never_tried(campaign)) + first_notes(notes);
+  return text + glance_list("never tried: ", never_tried(campaign)) +
+         first_notes(with_untried_actions(notes, recoveries));
 }
 
 std::string verdict_lines(const Campaign& campaign, int exit_code) {
