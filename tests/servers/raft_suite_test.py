@@ -31,6 +31,15 @@ class Words(Operations):
           elect: n3, expect: {role: leader, of: n3}, mark: won, agree: {nodes: 2},
           expect: {term_unchanged: won}, expect: {messages: {type: request_vote, at_least: 1}}""")
 
+    def test_a_scenario_for_one_server_runs_on_another_only_if_it_is_named(self):
+        (self.folder / "all/servers/db").mkdir(parents=True)
+        head = "version: 1\ntags: [db]\n"
+        self.write("all/any.yaml", head + "name: any\nsteps: [agree: {nodes: 3}]")
+        self.write("all/servers/db/own.yaml", head + "name: own\nsteps: [expect: {down: n1}]")
+        self.squall(PASS, "run", "--simulate", "--kind", "squall-raft", "all")
+        self.squall(FAIL, "run", "--simulate", "--kind", "squall-raft", "all/servers/db")
+        self.squall(FAIL, "run", "--simulate", "all")
+
     def test_a_needless_election_fails(self):
         self.play(FAIL, "elect: n1, mark: calm, elect: n2, expect: {term_unchanged: calm}")
         self.assertEqual(self.check("expectations")["rule"], "expectations.unmet")

@@ -46,6 +46,26 @@ bool is_wanted(const scenario::Scenario& scenario, const std::string& path,
   return has_word(path, options.filter) || has_word(scenario.name, options.filter);
 }
 
+// The scenarios in servers/NAME/ rely on that server's limits, ports and options. So a run of the
+// whole suite on another kind leaves them out.
+bool is_for_replaced_server(const scenario::Scenario& scenario, const fs::path& path,
+                            const RunOptions& options) {
+  const fs::path folder = path.parent_path();
+  const bool is_for_one_server = folder.parent_path().filename() == "servers" &&
+                                 std::ranges::count(scenario.tags, folder.filename().string()) > 0;
+  const auto names_it = [&](const fs::path& given) {
+    std::error_code ignored;
+    return fs::equivalent(given, path, ignored) || fs::equivalent(given, folder, ignored) ||
+           fs::equivalent(given, folder.parent_path(), ignored);
+  };
+  const auto is_chosen_tag = [&](const std::string& tag) {
+    return tag == "known_bug" || tag == folder.filename();
+  };
+  return is_for_one_server && has_other_kind(options) &&
+         std::ranges::none_of(options.paths, names_it) &&
+         std::ranges::none_of(options.tags, is_chosen_tag);
+}
+
 // For one of many scenarios. Empty if it runs.
 std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path,
                         const RunOptions& options) {
@@ -120,6 +140,12 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
     auto& scenario = std::get<scenario::Scenario>(read);
     const std::string name = path.string();
     if (!is_wanted(scenario, name, options)) continue;
+    if (is_for_replaced_server(scenario, path, options)) {
+      skipped.push_back({name, scenario.name,
+                         "it is written for one server; name the file or its folder to run it",
+                         topic_of(scenario.tags), ""});
+      continue;
+    }
     if (const std::string why = paths.size() > 1 ? why_skipped(scenario, path, options) : "";
         !why.empty()) {
       const bool is_known_bug = std::ranges::count(scenario.tags, "known_bug") > 0;
