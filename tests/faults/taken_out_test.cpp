@@ -14,13 +14,13 @@ namespace {
 
 class NetworkScenario : public testing::TestWithParam<std::filesystem::path> {
  protected:
-  static std::string unmet(const Simulation& run) {
+  std::string unmet(const Simulation& run) const {
     for (const evidence::FaultEvent& event : run.faults) {
       const auto* expectation = std::get_if<evidence::Expectation>(&event.detail);
       if (expectation && !expectation->met) return expectation->text;
     }
-    for (const checks::CheckResult& check : run.result.checks) {
-      if (check.name == "points" && check.verdict != checks::Verdict::pass) return check.message;
+    for (const std::string& id : scenario_.points) {
+      if (run.result.points[checks::find_point(id).value()] == 0) return id;
     }
     return {};
   }

@@ -70,7 +70,6 @@ TEST_F(InMemory, a_pass_makes_no_file_and_a_failure_gets_its_folder) {
   EXPECT_EQ(text_of(checks::judge(failed.folder)), text_of(failed.result));
 }
 
-// In memory, the checks get a node's event while the simulator may be running that node.
 TEST_F(InMemory, a_failed_assertion_of_the_judge_is_a_harness_error) {
   class BrokenCheck : public evidence::Observer {
     void on_node(const evidence::NodeEvent& event) override {
@@ -79,7 +78,16 @@ TEST_F(InMemory, a_failed_assertion_of_the_judge_is_a_harness_error) {
   };
   for (const engine::Keep keep : {engine::Keep::never, engine::Keep::always}) {
     BrokenCheck check;
-    EXPECT_EQ(run(scenario_from("steps: [{agree: {nodes: 3}}]"), keep, &check).exit_code,
+    report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
+    // The second run, for an account, would lack the observer.
+    const engine::ScenarioRunOptions options{.simulate = true,
+                                             .out = out_,
+                                             .keep = keep,
+                                             .run_again = "",
+                                             .observer = &check,
+                                             .needs_account = false};
+    EXPECT_EQ(engine::run_scenario(scenario_from("steps: [{agree: {nodes: 3}}]"), options, silent)
+                  .exit_code,
               engine::kHarnessError);
   }
 }
