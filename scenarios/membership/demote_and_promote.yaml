@@ -5,7 +5,7 @@ version: 1
 name: demote and promote
 description: With n2 a learner, n1 has no quorum without n3. With n2 a voter, n1 and n2 are a quorum.
 tags: [membership]
-needs: [noop_on_election]
+needs: [noop_on_election, check_quorum]
 points: [members.change]
 cluster: {nodes: 3}
 steps:
