@@ -8,6 +8,11 @@
 namespace replay {
 namespace {
 
+// From the reply to a request until that to the last quick one after it.
+struct Success : Interval {
+  raft::Time last_sent{};
+};
+
 class OutageList {
  public:
   explicit OutageList(std::span<const Interval> rests) : rests_(rests.begin(), rests.end()) {
@@ -55,10 +60,12 @@ class OutageList {
 
 std::vector<Outage> outages_of(std::vector<TimedRequest> requests,
                                std::span<const Interval> rests) {
-  std::vector<Interval> successes;
+  std::vector<Success> successes;
   for (const TimedRequest& request : requests) {
     RAFT_ASSERT(request.from <= request.to);
-    if (request.has_succeeded) successes.push_back({request.to, request.served_until()});
+    if (request.has_succeeded)
+      successes.push_back(
+          {{request.to, request.served_until()}, request.from + request.served_for});
   }
   std::ranges::sort(successes, {}, &Interval::from);
   std::ranges::stable_sort(requests, {}, &TimedRequest::from);
@@ -66,13 +73,19 @@ std::vector<Outage> outages_of(std::vector<TimedRequest> requests,
   OutageList outages(rests);
   auto success = successes.begin();
   raft::Time now = raft::Time::min();  // all before it is measured
+  raft::Time last_served =
+      raft::Time::min();  // when the newest request that has succeeded was sent
   for (const TimedRequest& request : requests) {
     now = std::max(now, request.from);
-    for (; success != successes.end() && success->from <= request.to; ++success) {
+    const auto is_overtaken = [&] { return last_served > request.from; };
+    for (; success != successes.end() && success->from <= request.to && !is_overtaken();
+         ++success) {
       if (now < success->from) outages.add_wait({now, success->from}, request);
       outages.add_success();
       now = std::max(now, success->to);
+      last_served = std::max(last_served, success->last_sent);
     }
+    if (is_overtaken()) continue;
     // A refusal may take no time at all.
     const bool is_still_open = request.has_succeeded ? now < request.to : now <= request.to;
     if (is_still_open) outages.add_wait({now, request.to}, request);

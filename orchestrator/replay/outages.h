@@ -9,6 +9,7 @@
 //    outages are no longer than the latencies.
 // 2. A pause between two requests belongs to it, unless the clients rested then, or the next one
 //    succeeds in less time than the pause took. Nobody saw when in that pause the service returned.
+// 3. A request stops counting once a later one has succeeded. It is lost, and the service is not.
 #pragma once
 
 #include <span>

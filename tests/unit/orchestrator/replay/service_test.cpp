@@ -47,9 +47,11 @@ TEST(Outages, follow_the_example_of_the_header) {
   EXPECT_EQ(outages.at(1).longest_pause, 2s);
 }
 
-TEST(Outages, of_a_stuck_request_end_at_each_success_of_another) {
+TEST(Outages, of_a_stuck_request_end_once_a_later_one_succeeds) {
   EXPECT_EQ(in_seconds(replay::outages_of({failure(0, 9), success(3, 3), success(5, 5)}, {})),
-            (Seconds{{0, 3}, {3, 5}, {5, 9}}));
+            (Seconds{{0, 3}}));
+  EXPECT_EQ(in_seconds(replay::outages_of({success(0, 2), failure(1, 9)}, {})),
+            (Seconds{{0, 2}, {2, 9}}));
 }
 
 TEST(Outages, cover_each_wait_and_no_success) {
@@ -68,7 +70,11 @@ TEST(Outages, cover_each_wait_and_no_success) {
     };
     for (const replay::TimedRequest& request : requests) {
       ASSERT_FALSE(request.has_succeeded && is_out_at(request.to)) << draw;
-      for (raft::Time time = request.from + 500ms; time < request.to; time += 1s)
+      raft::Time until = request.to;
+      for (const replay::TimedRequest& other : requests) {
+        if (other.has_succeeded && other.from > request.from) until = std::min(until, other.to);
+      }
+      for (raft::Time time = request.from + 500ms; time < until; time += 1s)
         ASSERT_TRUE(is_out_at(time)) << draw;
     }
   }
