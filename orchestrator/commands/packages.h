@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// SPDX-License-Identifier: Apache-2.0
 // `squall --packages COMMAND ARGUMENT...`, by which the script ./squall learns what to install.
 #pragma once
 

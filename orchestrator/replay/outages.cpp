@@ -73,8 +73,8 @@ std::vector<Outage> outages_of(std::vector<TimedRequest> requests,
   OutageList outages(rests);
   auto success = successes.begin();
   raft::Time now = raft::Time::min();  // all before it is measured
-  raft::Time last_served =
-      raft::Time::min();  // when the newest request that has succeeded was sent
+  // When the newest successful request was sent.
+  raft::Time last_served = raft::Time::min();
   for (const TimedRequest& request : requests) {
     now = std::max(now, request.from);
     const auto is_overtaken = [&] { return last_served > request.from; };

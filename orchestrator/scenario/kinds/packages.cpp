@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/scenario/kinds/packages.h"
 
 #include <algorithm>

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// SPDX-License-Identifier: Apache-2.0
 // The Debian packages that a kind needs. A kind may not load until they are installed, so its file
 // is only parsed here, and not validated.
 #pragma once
