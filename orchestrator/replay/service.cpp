@@ -50,6 +50,31 @@ std::vector<Outage> united(std::vector<Outage> all, const std::vector<Outage>& m
   return disjoint;
 }
 
+// The longest time that the workload leaves between two requests by chance. It is a Poisson
+// process, so one interval in 160,000 is 12 times the mean. The rests must not inflate that mean:
+// each silence is compared with the shorter intervals, once those are the majority.
+raft::Duration longest_usual_pause(std::span<const Interval> silences, Interval workload_time,
+                                   std::int64_t intervals) {
+  constexpr std::int64_t kMeansPerRest = 12;
+  std::vector<raft::Duration> lengths;
+  for (const Interval& one : silences) {
+    if (workload_time.from <= one.from && one.to <= workload_time.to)
+      lengths.push_back(one.to - one.from);
+  }
+  std::ranges::sort(lengths, std::greater{});
+  raft::Duration total = workload_time.to - workload_time.from;
+  raft::Duration limit = kMeansPerRest * total / intervals;
+  std::int64_t shorter = intervals;
+  for (const raft::Duration length : lengths) {
+    total -= length;
+    --shorter;
+    if (2 * shorter <= intervals) break;
+    const raft::Duration limit_without_it = kMeansPerRest * total / shorter;
+    if (length > limit_without_it) limit = limit_without_it;
+  }
+  return limit;
+}
+
 }  // namespace
 
 std::string RequestClass::text() const {
@@ -114,7 +139,11 @@ void Service::add(Series& series, const Sent& request) const {
     series.refusals.push_back({last.served_until(), request.from});
 
   const std::chrono::milliseconds quick(series.requests.size() < kMany ? 50 : 1000);
-  const bool is_quick = request.to - std::max(request.from, last.served_until()) < quick;
+  // If it was open before `last` succeeded, that part of its wait may be the only sign of an
+  // outage.
+  const raft::Time waited_since =
+      request.from < last.to ? request.from : std::max(request.from, last.served_until());
+  const bool is_quick = request.to - waited_since < quick;
   // Another client may have waited throughout a long silence of this one.
   const bool is_close = request.to - last.served_until() < std::chrono::seconds(1);
   if (!is_precise_ && last.has_succeeded && request.has_succeeded && is_quick && is_close) {
@@ -165,14 +194,18 @@ std::vector<Service::Sent> Service::requests(const RequestClass& of, Interval wi
 
 // A workload with a low rate pauses for longer, and has not rested.
 std::vector<Interval> Service::rests(const RequestClass& of, raft::Duration grace) const {
-  constexpr std::int64_t kIntervalsPerRest = 4;
   const auto intervals = std::max<std::int64_t>(static_cast<std::int64_t>(invocations_) - 1, 1);
-  const raft::Duration mean_interval = (workload_time_.to - workload_time_.from) / intervals;
-  const raft::Duration usual_pause = std::max(grace / 4, kIntervalsPerRest * mean_interval);
-  std::vector<Interval> all = silences_;
+  const raft::Duration usual_pause = longest_usual_pause(silences_, workload_time_, intervals);
+  std::vector<Interval> all;
+  const auto add_longer_than = [&](const std::vector<Interval>& pauses, raft::Duration limit) {
+    std::ranges::copy_if(pauses, std::back_inserter(all), [&](Interval one) {
+      return one.to - one.from > std::max(limit, grace / 4);
+    });
+  };
+  add_longer_than(silences_, usual_pause);
+  // The server has answered in these, so it gets the benefit of the doubt sooner.
   if (const auto series = series_.find(of); series != series_.end())
-    all.insert(all.end(), series->second.refusals.begin(), series->second.refusals.end());
-  std::erase_if(all, [&](Interval one) { return one.to - one.from <= usual_pause; });
+    add_longer_than(series->second.refusals, usual_pause / 3);
   return all;
 }
 

@@ -87,6 +87,23 @@ TEST(Outages, of_one_queue_are_not_excused_by_late_answers_of_another) {
   EXPECT_EQ(service.late_answers({"publishes", "publish", false, "q1"}, {at(0), at(2)}).size(), 0U);
 }
 
+TEST(Outages, keep_a_long_wait_that_ends_right_after_a_quick_request) {
+  replay::Service service;
+  const auto record = [&service](const char* client, Phase phase, raft::Time time) {
+    evidence::Operation event;
+    event.client = client;
+    event.op = OpKind::put;
+    event.phase = phase;
+    event.at = time;
+    service.on_operation(event);
+  };
+  record("c1", Phase::invoke, at(1));
+  record("c2", Phase::invoke, at(9));
+  record("c2", Phase::ok, at(9) + 1ms);
+  record("c1", Phase::ok, at(9) + 2ms);
+  EXPECT_EQ(in_seconds(service.outages(kWrites, {at(0), at(10)}, 8s)), (Seconds{{1, 9}}));
+}
+
 class ServiceIntervals : public testing::Test {
  protected:
   void probe(int second, bool served) {
@@ -135,6 +152,15 @@ TEST_F(ServiceIntervals, end_at_a_success_and_where_nobody_asks) {
   refuse_each_second(7, 9);
   refuse_each_second(30, 32);
   EXPECT_EQ(outages(kWrites), (Seconds{{1, 5}, {7, 9}, {30, 32}}));
+}
+
+TEST_F(ServiceIntervals, go_on_through_a_random_pause_but_through_no_rest) {
+  refuse_each_second(1, 15);
+  refuse_each_second(22, 30);
+  EXPECT_EQ(outages(kWrites), (Seconds{{1, 30}}));
+  for (const int second : {50, 70, 90})
+    refuse_each_second(second, second + 1);
+  EXPECT_EQ(outages(kWrites), (Seconds{{1, 30}, {50, 51}, {70, 71}, {90, 91}}));
 }
 
 TEST_F(ServiceIntervals, of_writes_go_on_beside_a_read) {
