@@ -11,6 +11,7 @@ namespace replay {
 namespace {
 
 constexpr std::chrono::milliseconds kMinRest{500};  // a quarter of the shortest grace
+constexpr std::chrono::milliseconds kQuick{50};
 
 // Only the clients of the workload, c1 and so on, try every node.
 bool is_of_workload(std::string_view client) {
@@ -138,7 +139,7 @@ void Service::add(Series& series, const Sent& request) const {
   if (follows_refusal && request.from - last.served_until() >= kMinRest)
     series.refusals.push_back({last.served_until(), request.from});
 
-  const std::chrono::milliseconds quick(series.requests.size() < kMany ? 50 : 1000);
+  const std::chrono::milliseconds quick = series.requests.size() < kMany ? kQuick : 20 * kQuick;
   // If it was open before `last` succeeded, that part of its wait may be the only sign of an
   // outage.
   const raft::Time waited_since =
@@ -222,8 +223,15 @@ std::vector<Outage> Service::outages_by_probes(const RequestClass& of, Interval 
 
 std::vector<Outage> Service::outages(const RequestClass& of, Interval within,
                                      raft::Duration grace) const {
-  const std::vector<Sent> sent = requests(of, within);
-  return united(clipped(outages_of({sent.begin(), sent.end()}, rests(of, grace)), within),
+  std::vector<TimedRequest> timed;
+  for (const Sent& one : requests(of, within)) {
+    // Its first attempt shows that the outage still went on. A quick retry is only a redirect.
+    const bool has_failed_first =
+        one.has_succeeded && one.attempts > 1 && one.to - one.from >= kQuick;
+    if (has_failed_first) timed.push_back({{one.from, one.from}, false, {}, one.where});
+    timed.push_back(one);
+  }
+  return united(clipped(outages_of(std::move(timed), rests(of, grace)), within),
                 outages_by_probes(of, within));
 }
 

@@ -111,8 +111,9 @@ class ServiceIntervals : public testing::Test {
   }
   // A request to n1.
   void ask(int from, int to, OpKind kind, std::optional<ClientError> error = {},
-           const std::string& key = "q1") {
+           const std::string& key = "q1", unsigned attempts = 1) {
     evidence::Operation event;
+    event.attempts = attempts;
     event.client = "c1";
     event.op = kind;
     event.node = {1};
@@ -161,6 +162,14 @@ TEST_F(ServiceIntervals, go_on_through_a_random_pause_but_through_no_rest) {
   for (const int second : {50, 70, 90})
     refuse_each_second(second, second + 1);
   EXPECT_EQ(outages(kWrites), (Seconds{{1, 30}, {50, 51}, {70, 71}, {90, 91}}));
+}
+
+TEST_F(ServiceIntervals, go_on_until_a_retry_succeeds) {
+  refuse_each_second(1, 5);
+  ask(8, 9, OpKind::put, {}, "x", 4);
+  refuse_each_second(10, 12);
+  ask(15, 16, OpKind::put);
+  EXPECT_EQ(outages(kWrites), (Seconds{{1, 9}, {10, 12}, {15, 16}}));
 }
 
 TEST_F(ServiceIntervals, of_writes_go_on_beside_a_read) {
