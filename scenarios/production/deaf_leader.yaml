@@ -13,5 +13,7 @@ steps:
   - elect: n1
   - {name: under a partition its TCP would fall silent too,
      fault: loss, percent: 100, dst: n1, messages: [append_entries, append_entries_reply, pre_vote, request_vote]}
+  - {name: CheckQuorum alone does not stop its campaigns,
+     fault: loss, percent: 100, src: n1, messages: [request_vote], may_not_match: true}
   - put: {key: x, value: a}
   - expect: {leader: one, is_not: n1}
