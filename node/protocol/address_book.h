@@ -35,6 +35,7 @@ struct AddressBook {
     Lookups lookups = Lookups::work;
     bool has_wrong_record = false;
     bool hands_over = false;  // its last address goes to another node
+    std::uint8_t padding = 0;
     friend bool operator==(const Entry&, const Entry&) = default;
   };
 
@@ -48,6 +49,7 @@ struct AddressBook {
 
   bool is_dynamic = false;  // addresses may change, and names come from a name server
   bool has_remote_drivers = false;
+  std::uint16_t padding = 0;
   std::array<Entry, kMaxAddresses + 1> entries{};
 };
 

@@ -11,7 +11,8 @@ namespace node {
 namespace {
 
 constexpr const char* kAddressFileName = ".addresses";
-static_assert(std::is_trivially_copyable_v<AddressBook>);
+// Implicit padding would make the file differ between two runs of one seed.
+static_assert(std::has_unique_object_representations_v<AddressBook>);
 
 }  // namespace
 
