@@ -31,7 +31,7 @@ endif()
 # In a unity build the sources of a library share their anonymous namespaces: give each name in them
 # one meaning per library. Each unit instantiates the same templates again, for five seconds or
 # more, so large units make a new build faster, and small ones the build after an edit.
-set(SQUALL_UNIT_SIZE 40 CACHE STRING "the most sources that one call of the compiler takes")
+set(SQUALL_UNIT_SIZE 70 CACHE STRING "the most sources that one call of the compiler takes")
 set(CMAKE_UNITY_BUILD_BATCH_SIZE ${SQUALL_UNIT_SIZE})
 
 set(CMAKE_CXX_STANDARD 20)

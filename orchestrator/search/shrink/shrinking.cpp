@@ -10,6 +10,7 @@
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/search/campaign/failover_time.h"
 #include "orchestrator/search/shrink/guided/guided_shrinker.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
@@ -161,7 +162,6 @@ bool Shrinking::search_with(Shrinker& shrinker) {
 }
 
 bool Shrinking::search_by_clues(const scenario::Scenario& failing, Shrinker& shrinker) {
-  using Seconds = std::chrono::duration<double>;
   inquiry_.limit_by_default(kGuidedShrinkTime);
   inquiry_.begin(Stage::guided_search);
   shrinker.omit_defaults();
