@@ -51,8 +51,10 @@ void Pump::follow_moves(Instant now) {
   if (!book_.is_dynamic) return;
   const AddressBook next = address_file_.read();
   for (raft::NodeId peer{1}; peer.value <= nodes_; ++peer) {
-    if (next.of(peer).ip != book_.of(peer).ip && next.of(peer).hands_over)
-      flows_.on_peer_reset(peer, 0, 0, true_time(now), added_);
+    if (next.of(peer).ip == book_.of(peer).ip) continue;
+    if (next.of(peer).hands_over) flows_.on_peer_reset(peer, 0, 0, true_time(now), added_);
+    for (const std::string& reset : attempts_.refusals(next.of(peer).ip, own_ip_))
+      socket_.send(reset);
   }
   pass_added(now);
   book_ = next;
@@ -60,6 +62,7 @@ void Pump::follow_moves(Instant now) {
 
 std::string Pump::with_first_addresses(std::string_view bytes) {
   if (!parse_packet(bytes)) return {};
+  if (is_in_virtual_time_ && !attempts_.on_sent(bytes)) return {};
   if (destination_ip(bytes) == kNameServerIp) answer_lookup(bytes);
   const raft::NodeId owner = book_.owner_of(destination_ip(bytes));
   return owner == raft::NodeId{} ? "" : readdressed(bytes, ip_of(self_), ip_of(owner));

@@ -11,6 +11,7 @@
 
 #include "node/hosts/binary/packets/address_file.h"
 #include "node/hosts/binary/packets/capture.h"
+#include "node/hosts/binary/packets/connect_attempts.h"
 #include "node/hosts/binary/packets/flows.h"
 #include "node/hosts/binary/packets/name_server.h"
 #include "node/hosts/binary/packets/packet_socket.h"
@@ -84,6 +85,7 @@ class Pump {
   std::set<Notice> notices_;
   std::set<std::uint16_t> server_ports_;  // to which the driver has connected
   PacketSocket socket_;
+  ConnectAttempts attempts_;  // only in virtual time, and if addresses may change
   Flows flows_;
   Flows::Added added_;
   std::optional<Capture> capture_;
