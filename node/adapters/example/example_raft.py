@@ -41,6 +41,9 @@ class Storage:
             self.replay(json.loads(record))
             whole += len(line) + 1
         self.file.truncate(whole)
+        # After a failed sync, a record may be in the page cache alone, and marked as clean.
+        with open(self.file.name, "r+b") as again:
+            again.write(b"".join(line + b"\n" for line in lines)[:whole])
         os.fsync(self.file.fileno())
         os.fsync(os.open(".", os.O_RDONLY))
 
