@@ -326,6 +326,21 @@ std::string duration_text(Duration duration) {
   return fmt::format("{}s", us / 1'000'000);
 }
 
+namespace {
+
+// A list of many lines would bury the wrong word, and the suggestion even sooner.
+std::string for_an_error(const std::string& list, const std::vector<std::string_view>& words,
+                         bool has_hint) {
+  constexpr std::size_t kMaxListBeforeHint = 400;
+  constexpr std::size_t kMaxList = 540;
+  if (has_hint && list.size() > kMaxListBeforeHint) return "a known word";
+  if (list.size() <= kMaxList) return list;
+  return fmt::format("one of {} words such as '{}' (see docs/reference)", words.size(),
+                     words.front());
+}
+
+}  // namespace
+
 Value word(const std::vector<std::string_view>& words, std::function<std::size_t()> get,
            std::function<void(std::size_t)> set) {
   Value value{.expected = words.size() == 1 ? std::string(words.front())
@@ -334,11 +349,8 @@ Value word(const std::vector<std::string_view>& words, std::function<std::size_t
                                                                         Reading& reading) {
     const auto at = std::find(words.begin(), words.end(), node.text);
     if (node.kind != YamlNode::Kind::scalar || at == words.end()) {
-      // A list of many lines would bury the suggestion.
-      constexpr std::size_t kMaxListBeforeHint = 400;
       const std::string hint = did_you_mean(node.text, words);
-      const bool is_long = !hint.empty() && expected.size() > kMaxListBeforeHint;
-      return reading.refuse(node, is_long ? "a known word" : expected, hint);
+      return reading.refuse(node, for_an_error(expected, words, !hint.empty()), hint);
     }
     set(static_cast<std::size_t>(at - words.begin()));
   };
