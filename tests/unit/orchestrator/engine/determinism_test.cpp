@@ -129,9 +129,13 @@ int squall_in(const fs::path& folder, const std::string& arguments, const char* 
 
 // The files of all runs, without the time in the names of the run folders.
 Contents without_times(const fs::path& out) {
+  const std::regex time("[0-9]{8}T[0-9]{6}Z-");
   Contents files;
-  for (auto& [path, text] : files_in(out))
-    files[std::regex_replace(path, std::regex("[0-9]+T[0-9]+Z-"), "")] = std::move(text);
+  for (auto& [path, text] : files_in(out)) {
+    const bool links_to_runs = path == "suite.html";
+    if (links_to_runs) text = std::regex_replace(text, time, "");
+    files[std::regex_replace(path, time, "")] = std::move(text);
+  }
   // The state of a soak includes its wall time.
   std::erase_if(files, [](const auto& file) { return file.first.starts_with("campaign-"); });
   return files;
