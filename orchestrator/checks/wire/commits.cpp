@@ -81,7 +81,8 @@ class Commits final : public WireCheck {
         is_own || !leader.last_entry ? index : leader.last_entry->index + 1;
     const Share share = share_with(needed, step);
     judges_quorum(kOldTermCommit, step, share);
-    if (!judges_quorum(kNoCommitQuorum, step, share)) return;
+    const bool is_judged = judges_quorum(kNoCommitQuorum, step, share);
+    if (!is_judged) return;
     judged("commit");
     if (share == Share::majority) return;
     RAFT_ASSERT(share != Share::unknown);
@@ -146,7 +147,9 @@ class OneChangeAtATime final : public WireCheck {
           suspend(kTooEarly, step.event.at, "an added node may have been a founder of its group");
         return;
       }
-      if (!judges(kTooEarly, step.event.at, step.message.commit_index ? "" : kFieldMissing)) return;
+      const bool is_judged =
+          judges(kTooEarly, step.event.at, step.message.commit_index ? "" : kFieldMissing);
+      if (!is_judged) return;
       judged("membership change");
       judge_own_term(at, entry, step);
       const auto previous = step.cluster.membership.change_before(at.index, step.leading->log);

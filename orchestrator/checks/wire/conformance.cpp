@@ -140,12 +140,14 @@ class VotesAndReads final : public WireCheck {
                          clock(own.acknowledged.at));
     };
     const bool asks = message.type == WireType::request_vote;
-    if (const auto last = replay::wire::position_in(message);
-        last && (asks || message.ends_log) && judges(kPersistentState, step.event.at) &&
-        *last < own.last) {
+    const std::optional<Position> last = replay::wire::position_in(message);
+    const bool shows_end_of_log = last && (asks || message.ends_log);
+    if (shows_end_of_log) ledger().count(kPersistentState);
+    if (shows_end_of_log && last < own.last) {
       broke(kPersistentState, Cited(step),
             fmt::format("asked for {} in term {} with a log that ends at {}, {}",
-                        asks ? "votes" : "entries", message.term, entry_text(*last), although()),
+                        asks ? "votes" : "entries", message.term, entry_text(last.value()),
+                        although()),
             {own.acknowledged.where});
     }
     const auto request = state.candidates.find({message.term, step.wire.peer});
@@ -165,9 +167,10 @@ class VotesAndReads final : public WireCheck {
   void judge_read_index(const Step& step) {
     const node::WireMessage& message = step.message;
     const Share alone = share_of({step.event.node}, step);
-    if (alone == Share::majority ||
-        !judges_quorum(kReadOwnTerm, step, step.leading->last_entry ? alone : Share::unknown))
-      return;
+    if (alone == Share::majority) return;
+    const bool is_judged =
+        judges_quorum(kReadOwnTerm, step, step.leading->last_entry ? alone : Share::unknown);
+    if (!is_judged) return;
     const std::uint64_t first = step.leading->last_entry.value().index + 1;
     if (message.type == WireType::read_index_reply && message.log_index.value_or(first) < first) {
       broke(kReadOwnTerm, Cited(step),
@@ -189,7 +192,8 @@ class VotesAndReads final : public WireCheck {
     for (const auto& [node, follower] : step.leading->followers)
       if (follower.answered > request->second.where) confirming.insert(node);
     const Share share = share_of(confirming, step);
-    if (judges_quorum(kReadQuorum, step, share)) judged("read");
+    const bool is_judged = judges_quorum(kReadQuorum, step, share);
+    if (is_judged) judged("read");
     if (share >= Share::majority) return;
     broke_without_quorum(kReadQuorum, step, confirming,
                          fmt::format("granted {} a read index at {}. Since the request arrived at "

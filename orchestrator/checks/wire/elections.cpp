@@ -106,8 +106,10 @@ class Elections final : public WireCheck {
                                          !may_be_undone(votes.rbegin()->second, step);
     if (step.wire.is_sent || !has_voted_in_later_term) {
       offers.highest_index = std::max(offers.highest_index, last);
-    } else if (last > offers.highest_index &&
-               judges(kTermFell, step.event.at, step.server.is_blind ? kUndecoded : "")) {
+    } else if (last > offers.highest_index) {
+      const bool is_judged =
+          judges(kTermFell, step.event.at, step.server.is_blind ? kUndecoded : "");
+      if (!is_judged) return;
       offers.outdated.try_emplace({message.term, last}, Cited(step), votes.rbegin()->second);
       keep_latest(offers.outdated, kKeptTerms);
     }
@@ -158,7 +160,8 @@ class Elections final : public WireCheck {
     }
     const bool shows_votes = step.cluster.has_votes || run().wire().is_built_in();
     const Share share = shows_votes ? share_of(step.leading->votes, step) : Share::unknown;
-    if (judges_quorum(kNoVoteQuorum, step, share) && share < Share::majority) {
+    const bool is_judged = judges_quorum(kNoVoteQuorum, step, share);
+    if (is_judged && share < Share::majority) {
       broke_without_quorum(
           kNoVoteQuorum, step, step.leading->votes,
           fmt::format("led term {} at {} with the votes of", term, clock(step.event.at)));

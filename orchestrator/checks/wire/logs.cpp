@@ -97,7 +97,10 @@ class CompleteLeaders final : public WireCheck {
       bool has_compared = false;
       for (auto earlier = leaders.begin(); earlier != own; ++earlier)
         has_compared = compare(*earlier, *own) || has_compared;
-      if (was_unknown && has_compared && judges(kMissingEntry, step.event.at)) judged("new leader");
+      if (was_unknown && has_compared) {
+        ledger().count(kMissingEntry);
+        judged("new leader");
+      }
     }
     if (const Position committed = step.leading->log.last_up_to(step.leading->commit_index);
         committed > leader.committed) {

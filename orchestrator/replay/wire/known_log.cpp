@@ -45,9 +45,10 @@ std::optional<Position> KnownLog::conflict_with(Position entry) const {
   if (const auto later = terms_.upper_bound(entry.term);
       later != terms_.end() && later->second.first <= entry.index)
     return Position{later->first, later->second.first};
-  if (auto earlier = terms_.lower_bound(entry.term);
-      earlier != terms_.begin() && (--earlier)->second.last >= entry.index)
-    return Position{earlier->first, earlier->second.last};
+  const auto same_or_later = terms_.lower_bound(entry.term);
+  if (same_or_later == terms_.begin()) return std::nullopt;
+  const auto& [earlier_term, earlier] = *std::prev(same_or_later);
+  if (earlier.last >= entry.index) return Position{earlier_term, earlier.last};
   return std::nullopt;
 }
 
