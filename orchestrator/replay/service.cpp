@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/protocol/requests.h"
+#include "raft/assert.h"
 
 namespace replay {
 namespace {
@@ -26,6 +27,22 @@ bool is_of_class(const evidence::AnsweredLate& late, const RequestClass& of) {
     if (late.client == evidence::ServiceProbed::kClient) return false;  // no probe uses a queue
   }
   return late.reads.value_or(of.reads) == of.reads;
+}
+
+// The cluster has worked on the request, and has turned it down for its content.
+bool is_mismatch(const evidence::Operation& outcome) {
+  return outcome.error == node::ClientError::mismatch;
+}
+
+// An aborted transaction is a failure instead. If a rival has won, that success ends the outage.
+bool is_refusal(const evidence::Operation& outcome) {
+  return is_mismatch(outcome) && outcome.op != node::OpKind::txn;
+}
+
+TimedRequest failed_request(Interval time, evidence::Where where) {
+  TimedRequest request{time};
+  request.where = where;
+  return request;
 }
 
 std::vector<Outage> clipped(std::vector<Outage> outages, Interval within) {
@@ -56,6 +73,7 @@ std::vector<Outage> united(std::vector<Outage> all, const std::vector<Outage>& m
 // each silence is compared with the shorter intervals, once those are the majority.
 raft::Duration longest_usual_pause(std::span<const Interval> silences, Interval workload_time,
                                    std::int64_t intervals) {
+  RAFT_ASSERT(intervals > 0);
   constexpr std::int64_t kMeansPerRest = 12;
   std::vector<raft::Duration> lengths;
   for (const Interval& one : silences) {
@@ -70,6 +88,7 @@ raft::Duration longest_usual_pause(std::span<const Interval> silences, Interval 
     total -= length;
     --shorter;
     if (2 * shorter <= intervals) break;
+    RAFT_ASSERT(shorter > 0);
     const raft::Duration limit_without_it = kMeansPerRest * total / shorter;
     if (length > limit_without_it) limit = limit_without_it;
   }
@@ -99,8 +118,8 @@ void Service::on_invoke(const evidence::Operation& event) {
   const std::string value = node::is_of_register(event.op) ? "" : event.value;
   std::optional<Open>& open = open_[event.client];
   open.reset();
-  if (auto of = classifier_({event.op, event.key, value, {}}))
-    open = {event.at, *std::move(of), event.node == raft::NodeId{}};
+  if (auto of = classifier_({.kind = event.op, .key = event.key, .value = value, .expected = {}}))
+    open = {.since = event.at, .of = *std::move(of), .has_clerk = event.node == raft::NodeId{}};
 }
 
 void Service::on_operation(const evidence::Operation& event) {
@@ -112,16 +131,16 @@ void Service::on_operation(const evidence::Operation& event) {
   const std::optional<Open> open = std::exchange(open_[event.client], std::nullopt);
   if (!open || event.error == node::ClientError::malformed) return;
 
-  // The whole cluster has aborted a transaction. If a rival has won, that success ends the outage.
-  const bool is_mismatch = event.error == node::ClientError::mismatch;
-  const bool is_refusal = is_mismatch && event.op != node::OpKind::txn;
-  const Sent request{
-      {{std::min(open->since, event.at), event.at}, event.phase == Phase::ok, {}, event.where},
-      open->has_clerk ? 0 : event.attempts,
-      is_mismatch ? raft::NodeId{} : event.node,
-      !open->of.queue.empty()};
+  Sent request;
+  request.from = std::min(open->since, event.at);
+  request.to = event.at;
+  request.has_succeeded = event.phase == Phase::ok;
+  request.where = event.where;
+  request.attempts = open->has_clerk ? 0 : event.attempts;
+  request.node = is_mismatch(event) ? raft::NodeId{} : event.node;
+  request.is_of_queue = !open->of.queue.empty();
   for (Series* series : {&series_[open->of], &series_[kOperations]}) {
-    if (is_refusal) {
+    if (is_refusal(event)) {
       series->was_refused = true;
     } else {
       add(*series, request);
@@ -131,6 +150,7 @@ void Service::on_operation(const evidence::Operation& event) {
 
 // Merging the quick successes keeps the memory proportional to the faults. A long run is coarser.
 void Service::add(Series& series, const Sent& request) const {
+  RAFT_ASSERT(request.from <= request.to);
   constexpr std::size_t kMany = 10'000;
   const bool follows_refusal = series.was_refused;
   series.was_refused = false;
@@ -162,7 +182,7 @@ void Service::on_fault(const evidence::FaultEvent& event) {
   has_probes_ = true;
   if (probe->served) return;
   failed_probes_[probe->reads ? kReads : kWrites].push_back(
-      {{std::min(probe->asked_at, event.at), event.at}, false, {}, event.where});
+      failed_request({.from = std::min(probe->asked_at, event.at), .to = event.at}, event.where));
 }
 
 std::vector<RequestClass> Service::classes() const {
@@ -188,7 +208,7 @@ std::vector<Service::Sent> Service::requests(const RequestClass& of, Interval wi
   // Only a running scenario asks while requests are still open.
   for (const auto& [client, open] : open_) {
     if (is_precise_ && open && (of == kOperations || open->of == of) && open->since <= within.to)
-      found.push_back({{{open->since, within.to}}});
+      found.push_back(Sent{failed_request({.from = open->since, .to = within.to}, {})});
   }
   return found;
 }
@@ -228,7 +248,8 @@ std::vector<Outage> Service::outages(const RequestClass& of, Interval within,
     // Its first attempt shows that the outage still went on. A quick retry is only a redirect.
     const bool has_failed_first =
         one.has_succeeded && one.attempts > 1 && one.to - one.from >= kQuick;
-    if (has_failed_first) timed.push_back({{one.from, one.from}, false, {}, one.where});
+    if (has_failed_first)
+      timed.push_back(failed_request({.from = one.from, .to = one.from}, one.where));
     timed.push_back(one);
   }
   return united(clipped(outages_of(std::move(timed), rests(of, grace)), within),

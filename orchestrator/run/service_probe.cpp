@@ -29,12 +29,23 @@ node::Operation probe_like(node::OpKind kind, bool reads, raft::NodeId node, std
   using node::OpKind;
   const std::string key = "squall_probe_" + node::node_name(node);
   const std::string value = reads ? "" : "p" + std::to_string(number);
-  if (kind == OpKind::txn)
-    return {kind, {}, node::text_of(kind, node::RequestFields{.txn = {{!reads, key, value}}}), {}};
-  if (kind == OpKind::add || kind == OpKind::read_set)
-    return {kind, key, node::text_of(kind, node::RequestFields{.element = value}), {}};
-  if (kind == OpKind::append) return {kind, key + "_value", ".", {}};
-  return {reads ? OpKind::get : OpKind::put, key + "_value", value, {}};
+  node::Operation probe;
+  probe.kind = kind;
+  if (kind == OpKind::txn) {
+    probe.value = node::text_of(
+        kind, node::RequestFields{.txn = {{.appends = !reads, .key = key, .element = value}}});
+  } else if (kind == OpKind::add || kind == OpKind::read_set) {
+    probe.key = key;
+    probe.value = node::text_of(kind, node::RequestFields{.element = value});
+  } else if (kind == OpKind::append) {
+    probe.key = key + "_value";
+    probe.value = ".";
+  } else {
+    probe.kind = reads ? OpKind::get : OpKind::put;
+    probe.key = key + "_value";
+    probe.value = value;
+  }
+  return probe;
 }
 
 }  // namespace
@@ -61,7 +72,10 @@ void ServiceProbe::on_request(raft::NodeId node, const node::ClientRequest& requ
   const bool reads = of->reads;
   if (open_.size() == kMaxOpen) open_.erase(open_.begin());
   open_.try_emplace({request.request, request.client},
-                    Sent{reads, run_.now(), kind, of->queue.empty() ? "" : of->text()});
+                    Sent{.reads = reads,
+                         .at = run_.now(),
+                         .kind = kind,
+                         .queue_class = of->queue.empty() ? "" : of->text()});
   if (run_.workload() == nullptr || !run_.workload()->has_client(request.client)) return;
   // No probe resembles a fetch, and a broker need not have registers to read.
   if (kind == node::OpKind::fetch) return;
@@ -106,9 +120,10 @@ void ServiceProbe::on_served(raft::NodeId node, const std::string& client, const
   raft::Time& next_late_line = requests.next_late_line[sent.queue_class];
   if (is_late && run_.now() >= next_late_line) {
     next_late_line = run_.now() + std::chrono::seconds(1);
-    run_.record(evidence::AnsweredLate{node, client, sent.reads, sent.queue_class});
+    run_.record(evidence::AnsweredLate{
+        .node = node, .client = client, .reads = sent.reads, .queue_class = sent.queue_class});
   } else if (client == kProbeClient && requests.open_round) {
-    run_.record(evidence::ServiceProbed{sent.reads, sent.at, true});
+    run_.record(evidence::ServiceProbed{.reads = sent.reads, .asked_at = sent.at, .served = true});
   }
   if (sent.kind == node::OpKind::ack) return;  // a broker need not replicate one
   requests.last_success = run_.now();
@@ -144,7 +159,8 @@ void ServiceProbe::begin_round(Requests& requests) {
   RAFT_ASSERT(requests.reads || requests.kind);  // a probe writes only where the workload does
   // After a rest of the clients, the last round says nothing about the time since.
   if (requests.open_round && run_.now() < *requests.open_round + 2 * period_) {
-    run_.record(evidence::ServiceProbed{requests.reads, *requests.open_round, false});
+    run_.record(evidence::ServiceProbed{
+        .reads = requests.reads, .asked_at = *requests.open_round, .served = false});
     requests.fast_until = run_.now() + 2 * period_;
   }
   requests.open_round = run_.now();
@@ -152,8 +168,9 @@ void ServiceProbe::begin_round(Requests& requests) {
     if (!needs_probe(node, requests)) continue;
     ++probes_;
     const node::OpKind kind = requests.kind.value_or(node::OpKind::get);
-    const node::ClientRequest probe{
-        kProbeClient, probes_, probe_like(kind, requests.reads, node, probes_), {}};
+    const node::ClientRequest probe{.client = kProbeClient,
+                                    .request = probes_,
+                                    .operation = probe_like(kind, requests.reads, node, probes_)};
     on_request(node, probe);
     run_.send(node, probe);
   }

@@ -105,7 +105,12 @@ class QueueDecision {
       const Moment at = message.known.call->ended;
       shapes_[&message] = analysis_.picture.shapes.size();
       analysis_.picture.shapes.push_back(
-          {lane, at.at, at.at, message.deliveries.empty() ? Tone::plain : Tone::good, at.line, id});
+          {.lane = lane,
+           .from = at.at,
+           .to = at.at,
+           .tone = message.deliveries.empty() ? Tone::plain : Tone::good,
+           .line = at.line,
+           .label = id});
       judge_origin(message);
       if (!was_published(message)) continue;
       judge_loss(message);
@@ -333,8 +338,11 @@ class QueueDecision {
 
   void conclude(std::size_t queues) {
     Findings& findings = analysis_.findings;
-    for (const Metric& metric : kMetrics)
-      findings.tallies.push_back({metric, judged_[metric.rule], metric.rule == &kLostMessage});
+    for (const Metric& metric : kMetrics) {
+      findings.tallies.push_back({.metric = metric,
+                                  .of = judged_[metric.rule],
+                                  .shows_zero = metric.rule == &kLostMessage});
+    }
     if (redeliveries_ > 0)
       findings.measured.push_back({"deliveries were redeliveries", redeliveries_, deliveries_});
     if (stale_deliveries_ > 0)
