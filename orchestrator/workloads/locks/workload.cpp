@@ -3,6 +3,8 @@
 // and then it walks away, as a process that crashes or stalls does: its lease must then expire in
 // time. Later it comes back with its old token, which the server must refuse once the lock has
 // another holder. Its late release must not free that holder's lock either.
+//
+// Example: c1 acquires with token 4 and stalls. c2 acquires with token 5. c1 writes with token 4.
 #include "orchestrator/workloads/workload.h"
 
 #include <deque>

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Clients publish messages with unique ids, fetch them and acknowledge them, and now and then
 // administer a queue. They publish more than they fetch, so that a fault meets a backlog.
+//
+// Example: c1 publishes a and b. c2 fetches a and acknowledges it. b waits for the drain.
 #include "orchestrator/workloads/workload.h"
 
 #include <algorithm>

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Clients add unique elements to sets. Nothing overwrites an element, so each loss stays visible.
+//
+// Example: c1 adds a, and c2 adds b. Once both are acknowledged, a final read must return {a, b}.
 #include "orchestrator/workloads/workload.h"
 
 #include "orchestrator/workloads/growing_keys.h"

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transactions that read lists and append unique elements to them. The history names a transaction
 // by the key of its first step.
+//
+// Example: [read x, append b to y]. A later read of y as [a, b] reveals the order of the appends.
 #include "orchestrator/workloads/workload.h"
 
 #include <algorithm>

@@ -3,6 +3,8 @@
 // driver for the events that have arrived on its stream. The events of an answer that came too late
 // are gone from that stream, so after any failure the watcher opens a new one and resumes. It
 // begins a new subscription, without resuming, if it jumps or if its revision is compacted.
+//
+// Example: a watcher sees the revisions 7 and 8, and its next poll times out. It resumes after 8.
 #include "orchestrator/workloads/workload.h"
 
 #include <algorithm>
