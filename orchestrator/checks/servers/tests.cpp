@@ -4,7 +4,7 @@
 //
 //   a command exits with 1 after a fault                    tests.exit_code
 //   it does so in a run without faults                      tests.without_faults
-//   a test of its suite fails, and then the runner hangs    tests.exit_code
+//   one of its tests fails, and then the runner hangs       tests.exit_code
 //   all commands have passed before the first fault         unknown
 //   they pass, but none reaches a node after that fault     unknown
 #include <map>
@@ -23,7 +23,7 @@ namespace checks::from_servers {
 namespace {
 
 const Rule kTestExit{"tests.exit_code", Rule::safety, "The tests",
-                     "each test command exits with 0, and no test of its suite fails."};
+                     "each test command exits with 0, and none of its tests fails."};
 const Rule kTestAssertion{"tests.assertion", Rule::safety, "The tests",
                           "no test command fails an Antithesis assertion."};
 const Rule kTestWithoutFaults{"tests.without_faults", Rule::safety, "The tests",
