@@ -132,7 +132,7 @@ std::vector<std::string> notes_of(const Campaign& campaign) {
 std::string finding_of(const Group& group) {
   std::string whole = group.message.substr(0, group.message.find('\n'));
   if (!whole.empty() && whole.size() <= 6 * report::kPageWidth) return whole;
-  return group.reason.substr(group.reason.find(' ') + 1);
+  return group.reason;
 }
 
 std::string rules_and_faults(const Group& group) {
