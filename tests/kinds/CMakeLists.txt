@@ -9,8 +9,7 @@ function(figure2_kind name)
 endfunction()
 
 if(SQUALL_SANITIZE)  # a kind that crashes leaves its memory behind
-  squall_python_tests(files_test traces_test histories_test surroundings_test
-    libraries_test.WrongServers)
+  squall_python_tests(files_test traces_test surroundings_test libraries_test.WrongServers)
 else()
   figure2_kind(log)
   figure2_kind(server SERVER)

@@ -19,7 +19,7 @@ case $1 in
   asan)
     build suite_programs
     tests -L quick
-    tests -R '^(scenario\.simulated|soak\.default|golden\.(logs|commands)|disks\.|kinds\.|page\.)' \
+    tests -R '^(scenario\.simulated|soak\.default|golden\.(logs|commands)|(disks|history|kinds|page)\.)' \
       -E '\.(lab|blackbox)/|surroundings|Play'
     ;;
   asan_on_processes)

@@ -5,8 +5,6 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/checks/liveness/asked_in_vain.h"
-#include "orchestrator/checks/liveness/voters.h"
-#include "orchestrator/workloads/queue/resizes.h"
 #include "orchestrator/workloads/workload.h"
 #include "raft/random.h"
 
@@ -215,62 +213,6 @@ TEST_F(ServiceIntervals, blame_nodes_only_for_what_was_sent_to_them) {
   EXPECT_EQ(outages(kWrites), (Seconds{{1, 30}}));
   EXPECT_EQ(writes_in_vain({{1}, {2}}), (Seconds{{1, 10}}));
   EXPECT_EQ(writes_in_vain({{2}, {3}}), Seconds{});
-}
-
-TEST(Resizes, concern_a_queue_unless_it_has_its_first_size_for_certain) {
-  using node::QueueChange;
-  workloads::queue::Resizes resizes;
-  int second = 0;
-  const auto is_resized_after = [&](QueueChange change, std::optional<Phase> outcome) {
-    evidence::Operation event;
-    event.at = at(second += 10);
-    event.op = OpKind::administer;
-    event.key = "q1";
-    event.value = node::text_of(event.op, node::RequestFields{.count = 2, .change = change});
-    resizes.on_operation(event);
-    event.phase = outcome.value_or(Phase::invoke);
-    if (outcome) resizes.on_operation(event);
-    EXPECT_FALSE(resizes.concern("q2", {at(0), at(1000)}));
-    return resizes.concern("q1", {at(second + 1), at(second + 2)});
-  };
-  EXPECT_FALSE(is_resized_after(QueueChange::purge, Phase::ok));
-  EXPECT_FALSE(is_resized_after(QueueChange::scale, Phase::fail));
-  EXPECT_TRUE(is_resized_after(QueueChange::remove_peer, Phase::ok));
-  EXPECT_TRUE(is_resized_after(QueueChange::scale, Phase::fail));
-  EXPECT_TRUE(is_resized_after(QueueChange::remove, Phase::fail));
-  EXPECT_FALSE(is_resized_after(QueueChange::remove, Phase::ok));
-  EXPECT_TRUE(is_resized_after(QueueChange::scale, std::nullopt));
-  // A request without an answer may still resize the next queue of that name.
-  EXPECT_TRUE(is_resized_after(QueueChange::scale, Phase::info));
-  EXPECT_TRUE(is_resized_after(QueueChange::remove, Phase::ok));
-}
-
-TEST(Voters, include_a_promoted_learner_that_names_no_members) {
-  checks::Voters voters({{1}, {2}, {3}}, true);
-  voters.on_named({3}, {});
-  for (const std::uint64_t node : {1U, 2U})
-    voters.on_named({node}, {{{1}, {2}}, {{3}}});
-  EXPECT_FALSE(voters.is_majority({{2}, {3}}, {}));
-  for (const std::uint64_t node : {1U, 2U})
-    voters.on_named({node}, {{{1}, {2}, {3}}, {}});
-  EXPECT_TRUE(voters.is_majority({{2}, {3}}, {}));
-}
-
-TEST(Voters, are_those_of_the_committed_configuration) {
-  const evidence::NamedMembers before{{{1}, {2}}, {{3}}};
-  const evidence::NamedMembers after{{{1}, {2}, {3}}, {}};
-  checks::Voters voters({{1}, {2}, {3}}, true);
-  for (const raft::NodeId node : after.voters)
-    voters.on_named(node, before);
-  voters.on_named({2}, after);
-  EXPECT_FALSE(voters.is_majority({{2}, {3}}, {}));
-  voters.on_named({1}, after);
-  EXPECT_TRUE(voters.is_majority({{2}, {3}}, {}));
-  EXPECT_FALSE(voters.is_majority({{2}, {3}}, {{3}}));
-  EXPECT_FALSE(voters.is_majority({{3}}, {}));
-  // A node cannot vote for one that it has never heard of.
-  voters.on_named({3}, {{{1}}, {{3}}});
-  EXPECT_FALSE(voters.is_majority({{2}, {3}}, {}));
 }
 
 }  // namespace

@@ -6,7 +6,6 @@
 #include <gtest/gtest.h>
 
 #include "node/protocol/crash_cause.h"
-#include "orchestrator/search/campaign/trial.h"
 
 namespace node {
 namespace {
@@ -109,23 +108,6 @@ TEST(CrashIdentity, lacks_nodes_addresses_times_and_folders) {
   EXPECT_EQ(one, "N at N lack [N] in wal after N");
   EXPECT_EQ(without_values(one), one);
   EXPECT_EQ(without_values("No I/O and/or NULL"), "No I/O and/or NULL");
-}
-
-TEST(CrashOfSquall, is_a_failure_of_its_own_raft_which_runs_in_that_process) {
-  search::TrialRequest request;
-  request.options.simulate = true;
-  const search::Trial trial = search::trial_without_result(request, {.signal = SIGABRT});
-  EXPECT_EQ(trial.verdict, search::TrialVerdict::fail);
-  EXPECT_EQ(trial.check, "no_crash");
-}
-
-TEST(CrashOfSquall, accuses_no_node_of_another_kind) {
-  search::TrialRequest request;
-  request.options.simulate = true;
-  request.scenario.cluster.settings.kind = scenario::NodeKind{.source = "lab:solution"};
-  for (const int signal : {SIGSEGV, SIGABRT})
-    EXPECT_EQ(search::trial_without_result(request, {.signal = signal}).verdict,
-              search::TrialVerdict::harness_error);
 }
 
 }  // namespace

@@ -3,12 +3,13 @@
 #include "orchestrator/evidence/packed_state.h"
 
 #include <csignal>
+#include <fstream>
 #include <set>
+#include <sstream>
 
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
-#include "orchestrator/engine/output/output_file.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
 namespace evidence {
@@ -36,7 +37,9 @@ class PackedState : public testing::Test {
   }
   void expect_untouched() const {
     EXPECT_EQ(names(), Names{"log"});
-    EXPECT_TRUE(engine::text_of_file(work_ / "log") == content_);
+    std::ostringstream log;
+    log << std::ifstream(work_ / "log").rdbuf();
+    EXPECT_TRUE(log.str() == content_);
     EXPECT_FALSE(fs::exists(run_.root / "packed.txt"));
   }
 
