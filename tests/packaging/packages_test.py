@@ -69,7 +69,7 @@ class Packages(unittest.TestCase):
                                          "package:\n  - db-server\n  - db-tools\nname: mine\n")
         self.write("flow.yaml", '\ufeff{"speaks": "ip",\r\n "package": [db-server, db-tools]}\r\n')
         self.write("my kinds/s.yaml", "cluster:\n  kind: mine.yaml\n")
-        self.write("checkout/tests/kinds/of_the_suite.txt", "# a comment\ndb\n")
+        self.write("checkout/tests/kinds/of_the_default_tier.txt", "# a comment\ndb\n")
         for arguments in (["soak", "--kind", "db"], ["run", "--kind=db:A=b --flag", "plain"],
                           ["kinds", "--verify", "my kinds/mine.yaml"], ["run", "my kinds/s.yaml"],
                           ["run", "checkout/scenarios/servers"], ["run", "servers/db/loss"],

@@ -17,7 +17,7 @@ tests() { ctest --test-dir "$build" -C all --output-on-failure --no-tests=error 
 
 case $1 in
   asan)
-    build suite_programs
+    build default_programs
     tests -L quick
     tests -R '^(scenario\.simulated|soak\.default|golden\.(logs|commands)|(disks|history|kinds|page)\.)' \
       -E '\.(lab|blackbox)/|surroundings|Play'

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Every shipped scenario must pass, simulated and on processes. On processes they mostly wait, so
-# several run at once. The tier `suite` runs only a sample on processes.
+# several run at once. The tier `default` runs only a sample on processes.
 set(long_suites blackbox guide lab production)
 set(sample first_light availability/leader_crashes_while_joint disk/power_loss disk/failed_sync
   faults/clock_drift faults/pause_the_leader faults/replace_a_disk faults/rolling_restart

@@ -16,6 +16,8 @@ from manifest import Row, Rows
 SKIPPED = 77
 # They need builds of their own, and a contributor should not wait an hour for what they find.
 STARTS_FIRST = "sanitizers."
+# Released versions select this tier with `-L suite`.
+TIER_LABELS = {"default": "default;suite"}
 Planned = tuple[Test, Row]
 
 
@@ -25,7 +27,7 @@ def row_for(test: Test, rows: Rows) -> Row:
         own = [row for row in rows.values() if row.name.startswith(test.name + ".")]
         if own:
             return min(own, key=lambda row: manifest.TIERS.index(row.tier))
-    return manifest.row_of(test.name, rows) or Row("tests", "suite", "busy", 1, 0, test.name)
+    return manifest.row_of(test.name, rows) or Row("tests", "default", "busy", 1, 0, test.name)
 
 
 def in_one_process(planned: list[Planned]) -> Iterator[Planned]:
@@ -56,7 +58,7 @@ def entry(test: Test, row: Row, slots_per_core: int, is_sanitized: bool) -> str:
     is_in_real_time = row.load != "computes"
     properties = {
         "WORKING_DIRECTORY": test.folder,
-        "LABELS": f"{row.tier};{row.area}",
+        "LABELS": f"{TIER_LABELS.get(row.tier, row.tier)};{row.area}",
         "COST": seconds + 100_000 * test.name.startswith(STARTS_FIRST),
         "PROCESSORS": max(1, round(manifest.CORES[row.load] * slots_per_core)),
         "RUN_SERIAL": row.load == "alone" or (is_sanitized and is_in_real_time),

@@ -8,7 +8,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 MANIFEST = HERE / "manifest.tsv"
 BUDGETS = HERE / "budgets.tsv"
-TIERS = ("quick", "suite", "all")
+TIERS = ("quick", "default", "all")
 
 # The share of a core that ctest reserves for a test. CONTRIBUTING.md explains the loads.
 REFERENCE_CORES = 2

@@ -11,7 +11,7 @@ import manifest
 import recording
 from kit import ROOT, SQUALL, Case
 
-BUDGETS = {"quick": 10, "suite": 20, "all": 100}
+BUDGETS = {"quick": 10, "default": 20, "all": 100}
 
 
 def row(name, seconds=1, tier="quick", load="computes", cases=1, area="raft"):
@@ -36,8 +36,8 @@ class Budgets(unittest.TestCase):
         return len(list(manifest.problems(rows, BUDGETS, ROOT)))
 
     def test_a_tier_pays_for_the_smaller_ones(self):
-        self.assertEqual(self.problems(row("a", 20) | row("b", 20, "suite")), 0)
-        self.assertEqual(self.problems(row("a", 20) | row("b", 21, "suite")), 1)
+        self.assertEqual(self.problems(row("a", 20) | row("b", 20, "default")), 0)
+        self.assertEqual(self.problems(row("a", 20) | row("b", 21, "default")), 1)
         self.assertEqual(self.problems(row("a", 20) | row("b", 21, "all")), 0)
 
     def test_a_test_pays_for_the_cores_that_it_reserves(self):
@@ -90,9 +90,9 @@ class C(unittest.TestCase):
 
     def test_a_program_that_is_not_built_stays_in_its_smallest_tier(self):
         tests = self.discover("gtest", self.folder / "absent")
-        rows = row("p.A", tier="all") | row("p.B", tier="suite")
-        self.assertEqual([ctest_file.row_for(test, rows).tier for test in tests], ["suite"])
+        rows = row("p.A", tier="all") | row("p.B", tier="default")
+        self.assertEqual([ctest_file.row_for(test, rows).tier for test in tests], ["default"])
         self.assertEqual(recording.updated(tests, rows, {}), rows)
 
     def test_a_test_without_a_row_runs_by_default(self):
-        self.assertEqual(ctest_file.row_for(gtest("B.a"), row("p.A", tier="all")).tier, "suite")
+        self.assertEqual(ctest_file.row_for(gtest("B.a"), row("p.A", tier="all")).tier, "default")
