@@ -57,6 +57,10 @@ class Recording(unittest.TestCase):
         self.assertEqual(recording.updated(tests, rows, {"p.A.old": 1, "p.A.new": 2, "p.B.new": 4}),
                          row("p.A", 3, cases=2) | row("p.A.long", 9, "all") | row("p.B", 4))
 
+    def test_a_measured_cost_is_never_zero(self):
+        self.assertEqual(recording.updated([gtest("A.a")], row("p.A", 0), {"p.A.a": 0.001}),
+                         row("p.A", 0.01))
+
     def test_noise_skips_and_partial_runs_change_no_cost(self):
         rows, tests = row("p.A", 10, cases=2), [gtest("A.a"), gtest("A.b")]
         for seconds in ({"p.A.a": 5, "p.A.b": 6}, {"p.A.a": 1, "p.A.b": None}, {"p.A.a": 1}):

@@ -9,6 +9,8 @@ import manifest
 from discovery import Test
 from manifest import Row, Rows
 
+MIN_SECONDS = 0.01  # 0 means that nobody has measured the row
+
 
 def cases_by_row(tests: list[Test], rows: Rows) -> dict[str, list[str]]:
     found = collections.defaultdict(list)
@@ -40,7 +42,7 @@ def nearest(name: str, rows: Rows) -> Row:
 
 
 def is_noise(recorded: float, measured: float) -> bool:
-    return abs(measured - recorded) <= 0.2 + recorded / 3
+    return recorded > 0 and abs(measured - recorded) <= 0.2 + recorded / 3
 
 
 def updated(tests: list[Test], rows: Rows, seconds: dict[str, float | None]) -> Rows:
@@ -50,7 +52,7 @@ def updated(tests: list[Test], rows: Rows, seconds: dict[str, float | None]) -> 
         if not all(case in seconds for case in cases):
             continue
         times = [seconds[case] for case in cases]
-        measured = round(sum(time or 0 for time in times), 2)
+        measured = max(round(sum(time or 0 for time in times), 2), MIN_SECONDS)
         old = rows.get(name)
         if old and old.cases == len(cases) and (None in times or is_noise(old.seconds, measured)):
             continue
