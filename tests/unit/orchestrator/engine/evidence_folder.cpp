@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <fstream>
-#include <iterator>
 #include <limits>
 #include <optional>
 #include <string_view>
@@ -69,14 +68,17 @@ std::map<std::string, std::string> files_in(const fs::path& folder) {
   for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder)) {
     if (!entry.is_regular_file()) continue;
     std::ifstream in(entry.path(), std::ios::binary);
-    files[entry.path().lexically_relative(folder).string()] = {std::istreambuf_iterator<char>(in),
-                                                               {}};
+    std::string& text = files[entry.path().lexically_relative(folder).string()];
+    text.resize(entry.file_size());
+    in.exceptions(std::ios::failbit);
+    in.read(text.data(), static_cast<std::streamsize>(text.size()));
   }
   return files;
 }
 
 std::string first_difference(const std::map<std::string, std::string>& a,
                              const std::map<std::string, std::string>& b) {
+  if (a == b) return {};
   std::map<std::string, std::string> all = a;
   all.insert(b.begin(), b.end());
   std::optional<Difference> first;
