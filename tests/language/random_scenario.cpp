@@ -229,6 +229,8 @@ class RandomForm : public Form {
     map_.children.push_back(std::move(node));
   }
   void optional(std::string_view key, const Value& value) override {
+    const bool needs_a_server = key == "tests" && sampler_.depth() == 1;
+    if (needs_a_server) return;
     // These keys skip a step, or are valid in few places.
     const bool is_rare = key == "weight" || key == "chance" || key == "only_if" || key == "unless";
     const bool is_drawn = sampler_.below(is_rare ? 16 : 4) == 0;
