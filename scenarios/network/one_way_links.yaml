@@ -19,4 +19,5 @@ steps:
   - expect: {applied: {commands: write2, exactly: 3}}
   - expect: {leader: one, is: n1}
   - {fault: partition, id: deaf, links: [[all, n4]]}
+  - put: {key: x, value: a}
   - wait_for: {leader: one, is_not: n1}
