@@ -19,7 +19,8 @@ case $1 in
   asan)
     build default_programs
     tests -L quick
-    tests -R '^(scenario\.simulated|soak\.default|golden\.(logs|commands)|(disks|history|kinds|page)\.)' \
+    folders='disks|history|kinds|page'
+    tests -R "^(scenario\.simulated|soak\.default|golden\.(logs|commands)|$folders)" \
       -E '\.(lab|blackbox)/|surroundings|Play'
     ;;
   asan_on_processes)
