@@ -216,7 +216,9 @@ std::vector<Service::Sent> Service::requests(const RequestClass& of, Interval wi
 // A workload with a low rate pauses for longer, and has not rested.
 std::vector<Interval> Service::rests(const RequestClass& of, raft::Duration grace) const {
   const auto intervals = std::max<std::int64_t>(static_cast<std::int64_t>(invocations_) - 1, 1);
-  const raft::Duration usual_pause = longest_usual_pause(silences_, workload_time_, intervals);
+  const raft::Duration usual_pause =
+      invocations_ == 0 ? raft::Duration{}
+                        : longest_usual_pause(silences_, workload_time_, intervals);
   std::vector<Interval> all;
   const auto add_longer_than = [&](const std::vector<Interval>& pauses, raft::Duration limit) {
     std::ranges::copy_if(pauses, std::back_inserter(all), [&](Interval one) {
