@@ -132,9 +132,13 @@ void damage_random_scenarios(std::uint64_t seeds) {
   raft::Random random(2);
   Counts counts;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-    const std::string changed = damaged(write_scenario(random_scenario(seed)), random);
-    expect_scenario_or_good_errors(changed, counts);
-    if (testing::Test::HasFatalFailure()) FAIL() << changed;
+    const std::string text = write_scenario(random_scenario(seed));
+    // Few damaged texts stay valid, and drawing a scenario costs more than damaging it.
+    for (int i = 0; i < 5; ++i) {
+      const std::string changed = damaged(text, random);
+      expect_scenario_or_good_errors(changed, counts);
+      if (testing::Test::HasFatalFailure()) FAIL() << changed;
+    }
   }
   EXPECT_GT(counts.scenarios, static_cast<int>(seeds / 150));
   EXPECT_GT(counts.errors, static_cast<int>(seeds / 15));
