@@ -79,6 +79,7 @@ def problems(rows: Rows, allowed: dict[str, float], root: Path) -> Iterator[str]
     for area in sorted({row.area for row in rows.values()}):
         if not area or not (root / area).is_dir():
             yield f"the area '{area}' is no folder of the source tree"
+    yield from (f"{row.name} has no measured cost" for row in rows.values() if row.seconds <= 0)
     for tier in TIERS:
         if (seconds := seconds_of(tier, rows.values())) > allowed[tier]:
             yield f"the tier {tier} takes {seconds:.0f} s, over its budget of {allowed[tier]:.0f} s"

@@ -45,7 +45,8 @@ class Budgets(unittest.TestCase):
         self.assertEqual(self.problems(row("a", 11, load="alone")), 1)
         self.assertEqual(self.problems(row("a", 11, load="busy")), 1)
 
-    def test_an_area_is_a_folder(self):
+    def test_a_row_needs_a_folder_as_its_area_and_a_cost(self):
+        self.assertEqual(self.problems(row("a", 0)), 1)
         self.assertEqual(self.problems(row("a", area="paxos")), 1)
 
 
