@@ -17,7 +17,7 @@ tests() { ctest --test-dir "$build" -C all --output-on-failure --no-tests=error 
 
 case $1 in
   asan)
-    build default_programs
+    build suite_programs
     tests -L quick
     folders='disks|history|kinds|page'
     tests -R "^(scenario\.simulated|soak\.default|golden\.(logs|commands)|$folders)" \

@@ -40,30 +40,30 @@ function(squall_gtest_cases program)
   endif()
 endfunction()
 
-# `./squall test` builds the target default_programs: every program but those that are named here.
+# `./squall test` builds the target suite_programs: every program but those that are named here.
 function(only_for_tier_all)
   set_target_properties(${ARGN} PROPERTIES SQUALL_ONLY_FOR_TIER_ALL ON)
 endfunction()
 
-function(add_to_default_programs folder)
+function(add_to_suite_programs folder)
   get_directory_property(targets DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
   foreach(target ${targets})
     get_target_property(type ${target} TYPE)
     get_target_property(left_out ${target} SQUALL_ONLY_FOR_TIER_ALL)
     if(type MATCHES "EXECUTABLE|MODULE_LIBRARY" AND NOT left_out)
-      add_dependencies(default_programs ${target})
+      add_dependencies(suite_programs ${target})
     endif()
   endforeach()
   get_directory_property(folders DIRECTORY ${folder} SUBDIRECTORIES)
   foreach(below ${folders})
-    add_to_default_programs(${below})
+    add_to_suite_programs(${below})
   endforeach()
 endfunction()
 
 # Call this after the last declaration.
 function(hand_tests_to_ctest)
-  add_custom_target(default_programs)
-  add_to_default_programs(${CMAKE_SOURCE_DIR})
+  add_custom_target(suite_programs)
+  add_to_suite_programs(${CMAKE_SOURCE_DIR})
 
   set(home ${CMAKE_BINARY_DIR}/tests/tiers)
   get_property(declared GLOBAL PROPERTY SQUALL_DECLARED_TESTS)
