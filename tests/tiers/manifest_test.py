@@ -61,6 +61,8 @@ class Recording(unittest.TestCase):
     def test_a_measured_cost_is_never_zero(self):
         self.assertEqual(recording.updated([gtest("A.a")], row("p.A", 0), {"p.A.a": 0.001}),
                          row("p.A", 0.01))
+        skipped = recording.updated([gtest("B.a")], row("p.A"), {"p.B.a": None})
+        self.assertEqual(skipped, row("p.B", 0))
 
     def test_noise_skips_and_partial_runs_change_no_cost(self):
         rows, tests = row("p.A", 10, cases=2), [gtest("A.a"), gtest("A.b")]

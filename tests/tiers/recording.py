@@ -52,7 +52,8 @@ def updated(tests: list[Test], rows: Rows, seconds: dict[str, float | None]) -> 
         if not all(case in seconds for case in cases):
             continue
         times = [seconds[case] for case in cases]
-        measured = max(round(sum(time or 0 for time in times), 2), MIN_SECONDS)
+        ran = [time for time in times if time is not None]
+        measured = max(round(sum(ran), 2), MIN_SECONDS) if ran else 0
         old = rows.get(name)
         if old and old.cases == len(cases) and (None in times or is_noise(old.seconds, measured)):
             continue
