@@ -247,7 +247,8 @@ void Host::report_status() {
   out_.replies.push_back(reported_);
 }
 
-void Host::log_output(Transcript& transcript, std::string_view raw, std::size_t prefix) {
+void Host::log_output(Transcript& transcript, std::string_view raw, std::size_t prefix,
+                      LineFacts facts) {
   const std::string text = std::string(raw.substr(0, prefix)) + without_colours(raw.substr(prefix));
   const auto shown = transcript.admit(text);
   if (!shown) return;
@@ -260,6 +261,9 @@ void Host::log_output(Transcript& transcript, std::string_view raw, std::size_t 
   auto out = evidence_.line(kPrinted, message, status_.term, status_.role, level);
   out.field("text", *shown);
   if (!whole.empty()) out.field("full_text", whole);
+  facts.detail = Transcript::shortened(without_colours(facts.detail));
+  add_facts(out, facts);
+  if (transcript.is_full()) out.field("fills_log", true);
   if (record.level || !record.fields.empty()) {
     out.begin_object("log");
     if (record.level) out.field("level", level);
@@ -270,9 +274,22 @@ void Host::log_output(Transcript& transcript, std::string_view raw, std::size_t 
   out.end_line();
 }
 
-void Host::log_remark(std::string_view text) {
+void Host::log_remark(std::string_view text, const LineFacts& facts) {
   log_applied();
-  evidence_.line(kPrinted, text, status_.term, status_.role).field("text", text).end_line();
+  auto out = evidence_.line(kPrinted, text, status_.term, status_.role);
+  out.field("text", text);
+  add_facts(out, facts);
+  out.end_line();
+}
+
+void Host::add_facts(proxy::JsonLine& text, const LineFacts& facts) {
+  text.begin_object("facts");
+  text.field("type", squall::json_value(facts.type));
+  if (!facts.subject.empty()) text.field("subject", facts.subject);
+  if (!facts.detail.empty()) text.field("detail", facts.detail);
+  if (facts.peer != raft::NodeId{}) text.field("peer", node_name(facts.peer));
+  if (facts.number != 0) text.field("number", facts.number);
+  text.end_object();
 }
 
 void Host::add_cause_of_step(proxy::JsonLine& text) {

@@ -6,6 +6,7 @@
 #include <span>
 
 #include "node/kind/squall_kind.h"
+#include "node/protocol/line_facts.h"
 #include "node/server/server.h"
 
 namespace node {
@@ -81,11 +82,13 @@ class Host : public Node {
     return evidence_.line(event, evidence_.sentence(sentence...), status_.term, status_.role);
   }
   // Logs a line of a program's output. Its first `prefix` bytes are squall's name for the program.
-  void log_output(Transcript& transcript, std::string_view raw, std::size_t prefix = 0);
+  void log_output(Transcript& transcript, std::string_view raw, std::size_t prefix = 0,
+                  LineFacts facts = {});
   // Logs a remark of the host among that output.
-  void log_remark(std::string_view text);
+  void log_remark(std::string_view text, const LineFacts& facts);
   void add_cause_of_step(proxy::JsonLine& text);
   void end_with_cause(proxy::JsonLine& text);
+  static void add_facts(proxy::JsonLine& text, const LineFacts& facts);
   static void add_position(proxy::JsonLine& text, const Position& position);
   static void add_fields(proxy::JsonLine& text, std::string_view object);
   void log_recovered(const Position& last, const Position& snapshot, RecoveryNotes notes);

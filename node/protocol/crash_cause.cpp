@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "node/protocol/crash_reports.h"
+#include "node/protocol/line_facts.h"
 #include "node/protocol/log_record.h"
 #include "proxy/wire/utf8.h"
 
@@ -268,6 +269,15 @@ std::string java_or_node_place(const Lines& lines) {
   return place;
 }
 
+std::string without_facts(std::string_view text) {
+  std::string plain;
+  for (auto at = text.find(kFactsSuffix); at != text.npos; at = text.find(kFactsSuffix)) {
+    plain += text.substr(0, at);
+    text.remove_prefix(std::min(text.find('\n', at), text.size()));
+  }
+  return plain.append(text);
+}
+
 }  // namespace
 
 std::string place_of_go_crash(std::string_view tail) {
@@ -298,7 +308,7 @@ std::string place_of_crash(std::string_view tail) {
 }
 
 std::string cause_of_crash(std::string_view tail) {
-  const std::string plain = without_colours(tail);
+  const std::string plain = without_facts(without_colours(tail));
   const Lines lines = lines_with_text(plain);
   if (lines.empty()) return {};
   if (lines.back().starts_with("======") && has_part(tail, kGoRace)) return "data race";

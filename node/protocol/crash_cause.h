@@ -12,11 +12,6 @@ namespace node {
 // Enough of the end of stderr for the stacks of a few thousand goroutines.
 inline constexpr std::size_t kCrashTailBytes = 1 << 20;
 
-// The `printed` lines for the report `stuck` of a program: the beginning of one, and a whole one.
-inline constexpr std::string_view kStuck = "squall: stuck: ";
-inline constexpr std::string_view kNoLongerStuck = "squall: no longer stuck";
-// The beginning of the line for a report `note`.
-inline constexpr std::string_view kNote = "squall: note: ";
 // The expectation that a crash of a kind's own clerks does not meet.
 inline constexpr std::string_view kClerksWork = "the clerks work as the service promises";
 

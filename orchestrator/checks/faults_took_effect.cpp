@@ -15,7 +15,6 @@
 
 #include <fmt/format.h>
 
-#include "node/protocol/rpc_texts.h"
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/evidence/describe.h"
 
@@ -30,9 +29,9 @@ class Resets {
       orders_[node].emplace(at, fault.id);
   }
 
-  void on_printed(const evidence::NodeEvent& event, std::string_view text) {
-    if (!text.starts_with(node::kConnectionsReset)) return;
-    reports_.push_back({event.node, event.at, text.substr(node::kConnectionsReset.size()) != "0"});
+  void on_printed(const evidence::NodeEvent& event, const node::LineFacts& facts) {
+    if (facts.type != node::LineType::connections_reset) return;
+    reports_.push_back({event.node, event.at, facts.number > 0});
   }
 
   // By the id of each fault that has a report. A report is about the latest orders to its node.
@@ -82,7 +81,7 @@ class FaultsTookEffect final : public Check {
 
   void on_node(const evidence::NodeEvent& event) override {
     if (const auto* printed = std::get_if<evidence::Printed>(&event.detail))
-      resets_.on_printed(event, printed->text);
+      resets_.on_printed(event, printed->facts);
   }
 
   void on_network(const evidence::NetworkEvent& event) override {

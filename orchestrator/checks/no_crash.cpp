@@ -10,7 +10,6 @@
 
 #include "node/protocol/crash_identity.h"
 #include "node/protocol/exit_codes.h"
-#include "node/protocol/rpc_texts.h"
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/checks/liveness/obligations.h"
 #include "orchestrator/evidence/describe.h"
@@ -122,7 +121,7 @@ class NoCrash final : public Check {
   void on_exit(const evidence::FaultEvent& event, const evidence::NodeExited& exited) {
     ++ends_;
     if (exited.expected && is_orderly(exited)) return;
-    if (exited.reason.ends_with(node::kEndedInLivelock)) return;  // no_livelock reports it
+    if (exited.in_livelock) return;  // no_livelock reports it
     ++(exited.disk == node::DiskExcuse::none ? unexpected_ : by_disks_);
     const std::string name =
         fmt::format("{} (incarnation {})", node::node_name(exited.node), exited.incarnation);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // No program repeats a request to another node forever, without backoff and with the same reply.
 // Its host sees all of its messages, while the log repeats only a part of them. So the host finds
-// the loop (node/hosts/program/livelock.h), writes a line about it, and ends the program.
+// the loop (node/hosts/program/livelock.h), writes a line about it, and ends the program. A program
+// may also report a livelock itself, as the lab's shim does when retries pile up.
 //
 // Example: a leader resends a rejected append at once, and never lowers its next index.
 #include <fmt/format.h>
 
-#include "node/protocol/rpc_texts.h"
 #include "orchestrator/checks/checks.h"
 
 namespace checks {
@@ -19,10 +19,8 @@ class NoLivelock final : public Check {
  public:
   void on_node(const evidence::NodeEvent& event) override {
     const auto* printed = std::get_if<evidence::Printed>(&event.detail);
-    if (printed == nullptr || !printed->text.starts_with(node::kLivelock)) return;
-    violated({kEndlessRequests},
-             fmt::format("Livelock: {}", printed->text.substr(node::kLivelock.size())),
-             {event.where});
+    if (printed == nullptr || printed->facts.type != node::LineType::livelock) return;
+    violated({kEndlessRequests}, fmt::format("Livelock: {}", printed->facts.detail), {event.where});
   }
 
   // It detects only one kind of livelock, so finding none is not a pass.

@@ -39,6 +39,7 @@ struct NodeExited {
   node::DiskExcuse disk = node::DiskExcuse::none;  // for an end that nobody asked for
   bool crashed = false;                            // as in evidence::NodeExited
   std::string identity{};
+  bool in_livelock = false;
 };
 struct DiskNews {
   NodeId node;

@@ -126,6 +126,8 @@ bool use_own_exit(const std::filesystem::path& state, std::optional<Time> killed
   const auto own = node::take_own_exit(state);
   if (!own || exited.exit_code != (exited.expected ? node::kStopped : node::kKindCrashed))
     return false;
+  exited.in_livelock = own->in_livelock;
+  if (exited.in_livelock) return false;
   exited.exit_code = own->exit_code;
   exited.signal = own->signal;
   exited.reason = own->reason;

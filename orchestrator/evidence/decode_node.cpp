@@ -11,6 +11,7 @@
 #include "orchestrator/evidence/decode_wire.h"
 #include "orchestrator/evidence/fields.h"
 #include "orchestrator/evidence/plain_fields.h"
+#include "orchestrator/evidence/printed_lines.h"
 
 namespace evidence {
 namespace {
@@ -255,12 +256,6 @@ Discarded discarded(Fields& f) {
 Stalled stalled(Fields& f) {
   return {f.integer("late_us")};
 }
-Printed printed(Fields& f) {
-  return {f.text("text"), f.has("full_text") ? f.text("full_text") : ""};
-}
-MessageSent message_sent(Fields& f) {
-  return {f.text("to"), f.number("number"), f.text("type"), f.text("body")};
-}
 ReplicaSample replica_sample(Fields& f) {
   return {f.number("position"), f.text("content"), f.has("from_files") && f.flag("from_files"),
           f.has("members_confirmed") && f.flag("members_confirmed")};
@@ -341,8 +336,8 @@ const std::unordered_map<std::string_view, Reader>& events() {
       {"discarded", read_into<discarded>},
       {"stalled", read_into<stalled>},
       {"stopped", read_into<stopped>},
-      {"printed", read_into<printed>},
-      {"sent", read_into<message_sent>},
+      {"printed", read_into<read_printed>},
+      {"sent", read_into<read_message_sent>},
       {"replica", read_into<replica_sample>},
       {"named_leader", read_into<named_leader>},
       {"named_members", read_into<named_members>},

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "node/protocol/frequent_events.h"
+#include "node/protocol/line_facts.h"
 #include "node/protocol/notice.h"
 #include "node/protocol/protocol.h"
 #include "node/protocol/wire_message.h"
@@ -146,12 +147,15 @@ struct Discarded {  // bytes from the network that are no message
 struct Printed {  // a line of a program's stderr
   std::string text;
   std::string full_text{};  // if `text` is cut
+  node::LineFacts facts{};
+  bool is_last = false;  // the log has no further stderr or messages of this process
 };
 struct MessageSent {         // by a program
   std::string to;            // a node or a client
   std::uint64_t number = 0;  // as in network.jsonl; 0: it does not pass the network
   std::string type;          // empty: its body has none
   std::string body;
+  bool is_last = false;  // as in Printed
 };
 // A server's driver reports the content of its own replica.
 struct ReplicaSample {

@@ -15,6 +15,7 @@
 #include "orchestrator/evidence/decode.h"
 #include "orchestrator/evidence/fields.h"
 #include "orchestrator/evidence/format.h"
+#include "orchestrator/evidence/old_texts.h"
 #include "orchestrator/evidence/run_lines.h"
 #include "proxy/wire/json.h"
 
@@ -247,6 +248,8 @@ void write(JsonLine& line, const NodeExited& e) {
   if (!e.identity.empty()) line.field("identity", e.identity);
   if (e.hung) line.field("hung", true);
   if (e.crashed) line.field("crashed", true);
+  // An explicit false keeps the migration from misreading a program's last line.
+  if (e.in_livelock || is_livelock_in_old_run(e.reason)) line.field("livelock", e.in_livelock);
   if (e.disk != node::DiskExcuse::none) line.field("disk", squall::json_value(e.disk));
 }
 void read(Fields& f, NodeExited& e) {
@@ -257,6 +260,7 @@ void read(Fields& f, NodeExited& e) {
   if (f.has("reason")) e.reason = f.text("reason");
   if (f.has("crashed")) e.crashed = f.flag("crashed");
   if (f.has("identity")) e.identity = f.text("identity");
+  e.in_livelock = f.has("livelock") ? f.flag("livelock") : is_livelock_in_old_run(e.reason);
   if (f.has("hung")) e.hung = f.flag("hung");
   if (f.has("disk")) squall::read_value(f, "disk", e.disk);
 }
@@ -285,10 +289,7 @@ void write(JsonLine& line, const StepFired& e) {
 void read(Fields& f, StepFired& e) {
   e.number = static_cast<int>(f.integer("number"));
   e.text = f.text("text");
-  // The runs of releases up to 0.2.0 lack the field, and all have these words.
-  e.moves_leader = f.has("moves_leader")
-                       ? f.flag("moves_leader")
-                       : e.text.find("transfer leadership to ") != std::string::npos;
+  e.moves_leader = f.has("moves_leader") ? f.flag("moves_leader") : moves_leader_in_old_run(e.text);
 }
 
 void write(JsonLine& line, const Decided& e) {

@@ -46,11 +46,11 @@ void FailingRpcs::on_fault(const evidence::FaultEvent& event) {
 void FailingRpcs::on_node(const evidence::NodeEvent& event) {
   const std::string node = node::node_name(event.node);
   if (const auto* printed = std::get_if<evidence::Printed>(&event.detail)) {
-    if (printed->text.starts_with(node::kLivelock))
+    if (printed->facts.type == node::LineType::livelock)
       end_ = std::min(end_.value_or(event.at), event.at);
-    if (printed->text.ends_with(node::kTranscriptEnds)) cut_logs_.insert(node);
+    if (printed->is_last) cut_logs_.insert(node);
   } else if (const auto* sent = std::get_if<evidence::MessageSent>(&event.detail)) {
-    if (sent->body.ends_with(node::kTranscriptEnds)) cut_logs_.insert(node);
+    if (sent->is_last) cut_logs_.insert(node);
     if (sent->number != 0) unsorted_.push_back({event.at, node, sent->to, *sent});
   }
 }
@@ -72,7 +72,7 @@ void FailingRpcs::on_caught_up() {
 }
 
 void FailingRpcs::on_sent(const Message& message) {
-  const auto& [to, number, type, body] = *message.sent;
+  const auto& [to, number, type, body, is_last] = *message.sent;
   last_sent_[{message.src, to}] = message.at;
   const std::string asked = type.substr(0, type.rfind('_'));
   const auto request = asked == type ? rpcs_.end() : rpcs_.find({to, message.src, asked});

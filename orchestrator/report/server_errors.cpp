@@ -5,6 +5,7 @@
 #include <array>
 #include <cctype>
 #include <map>
+#include <optional>
 #include <set>
 #include <tuple>
 
@@ -12,7 +13,6 @@
 
 #include "node/protocol/exit_codes.h"
 #include "node/protocol/log_record.h"
-#include "node/protocol/rpc_texts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -20,12 +20,6 @@
 
 namespace report {
 namespace {
-
-// As node/hosts/binary/ logs them.
-constexpr std::string_view kDriverPrefix = "driver: ";
-constexpr std::string_view kDriverFailed = " failed with ";
-constexpr std::string_view kErrorsLeftOut = "driver: further errors in this second";
-constexpr std::string_view kHostPrefix = "squall: ";
 
 constexpr std::size_t kQuotedErrorColumns = 400;
 
@@ -171,14 +165,15 @@ struct ServerOutput {
     const auto* printed = std::get_if<evidence::Printed>(&event.detail);
     if (printed == nullptr) return;
     const std::string& text = printed->text;
-    if (text.starts_with(kErrorsLeftOut)) {
+    const node::LineFacts& facts = printed->facts;
+    if (facts.type == node::LineType::driver_errors_omitted) {
       lacks_errors_of_drivers = true;
-    } else if (text.ends_with(node::kTranscriptEnds)) {
+    } else if (printed->is_last) {
       lacks_lines = lacks_errors_of_drivers = true;
-    } else if (event.at > wait.to || text.starts_with(kHostPrefix)) {
+    } else if (event.at > wait.to || facts.is_of_host()) {
       return;
-    } else if (const auto error = driver_error_in(text)) {
-      of_drivers.add(error->text, event, wait);
+    } else if (facts.type == node::LineType::driver_error) {
+      of_drivers.add(facts.detail, event, wait);
     } else if (const Severity severity = severity_of(text); severity != Severity::info) {
       (severity == Severity::error ? errors : unmarked).add(text, event, wait);
     }
@@ -199,22 +194,6 @@ std::string quote_of(std::string_view what, const TextCounts::Count& count, bool
 }
 
 }  // namespace
-
-// "driver: write of k1 (c1/7) failed with code 11: no leader"
-std::optional<DriverError> driver_error_in(std::string_view printed) {
-  if (!printed.starts_with(kDriverPrefix)) return std::nullopt;
-  const std::size_t failed = printed.find(fmt::format("{}code ", kDriverFailed));
-  if (failed == printed.npos) return std::nullopt;
-  DriverError error{{}, printed.substr(failed + kDriverFailed.size())};
-  if (const std::size_t colon = error.text.find(": "); colon != printed.npos)
-    error.text.remove_prefix(colon + 2);
-  const std::string_view request = printed.substr(0, failed);
-  const std::size_t open = request.rfind(" (");
-  const std::size_t slash = request.rfind('/');
-  if (open < slash && slash != printed.npos)
-    error.client = request.substr(open + 2, slash - open - 2);
-  return error;
-}
 
 std::vector<std::string> server_errors(const std::filesystem::path& folder) {
   if ((evidence::offers_of(folder) & evidence::offer::kStore) != 0) return {};

@@ -31,16 +31,18 @@ class TracebackReader {
  public:
   explicit TracebackReader(std::vector<Traceback>& found) : found_(found) {}
 
-  void add(const evidence::NodeEvent& event, std::string_view line) {
+  void add(const evidence::NodeEvent& event, const evidence::Printed& printed) {
     constexpr std::size_t kMaxFound = 200;
-    if (open_ && continues(line)) return;
+    const std::string_view line = printed.text;
+    const bool is_of_driver = printed.facts.is_of_driver();
+    if (open_ && (is_of_driver || continues(line))) return;
     finish();
     if (found_.size() >= kMaxFound) return;
     // Go's servers recover from the panic of a handler, and log it.
     for (const std::string_view start :
          {"panic serving ", "panic: ", "panic recovered", "recovered from panic"}) {
       const std::size_t at = line.find(start);
-      if (at == line.npos || line.starts_with("driver: ")) continue;
+      if (at == line.npos || is_of_driver) continue;
       return found_.push_back({.node = event.node,
                                .incarnation = event.incarnation,
                                .at = event.at,
@@ -90,7 +92,7 @@ class TracebackReader {
   bool continues(std::string_view line) {
     constexpr std::size_t kMaxBytes = 1 << 16;
     Traceback& open = open_.value();
-    if (!line.starts_with(open.prefix) || line.starts_with("driver: ")) return true;
+    if (!line.starts_with(open.prefix)) return true;
     line.remove_prefix(open.prefix.size());
     const bool is_frame =
         line.starts_with(' ') || line.starts_with('\t') || line.starts_with("Caused by: ");
@@ -119,7 +121,7 @@ std::vector<std::string> tracebacks(const std::filesystem::path& folder) {
     evidence::each_event<evidence::NodeEvent>(
         folder, evidence::file_of(node), [&](const evidence::NodeEvent& event) {
           if (const auto* printed = std::get_if<evidence::Printed>(&event.detail))
-            reader.add(event, printed->text);
+            reader.add(event, *printed);
           return true;
         });
     reader.finish();

@@ -283,7 +283,7 @@ void Interpreter::on_node_exited(const cluster::NodeExited& event) {
   }
   context_.record(NodeExited{event.node, event.incarnation, event.expected, event.exit_code,
                              event.signal, event.reason, event.hung, event.disk, event.crashed,
-                             event.identity});
+                             event.identity, event.in_livelock});
   if (event.incarnation != context_.view().at(event.node).incarnation) return;
   starting_.erase(event.node);
   context_.on_exited(event.node);

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Programs that loop, spin, block or stand still, and what squall says about them."""
+import json
 import re
 
 from course import lay_out
@@ -76,11 +77,32 @@ class Standstill(ChangedRaft):
         self.squall(PASS, "run", "--simulate", scenario)
 
 
+class Mimicry(ChangedRaft):
+    """A program's output decides no verdict, even if it reads like squall's own."""
+
+    def test_a_printed_livelock_is_ignored(self):
+        lines = ["squall: livelock: none", 'none\t{"squall":"livelock"}']
+        stderr = "".join(line + "\n" for line in lines).encode()
+        prints = f"        os.write(2, {stderr!r})\n"
+        self.squall(PASS, "run", "--simulate", self.changed((APPENDS, APPENDS + prints)))
+        logged = [json.loads(line) for log in self.folder.glob("runs/latest/nodes/*.jsonl")
+                  for line in log.read_text().splitlines()]
+        printed = {(line["facts"]["type"], line["text"]) for line in logged
+                   if line["event"] == "printed"}
+        self.assertEqual(printed, {("output", text) for text in lines})
+
+    def test_last_words_hide_no_crash(self):
+        exits = '        raise SystemExit("squall ended the program in a livelock")\n'
+        self.squall(FAIL, "run", "--simulate", self.changed((APPENDS, APPENDS + exits)))
+        self.assertIn("no_crash", self.checks("fail"))
+
+
 class ProgramLimits(ChangedRaft):
     def test_a_livelock_needs_no_message_ids(self):
         scenario = self.changed(NEVER_STANDS, (APPENDS, REFUSES % "retry=1"),
                                 steps="agree: {nodes: 2}, sleep: 20s")
         self.squall(FAIL, "run", "--simulate", scenario, says=r"Livelock: n\d keeps sending n3")
+        self.assertEqual(list(self.checks("fail")), ["no_livelock"])
 
     def test_a_blocked_step_is_ended_and_not_called_a_spin(self):
         blocks = '        if node.name == "n3":\n            time.sleep(1000)\n'

@@ -14,7 +14,6 @@
 #include "node/hosts/binary/lifecycle/server_lifecycle.h"
 #include "node/hosts/binary/packets/pump.h"
 #include "node/hosts/host.h"
-#include "node/protocol/rpc_texts.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
@@ -41,9 +40,10 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
                                         folder_.work().parent_path() / "hosts")),
         lifecycle_(*this, spec_, settings_, folder_, commands_, poller_, kServerBit),
         bootstrap_(spec_, commands_, poller_, kBootstrapBit,
-                   [this](std::string_view text) { log_printed(text); }),
+                   [this](std::string_view text) { log_output(transcript_, text); }),
         operator_(
-            commands_, poller_, kOperatorBit, [this](std::string_view text) { log_printed(text); },
+            commands_, poller_, kOperatorBit,
+            [this](std::string_view text) { log_output(transcript_, text); },
             [this](Maintained end) { on_maintained(std::move(end)); }),
         driver_(*this, spec_, DriverProtocol(status_.node, nodes_), poller_, kDriverBit) {
     evidence_.set_known({.term = false, .role = false});
@@ -190,7 +190,8 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   void on_reset(const ResetConnections& reset) override {
     const std::size_t count = pump_.reset(reset.port, now_);
-    log_remark(fmt::format("{}{}", kConnectionsReset, count));
+    log_remark(fmt::format("squall: connections reset: {}", count),
+               {.type = LineType::connections_reset, .number = count});
   }
 
   void on_join(const Join& join) override {
@@ -362,7 +363,9 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   // From both
 
-  void log_printed(std::string_view text) override { log_output(transcript_, text); }
+  void log_printed(std::string_view text, const LineFacts& facts) override {
+    log_output(transcript_, text, 0, facts);
+  }
 
   const ServerSpec spec_;
   Pump pump_;

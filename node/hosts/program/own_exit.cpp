@@ -23,8 +23,8 @@ std::string before_ready(const std::string& reason) {
 
 void leave_own_exit(const std::filesystem::path& state, const OwnExit& exit) {
   std::ofstream(state / kOwnExitFile)
-      << exit.exit_code << ' ' << exit.signal << ' ' << exit.has_panicked << ' '
-      << std::quoted(exit.identity) << ' ' << exit.reason;
+      << exit.exit_code << ' ' << exit.signal << ' ' << exit.has_panicked << ' ' << exit.in_livelock
+      << ' ' << std::quoted(exit.identity) << ' ' << exit.reason;
 }
 
 std::optional<OwnExit> take_own_exit(const std::filesystem::path& state) {
@@ -32,7 +32,8 @@ std::optional<OwnExit> take_own_exit(const std::filesystem::path& state) {
   std::error_code ignored;
   std::filesystem::remove(state / kOwnExitFile, ignored);
   OwnExit exit;
-  if (!(file >> exit.exit_code >> exit.signal >> exit.has_panicked >> std::quoted(exit.identity)))
+  if (!(file >> exit.exit_code >> exit.signal >> exit.has_panicked >> exit.in_livelock >>
+        std::quoted(exit.identity)))
     return std::nullopt;
   std::getline(file >> std::ws, exit.reason);
   return exit;

@@ -19,6 +19,7 @@ struct OwnExit {
   std::string reason{};       // one line from its output
   std::string identity{};     // see crash_identity.h
   bool has_panicked = false;  // its output ends with a panic of Go or Rust
+  bool in_livelock = false;   // its host has ended it. The other fields are then unset
 
   // After a request to stop. No exit code counts: servers end with 0, 1 or 143 after SIGTERM.
   bool is_crash() const;

@@ -19,7 +19,6 @@
 #include "node/hosts/program/transcript.h"
 #include "node/process/debugging.h"
 #include "node/protocol/clerk_calls.h"
-#include "node/protocol/rpc_texts.h"
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
 #include "proxy/wire/utf8.h"
@@ -259,7 +258,10 @@ class ProgramHost final : public ReportingHost {
 
   void on_wake() override {
     if (has_ended_ && is_stopping_) return stop();
-    if (is_in_livelock_) throw KindCrashed(std::string(kEndedInLivelock));
+    if (is_in_livelock_) {
+      leave_own_exit(state_, {.in_livelock = true});
+      throw KindCrashed("squall ended the program in a livelock");
+    }
     if (has_ended_) on_end(*program_.end());
     if (lockstep_) return;
     log_errors();
@@ -285,8 +287,10 @@ class ProgramHost final : public ReportingHost {
   }
 
   void log_printed(std::string_view bytes) {
-    for (const std::string& text : transcript_.lines_in(bytes))
-      log_output(transcript_, text);
+    for (const std::string& text : transcript_.lines_in(bytes)) {
+      const TracedLine line = traced_line_in(text).value_or(TracedLine{.text = text, .facts = {}});
+      log_output(transcript_, line.text, 0, line.facts);
+    }
   }
 
   // Under the scheduler a program runs only between the steps of its host.
@@ -308,12 +312,13 @@ class ProgramHost final : public ReportingHost {
                 const std::string& shown = {}) {
     if (transcript_.is_full()) return;
     const std::string type = type_in(body);
-    line("sent", "sends a message")
-        .field("to", dest)
+    auto sent = line("sent", "sends a message");
+    sent.field("to", dest)
         .field("number", id)
         .field("type", squall::first_bytes(type, kQuoted))
-        .field("body", transcript_.admit(shown.empty() ? body.dump() : shown).value_or(""))
-        .end_line();
+        .field("body", transcript_.admit(shown.empty() ? body.dump() : shown).value_or(""));
+    if (transcript_.is_full()) sent.field("fills_log", true);
+    sent.end_line();
   }
 
   // Returns the number of bytes that have come within `patience`.
@@ -444,9 +449,14 @@ class ProgramHost final : public ReportingHost {
   void watch_request(const squall_message& message, const Json& body, const std::string& shown) {
     if (is_in_livelock_) return;
     const std::string found = rpcs_.on_request(status_.node, message, body, shown);
-    if (found.empty()) return;
+    if (!found.empty()) on_livelock(found);
+  }
+
+  void on_livelock(const std::string& description) override {
+    if (is_in_livelock_) return;
     is_in_livelock_ = true;
-    log_remark(fmt::format("{}{}", kLivelock, found));
+    log_remark("squall: livelock: " + description,
+               {.type = LineType::livelock, .detail = description});
   }
 
   void on_reply(const std::string& client, const std::string& type, const Json& body) {

@@ -7,13 +7,18 @@
 #include <nlohmann/json.hpp>
 
 #include "node/protocol/clerk_calls.h"
-#include "node/protocol/crash_cause.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
 namespace {
 
-constexpr std::size_t kMaxStuckTextBytes = 4000;
+constexpr std::size_t kMaxReportedTextBytes = 4000;
+constexpr std::size_t kMaxTraceFactsBytes = 1000;
+
+std::string reported_text(const nlohmann::json& body) {
+  const auto text = body.at("text").get<std::string>();
+  return std::string(squall::first_bytes(text, kMaxReportedTextBytes));
+}
 
 }  // namespace
 
@@ -39,14 +44,14 @@ void ReportingHost::on_report(const std::string& type, const nlohmann::json& bod
   if (type == "role") return on_role_report(body);
   if (type == "applied") return on_applied_report(body);
   if (type == "restored") return on_restored_report(body);
-  if (type == "stuck") return on_stuck_report(body.at("text").get<std::string>());
+  if (type == "stuck") return on_stuck_report(reported_text(body));
   if (type == "note") {
-    const auto text = body.at("text").get<std::string>();
-    log_remark(fmt::format("{}{}", kNote, squall::first_bytes(text, kMaxStuckTextBytes)));
-    return;
+    const std::string text = reported_text(body);
+    return log_remark("squall: note: " + text, {.type = LineType::note, .detail = text});
   }
+  if (type == "livelock") return on_livelock(reported_text(body));
   if (type != "sizes")
-    refuse_line("reports neither role nor applied, restored, sizes, stuck or note");
+    refuse_line("reports neither role nor applied, restored, sizes, stuck, note or livelock");
   status_.snapshot_index = {number_in(body, "snapshot_index")};
   sizes_ = {.log_bytes = number_in(body, "log_bytes"),
             .snapshot_bytes = number_in(body, "snapshot_bytes")};
@@ -98,11 +103,35 @@ void ReportingHost::on_restored_report(const nlohmann::json& body) {
   log_restored();
 }
 
-void ReportingHost::on_stuck_report(std::string_view text) {
-  const std::string shown =
-      text.empty() ? std::string(kNoLongerStuck)
-                   : fmt::format("{}{}", kStuck, squall::first_bytes(text, kMaxStuckTextBytes));
-  log_remark(shown);
+void ReportingHost::on_stuck_report(const std::string& text) {
+  log_remark(text.empty() ? "squall: no longer stuck" : "squall: stuck: " + text,
+             {.type = LineType::stuck, .detail = text});
+}
+
+// "c3/17: calls n2: Get(x)", a tab, and {"squall":"trace_call","subject":"c3/17","peer":"n2"}
+std::optional<ReportingHost::TracedLine> ReportingHost::traced_line_in(
+    std::string_view line) const {
+  const std::size_t tab = line.rfind(kFactsSuffix);
+  if (tab == line.npos || line.size() - tab > kMaxTraceFactsBytes) return std::nullopt;
+  const nlohmann::json fields = nlohmann::json::parse(line.substr(tab), nullptr, false);
+  const auto text_in = [&fields](const char* name) {
+    const auto found = fields.find(name);
+    return found != fields.end() && found->is_string() ? found->get<std::string>() : "";
+  };
+  const auto types = words_of(LineType{});
+  const auto* type = std::ranges::find(types, text_in("squall"));
+  if (type == types.end()) return std::nullopt;
+
+  const std::string_view text = line.substr(0, tab);
+  LineFacts facts{.type = static_cast<LineType>(type - types.begin()),
+                  .subject = text_in("subject"),
+                  .peer = node_from_program(text_in("peer")).value_or(raft::NodeId{}),
+                  .number = number_in(fields, "number")};
+  // Checks read the other types, and no output may decide their verdict.
+  if (!facts.is_trace() && facts.type != LineType::repeated_delivery) return std::nullopt;
+  const std::string label = facts.subject + ": ";
+  if (text.starts_with(label)) facts.detail = text.substr(label.size());
+  return TracedLine{.text = text, .facts = std::move(facts)};
 }
 
 }  // namespace node

@@ -28,6 +28,14 @@ class ReportingHost : public Host {
   // Throws nlohmann::json::exception if a field is missing or has another type.
   void on_report(const std::string& type, const nlohmann::json& body);
 
+  // The lab's shim appends facts to the lines that it writes on stderr. Nullopt for any other line.
+  struct TracedLine {
+    std::string_view text;
+    LineFacts facts;
+  };
+  std::optional<TracedLine> traced_line_in(std::string_view line) const;
+
+  virtual void on_livelock(const std::string& description) = 0;
   // `why` completes "line 7 of its stdout ...".
   [[noreturn]] virtual void refuse_line(std::string_view why) const = 0;
 
@@ -37,7 +45,7 @@ class ReportingHost : public Host {
   void on_role_report(const nlohmann::json& body);
   void on_applied_report(const nlohmann::json& body);
   void on_restored_report(const nlohmann::json& body);
-  void on_stuck_report(std::string_view text);
+  void on_stuck_report(const std::string& text);
 
   const std::uint64_t names_from_;
   std::optional<Sizes> sizes_;

@@ -3,13 +3,14 @@
 
 #include <utility>
 
-#include "node/protocol/rpc_texts.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
 namespace {
 
 constexpr std::size_t kMaxTranscriptLineBytes = 64 << 10;
+constexpr std::string_view kTranscriptEnds =
+    " (the log has no further stderr or messages of this process)";
 constexpr std::size_t kBytesOfFields = 200;  // that each line of the log has besides the text
 
 std::string cut_with_dots(std::string_view text, std::size_t most) {
@@ -30,9 +31,13 @@ std::vector<std::string> Transcript::lines_in(std::string_view bytes) {
   return lines;
 }
 
+std::string Transcript::shortened(std::string_view text) {
+  return cut_with_dots(text, kShownBytes);
+}
+
 std::optional<std::string> Transcript::admit(std::string_view text) {
   if (is_full()) return std::nullopt;
-  std::string shown = cut_with_dots(text, kShownBytes);
+  std::string shown = shortened(text);
   bytes_ += shown.size() + kBytesOfFields;
   if (is_full()) shown += kTranscriptEnds;
   return shown;

@@ -19,7 +19,9 @@ class Transcript {
 
   // The lines of stderr that these bytes complete, without the blank ones.
   std::vector<std::string> lines_in(std::string_view bytes);
-  // The text, cut to a length that people read. Nullopt once the transcript is full.
+  // The text, cut to a length that people read.
+  static std::string shortened(std::string_view text);
+  // The same for a line of the log. Nullopt once the transcript is full.
   std::optional<std::string> admit(std::string_view text);
   // The whole of a line that admit() cuts, and else nothing. Long lines have a budget of their own,
   // so that they do not end the transcript early.

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <fstream>
 #include <map>
+#include <optional>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
-#include "node/protocol/crash_cause.h"
 #include "node/protocol/crash_identity.h"
 #include "orchestrator/engine/explain/explanation.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/fields.h"
+#include "orchestrator/evidence/printed_lines.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/wrap.h"
@@ -28,20 +28,17 @@ constexpr std::array<std::string_view, 2> kChecksOfRaft{"election_safety", "stat
 constexpr std::array<std::string_view, 5> kChecksOfAnswers{
     "linearizable", "exactly_once", "no_stale_read", "acknowledged_writes_survive",
     "only_written_values"};
-// A node prints this before a delivery that a service can survive, although Raft should not make
-// it.
-constexpr std::string_view kRemarkOnRaft = "Raft delivers ";
-// The lab's shim says these of an operation.
-constexpr std::string_view kStarted = ": Start returns index ";
-constexpr std::string_view kCalls = "calls ";
-constexpr std::string_view kReturned = "the clerk's ";
-constexpr std::string_view kDelivered = ": applyCh delivers ";
 
-// "c3/17: text", by the clerks or by a node.
+using node::LineType;
+
+// A step of an operation, in the log of the clerks or of a node.
 struct TraceEntry {
   raft::Time at{};
-  std::string text;
-  bool is_of_node = false;
+  std::string node;  // empty: the clerks
+  node::LineFacts facts;
+
+  bool is_of_node() const { return !node.empty(); }
+  std::string text() const { return is_of_node() ? node + ": " + facts.detail : facts.detail; }
 };
 
 struct ServiceEvidence final : evidence::Observer {
@@ -88,28 +85,28 @@ struct ServiceEvidence final : evidence::Observer {
     progress.leads = event.role == raft::Role::leader;
     const auto* printed = std::get_if<evidence::Printed>(&event.detail);
     if (printed == nullptr) return;
-    if (remark.empty() && printed->text.starts_with(kRemarkOnRaft))
+    // A service can survive such a delivery, although Raft should not make it.
+    if (remark.empty() && printed->facts.type == LineType::repeated_delivery)
       remark = fmt::format("on {}, {}", node, printed->text);
-    note(printed->text, event.at, node + ": ", true);
+    keep_if_trace({.at = event.at, .node = node, .facts = printed->facts});
   }
 
   // The clerks' log has the lines of a node's log, but is not evidence for any check.
   void read_clerks(const std::filesystem::path& log) {
     std::ifstream lines(log);
+    json::JsonRecord record;
     for (std::string text; std::getline(lines, text);) {
-      const nlohmann::json line = nlohmann::json::parse(text, nullptr, false);
-      if (!line.is_object() || line.value("event", "") != "printed") continue;
-      const std::string printed = line.value("text", "");
-      if (printed.starts_with(node::kNote))
-        notes_of_clerks.push_back(printed.substr(node::kNote.size()));
-      note(printed, raft::Time(line.value("mono_us", std::int64_t{0})), "", false);
+      if (!record.parse(text)) continue;
+      evidence::Fields line(record.root());
+      if (line.view("event") != node::kPrinted) continue;
+      node::LineFacts facts = evidence::read_printed(line).facts;
+      if (facts.type == LineType::note) notes_of_clerks.push_back(facts.detail);
+      keep_if_trace({.at = line.time("mono_us"), .node = {}, .facts = std::move(facts)});
     }
   }
 
-  void note(const std::string& text, raft::Time at, const std::string& who, bool is_of_node) {
-    const std::size_t colon = text.find(": ");
-    if (colon != std::string::npos && text.find('/') < colon)
-      moments[text.substr(0, colon)].push_back({at, who + text.substr(colon + 2), is_of_node});
+  void keep_if_trace(const TraceEntry& entry) {
+    if (entry.facts.is_trace()) moments[entry.facts.subject].push_back(entry);
   }
 
   std::optional<raft::Time> began;
@@ -182,12 +179,15 @@ std::vector<bool> worth_showing(const std::vector<TraceEntry>& moments) {
   std::size_t of_nodes = 0;
   std::size_t returns = 0;
   for (std::size_t place = 0; place < moments.size(); ++place) {
-    if (moments[place].is_of_node && ++of_nodes <= kMaxTraceEntriesOfNodes) {
+    if (moments[place].is_of_node() && of_nodes < kMaxTraceEntriesOfNodes) {
+      ++of_nodes;
       shown[place] = shown[std::max<std::size_t>(place, 1) - 1] = true;
       shown[std::min(place + 1, moments.size() - 1)] = true;
     }
-    if (moments[place].text.starts_with(kReturned) && ++returns <= kTraceEntriesAtEnd)
+    if (moments[place].facts.type == LineType::trace_return && returns < kTraceEntriesAtEnd) {
+      ++returns;
       shown[place] = true;
+    }
     if (place == 0 || place + kTraceEntriesAtEnd >= moments.size()) shown[place] = true;
   }
   return shown;
@@ -209,7 +209,7 @@ std::string trace_of_operation(const std::string& name, const ServiceEvidence& s
       text += report::indented(
           fmt::format("({})", evidence::count(std::exchange(left_out, 0), "more line")), kIndent);
     }
-    const std::string wrapped = report::indented(report::printable(moments[place].text), kIndent);
+    const std::string wrapped = report::indented(report::printable(moments[place].text()), kIndent);
     text += fmt::format("{:>{}}  {}", seconds_text(moments[place].at, seen), kIndent - 2,
                         wrapped.substr(std::min(kIndent, wrapped.size())));
   }
@@ -234,14 +234,13 @@ std::string blame_for_answers(const checks::Result& result, const ServiceEvidenc
          "same entry at each index, in order. squall cannot look into snapshots.";
 }
 
-// `start` is "n1: Start returns index 7 ...". A follower that has the whole log owes nothing: its
-// service must notice that it no longer leads.
-bool is_still_owed(const std::string& start, raft::Time end, const ServiceEvidence& seen) {
-  const std::size_t words = start.find(kStarted);
-  const auto found = seen.nodes.find(start.substr(0, words));
+// Whether a node still owes the index that its Start has returned. A follower that has the whole
+// log owes nothing: its service must notice that it no longer leads.
+bool is_still_owed(const TraceEntry& start, raft::Time end, const ServiceEvidence& seen) {
+  const auto found = seen.nodes.find(start.node);
   if (found == seen.nodes.end()) return false;
   const ServiceEvidence::Progress& node = found->second;
-  const raft::Index index{std::strtoull(&start[words + kStarted.size()], nullptr, 10)};
+  const raft::Index index{start.facts.number};
   return node.applied < index && node.applied_at + kLongWait < end &&
          (node.leads || node.applied < seen.last_index);
 }
@@ -251,9 +250,8 @@ bool misses_the_leader(const std::string& name, const ServiceEvidence& seen) {
   const raft::Time since = seen.calls.at(name).ended_at - kLongWait;
   std::size_t calls = 0;
   for (const TraceEntry& moment : moments_of(name, seen)) {
-    if (moment.at < since || !moment.text.starts_with(kCalls)) continue;
-    const auto node =
-        seen.nodes.find(moment.text.substr(kCalls.size(), moment.text.find(':') - kCalls.size()));
+    if (moment.at < since || moment.facts.type != LineType::trace_call) continue;
+    const auto node = seen.nodes.find(node::node_name(moment.facts.peer));
     if (node != seen.nodes.end() && node->second.leads) return false;
     ++calls;
   }
@@ -261,13 +259,13 @@ bool misses_the_leader(const std::string& name, const ServiceEvidence& seen) {
 }
 
 std::string why_unanswered(const std::string& name, const ServiceEvidence& seen) {
-  std::string start;          // the last one, until its index is delivered
-  bool is_delivered = false;  // that index, and the clerk has done nothing since
+  std::optional<TraceEntry> start;  // the last one, until its index is delivered
+  bool is_delivered = false;        // that index, and the clerk has done nothing since
   for (const TraceEntry& moment : moments_of(name, seen)) {
-    if (moment.text.find(kStarted) != std::string::npos) start = moment.text;
-    if (!moment.is_of_node) is_delivered = false;
-    if (moment.text.find(kDelivered) == std::string::npos) continue;
-    start.clear();
+    if (moment.facts.type == LineType::trace_start) start = moment;
+    if (!moment.is_of_node()) is_delivered = false;
+    if (moment.facts.type != LineType::trace_delivery) continue;
+    start.reset();
     is_delivered = true;
   }
   if (is_delivered) return "Raft delivered its index, so the service left it unanswered.";
@@ -276,10 +274,10 @@ std::string why_unanswered(const std::string& name, const ServiceEvidence& seen)
   if (misses_the_leader(name, seen))
     return "Raft has a leader, but the clerk keeps calling other servers.";
   const ServiceEvidence::Call& call = seen.calls.at(name);
-  if (seen.last_commit_at > call.invoked_at + kLongWait &&
-      !is_still_owed(start, call.ended_at, seen))
+  const bool is_owed = start && is_still_owed(*start, call.ended_at, seen);
+  if (seen.last_commit_at > call.invoked_at + kLongWait && !is_owed)
     return "Raft went on with other entries, so the service left it unanswered.";
-  if (!start.empty()) {
+  if (start) {
     return "Raft accepted it, and owes its index, unless the service has stopped reading applyCh "
            "or holds Raft up.";
   }

@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "node/protocol/crash_cause.h"
 #include "node/protocol/crash_identity.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/report/wrap.h"
@@ -36,11 +35,14 @@ void StuckNodes::on_node(const evidence::NodeEvent& event) {
   if (std::holds_alternative<evidence::Started>(event.detail)) reports.erase(event.node);
   const auto* printed = std::get_if<evidence::Printed>(&event.detail);
   if (printed == nullptr) return;
-  if (printed->text == node::kNoLongerStuck) reports.erase(event.node);
-  if (printed->text.starts_with(node::kStuck))
-    reports[event.node] = printed->text.substr(node::kStuck.size());
-  if (printed->text.starts_with(node::kNote) && notes.size() < kMaxNotes)
-    notes.insert(printed->text.substr(node::kNote.size()));
+  const node::LineFacts& facts = printed->facts;
+  if (facts.type == node::LineType::note && notes.size() < kMaxNotes) notes.insert(facts.detail);
+  if (facts.type != node::LineType::stuck) return;
+  if (facts.detail.empty()) {
+    reports.erase(event.node);
+  } else {
+    reports[event.node] = facts.detail;
+  }
 }
 
 std::vector<Waits> StuckNodes::waits() const {

@@ -30,7 +30,7 @@ void Witness::on_operation(const evidence::Operation& event) {
 void Witness::on_node(const evidence::NodeEvent& event) {
   const std::string name = node::node_name(event.node);
   const auto* printed = std::get_if<evidence::Printed>(&event.detail);
-  if (printed != nullptr && printed->text.starts_with("driver: "))
+  if (printed != nullptr && printed->facts.is_of_driver())
     keep_among_last(of_drivers_, name + ": " + printed->text);
   if (std::holds_alternative<evidence::RoleChanged>(event.detail))
     keep_among_last(of_drivers_, name + " " + report::sentence(event));

@@ -5,7 +5,6 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/sentence.h"
-#include "orchestrator/report/server_errors.h"
 #include "orchestrator/text/printable.h"
 
 namespace report {
@@ -154,11 +153,11 @@ void Narrator::note(const evidence::NodeEvent& event) {
   if (!std::holds_alternative<evidence::Persisted>(event.detail)) node.term = event.term;
   const auto* changed = std::get_if<evidence::ConfigChanged>(&event.detail);
   if (changed) node.configuration = changed->log_index;
-  if (const auto* printed = std::get_if<evidence::Printed>(&event.detail)) {
-    const auto error = driver_error_in(printed->text);
-    const auto open = error ? driver_errors_.find(error->client) : driver_errors_.end();
+  const auto* printed = std::get_if<evidence::Printed>(&event.detail);
+  if (printed != nullptr && printed->facts.type == node::LineType::driver_error) {
+    const auto open = driver_errors_.find(printed->facts.subject);
     if (open != driver_errors_.end())
-      open->second[event.node] = brief(error->text, kDriverTextColumns);
+      open->second[event.node] = brief(printed->facts.detail, kDriverTextColumns);
   }
   const auto* sent = std::get_if<evidence::MessageSent>(&event.detail);
   if (!sent || sent->number == 0 || sent->type.empty()) return;

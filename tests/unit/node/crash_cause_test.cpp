@@ -12,6 +12,8 @@ TEST(CrashCause, is_the_last_line_if_there_is_no_stack) {
   EXPECT_EQ(cause_of_crash("starting\nout of luck\r\n\n"), "out of luck");
   EXPECT_EQ(cause_of_crash("  indented\n"), "  indented");
   EXPECT_EQ(cause_of_crash(" \n"), "");
+  EXPECT_EQ(cause_of_crash("c1/2: a\t{\"squall\":\"trace\"}\nc1/2: b\t{\"squall\":\"trace\"}\n"),
+            "c1/2: b");
 }
 
 // Shortened from the output of OpenJDK 17, Node.js 20, Python 3.11 and Zig.

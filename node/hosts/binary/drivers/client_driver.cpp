@@ -59,7 +59,7 @@ void ClientDriver::read() {
   WatchedProcess& process = *process_;
   const WatchedProcess::News news = process.read();
   for (const std::string& text : news.log_lines)
-    owner_.log_printed("driver: " + text);
+    owner_.log_printed("driver: " + text, {.type = LineType::driver_output});
   for (const std::string& text : news.replies) {
     auto reply = protocol_.read(text);
     if (!reply) {
@@ -118,14 +118,14 @@ void ClientDriver::ask_status() {
 void ClientDriver::on_reply(DriverReply reply) {
   if (const auto* status = std::get_if<DriverStatus>(&reply.content)) {
     status_asked_at_.reset();
-    if (std::exchange(status_error_, reply.error) != reply.error) log_error(reply.error);
+    if (std::exchange(status_error_, reply.error) != reply.error) log_error(reply);
     return owner_.on_status(*status);
   }
   if (const auto* sample = std::get_if<DriverSample>(&reply.content)) {
-    if (std::exchange(sample_error_, reply.error) != reply.error) log_error(reply.error);
+    if (std::exchange(sample_error_, reply.error) != reply.error) log_error(reply);
     return owner_.on_sampled(*sample);
   }
-  log_error(reply.error);
+  log_error(reply);
   if (const auto* end = std::get_if<Maintained>(&reply.content)) owner_.on_answer(*end);
   if (auto* result = std::get_if<ClientReply>(&reply.content)) owner_.on_answer(std::move(*result));
   if (const auto* answer = std::get_if<Answer>(&reply.content)) owner_.on_answer(*answer);
@@ -135,15 +135,18 @@ void ClientDriver::on_reply(DriverReply reply) {
   }
 }
 
-void ClientDriver::log_error(const std::string& text) {
-  if (!text.empty() && ++errors_ <= kErrorsPerSecond) owner_.log_printed("driver: " + text);
+void ClientDriver::log_error(const DriverReply& reply) {
+  if (reply.error.empty()) return;
+  ++errors_;
+  if (errors_ <= kErrorsPerSecond) owner_.log_printed("driver: " + reply.error, reply.error_facts);
 }
 
 void ClientDriver::log_further_errors() {
   const std::size_t all = std::exchange(errors_, 0);
   if (all <= kErrorsPerSecond) return;
   owner_.log_printed(
-      fmt::format("driver: further errors in this second: {}", all - kErrorsPerSecond));
+      fmt::format("driver: further errors in this second: {}", all - kErrorsPerSecond),
+      {.type = LineType::driver_errors_omitted});
 }
 
 }  // namespace node

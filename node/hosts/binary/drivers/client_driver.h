@@ -16,7 +16,7 @@ class ClientDriver {
   class Owner {
    public:
     virtual ~Owner() = default;
-    virtual void log_printed(std::string_view text) = 0;
+    virtual void log_printed(std::string_view text, const LineFacts& facts) = 0;
     virtual void on_driver_ready() = 0;
     // Called whenever a poll of the status is due.
     virtual bool skips_poll() = 0;
@@ -59,7 +59,7 @@ class ClientDriver {
   void send_line(std::string_view line);
   void ask_status();
   void on_reply(DriverReply reply);
-  void log_error(const std::string& text);
+  void log_error(const DriverReply& reply);
   void log_further_errors();
 
   Owner& owner_;

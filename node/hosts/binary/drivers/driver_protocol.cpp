@@ -212,20 +212,25 @@ DriverReply DriverProtocol::read_error(const Pending& pending, const DriverJson&
   std::string error(pending.type);
   if (!pending.client.empty())
     error += fmt::format(" of {} ({}/{})", pending.key, pending.client, pending.id);
-  error += " failed with code " + number.dump();
-  if (!text.is_null()) error += ": " + (text.is_string() ? text.get<std::string>() : text.dump());
-  if (pending.type == "status") return {DriverStatus{}, error};
-  if (pending.type == "replica") return {DriverSample{{pending.id}}, error};
+  LineFacts facts{
+      .type = LineType::driver_error, .subject = pending.client, .detail = "code " + number.dump()};
+  error += " failed with " + facts.detail;
+  if (!text.is_null()) {
+    facts.detail = text.is_string() ? text.get<std::string>() : text.dump();
+    error += ": " + facts.detail;
+  }
+  if (pending.type == "status") return {DriverStatus{}, error, facts};
+  if (pending.type == "replica") return {DriverSample{{pending.id}}, error, facts};
   if (pending.type == "action")
-    return {Maintained{pending.id, Maintained::Outcome::failed, error}, error};
+    return {Maintained{pending.id, Maintained::Outcome::failed, error}, error, facts};
   if (pending.client.empty()) {
     const std::string words = text.is_string() ? text.get<std::string>() : "error " + number.dump();
-    return {Answer{pending.id, refusal_of_error(code), {}, words}, error};
+    return {Answer{pending.id, refusal_of_error(code), {}, words}, error, facts};
   }
   auto outcome = outcome_of_driver_error(code, pending.op);
   const auto* failure = std::get_if<ClientError>(&outcome);
   if (failure == nullptr || *failure == ClientError::mismatch) error.clear();
-  return {ClientReply{pending.client, pending.id, std::move(outcome), {}, {}, {}}, error};
+  return {ClientReply{pending.client, pending.id, std::move(outcome), {}, {}, {}}, error, facts};
 }
 
 DriverStatus DriverProtocol::read_status(const DriverJson& body) const {

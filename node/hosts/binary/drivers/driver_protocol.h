@@ -12,6 +12,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "node/protocol/address_book.h"
+#include "node/protocol/line_facts.h"
 #include "node/protocol/protocol.h"
 
 namespace node {
@@ -38,6 +39,7 @@ struct DriverReply {
                Maintained>
       content{};
   std::string error{};  // for the log; empty also for the ordinary results "absent" and "mismatch"
+  LineFacts error_facts{};
 };
 
 class DriverProtocol {

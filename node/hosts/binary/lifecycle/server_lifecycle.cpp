@@ -357,7 +357,8 @@ void ServerLifecycle::on_process_end(NodeProcess& process, const NodeProcess::En
       throw_for_end(process, end);
     owner_.log_printed(
         fmt::format("squall: {} ended with {} before it had joined, and starts again in {} s",
-                    title_of(process.spec()), end.how.text(), kJoinRetryDelay.count()));
+                    title_of(process.spec()), end.how.text(), kJoinRetryDelay.count()),
+        {.type = LineType::remark});
   }
   for (NodeProcess& other : processes_)
     other.drop();

@@ -13,6 +13,7 @@
 #include "node/hosts/binary/lifecycle/output_scanner.h"
 #include "node/hosts/binary/lifecycle/server_commands.h"
 #include "node/hosts/program/own_exit.h"
+#include "node/protocol/line_facts.h"
 #include "node/protocol/notice.h"
 
 namespace node {
@@ -22,7 +23,7 @@ class ServerLifecycle {
   class Owner {
    public:
     virtual ~Owner() = default;
-    virtual void log_printed(std::string_view text) = 0;
+    virtual void log_printed(std::string_view text, const LineFacts& facts) = 0;
     virtual void on_server_printed(std::string_view text) = 0;
     // The main process has become ready.
     virtual void on_server_started() = 0;

@@ -8,7 +8,6 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/report/sentence.h"
-#include "orchestrator/report/server_errors.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/search/shrink/tracker/tracker_report.h"
 
@@ -40,7 +39,7 @@ class LinePicker final : public evidence::Observer {
       proven_.emplace(event.at, evidence::name_of_node(event.node) + ' ' + report::sentence(event));
     const auto* printed = std::get_if<evidence::Printed>(&event.detail);
     if (printed != nullptr && event.node == guilty_ && event.at <= violation_ &&
-        !report::driver_error_in(printed->text))
+        printed->facts.type != node::LineType::driver_error)
       output_.emplace_back(event.at, printed->text);
   }
 

@@ -57,6 +57,9 @@ TEST(FaultLines, follow_each_process) {
   EXPECT_EQ(line(NodeExited{{2}, 3, false, -1, 9, "", true}),
             R"("event":"node_exited","node":"n2","inc":3,"expected":false,"exit_code":-1,)"
             R"("signal":9,"reason":"","hung":true)");
+  EXPECT_EQ(line(NodeExited{.node = {2}, .incarnation = 3, .reason = "", .in_livelock = true}),
+            R"("event":"node_exited","node":"n2","inc":3,"expected":false,"exit_code":-1,)"
+            R"("signal":0,"reason":"","livelock":true)");
 }
 
 TEST(FaultLines, follow_the_steps) {

@@ -3,8 +3,6 @@
 
 #include <gmock/gmock.h>
 
-#include "node/protocol/rpc_texts.h"
-
 namespace report {
 namespace {
 
@@ -12,11 +10,12 @@ using testing::HasSubstr;
 
 class FailingRpcsTest : public testing::Test {
  protected:
-  void send(std::uint64_t from, const char* to, const char* type, const std::string& body) {
+  void send(std::uint64_t from, const char* to, const char* type, const std::string& body,
+            bool is_last = false) {
     evidence::NodeEvent event;
     event.at = now_;
     event.node = {from};
-    event.detail = evidence::MessageSent{to, 1, type, body};
+    event.detail = evidence::MessageSent{to, 1, type, body, is_last};
     rpcs_.on_node(event);
   }
 
@@ -94,7 +93,7 @@ TEST_F(FailingRpcsTest, does_not_take_a_reply_of_another_name_for_silence) {
 }
 
 TEST_F(FailingRpcsTest, says_nothing_if_the_log_lacks_messages) {
-  send(2, "n1", "request_vote", "Vote" + std::string(node::kTranscriptEnds));
+  send(2, "n1", "request_vote", "Vote", /*is_last=*/true);
   now_ += std::chrono::milliseconds(1);
   heartbeats("");
   heartbeats("");

@@ -128,7 +128,8 @@ func (c *clerk) call(name string, arguments ...interface{}) []reflect.Value {
 	c.calls = 0
 	c.Unlock()
 	results := method.Call(values)
-	wire.Trace(c.operation, "the clerk's %s", labrpc.ShowCall(name, values, results))
+	wire.Trace(wire.Facts{Type: "trace_return", Operation: c.operation}, "the clerk's %s",
+		labrpc.ShowCall(name, values, results))
 	return results
 }
 

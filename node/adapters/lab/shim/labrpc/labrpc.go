@@ -44,12 +44,14 @@ func (end *ClientEnd) Call(method string, args interface{}, reply interface{}) b
 		return end.exchange(request, shown, reply)
 	}
 	request.Type, request.Operation = "client", end.beforeCall()
-	wire.Trace(request.Operation, "calls %s: %s", end.peer, shown)
+	wire.Trace(wire.Facts{Type: "trace_call", Operation: request.Operation, Peer: end.peer},
+		"calls %s: %s", end.peer, shown)
 	ok := end.exchange(request, request.Operation, reply)
+	step := wire.Facts{Type: "trace", Operation: request.Operation}
 	if ok {
-		wire.Trace(request.Operation, "%s returns %s", end.peer, Show(reflect.ValueOf(reply)))
+		wire.Trace(step, "%s returns %s", end.peer, Show(reflect.ValueOf(reply)))
 	} else {
-		wire.Trace(request.Operation, "the call to %s fails", end.peer)
+		wire.Trace(step, "the call to %s fails", end.peer)
 	}
 	return ok
 }

@@ -3,8 +3,6 @@
 package node
 
 import (
-	"fmt"
-	"os"
 	"reflect"
 
 	"squalllab/shim/labrpc"
@@ -67,9 +65,10 @@ func mayBeSnapshot(command reflect.Value, message reflect.Type) bool {
 func (e *entries) onEntry(index int, command reflect.Value) {
 	digest := digestOf(command)
 	if known, isKnown := e.digests[index]; index <= e.last && (!isKnown || known == digest) {
-		// Many services skip such an entry. orchestrator/engine/explain/service_failure_report.cpp knows the text.
+		// Many services skip such an entry.
 		if !e.mayLeap {
-			fmt.Fprintf(os.Stderr, "\nRaft delivers index %d after index %d\n", index, e.last)
+			wire.Trace(wire.Facts{Type: "repeated_delivery"}, "Raft delivers index %d after index %d",
+				index, e.last)
 		}
 		return
 	}
@@ -80,10 +79,11 @@ func (e *entries) onEntry(index int, command reflect.Value) {
 	e.last, e.mayLeap, e.digests[index] = index, false, digest
 
 	for _, own := range e.starts[index] {
+		delivery := wire.Facts{Type: "trace_delivery", Operation: own.operation}
 		if own.digest == digest {
-			wire.Trace(own.operation, "applyCh delivers this command at index %d", index)
+			wire.Trace(delivery, "applyCh delivers this command at index %d", index)
 		} else {
-			wire.Trace(own.operation, "applyCh delivers another command at index %d: %s", index,
+			wire.Trace(delivery, "applyCh delivers another command at index %d: %s", index,
 				labrpc.Show(command))
 		}
 	}

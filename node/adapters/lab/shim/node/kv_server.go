@@ -124,13 +124,15 @@ func (s *kvServer) Starting(command interface{}) func(index, term, leads interfa
 		if !result(leads).Bool() {
 			return
 		}
-		wire.Trace(operation, "Start returns index %v in term %v for %s", result(index), result(term),
-			shown)
+		at := int(result(index).Int())
+		wire.Trace(wire.Facts{Type: "trace_start", Operation: operation, Index: at},
+			"Start returns index %d in term %v for %s", at, result(term), shown)
 		s.Lock()
-		s.entries.onStart(int(result(index).Int()), own)
+		s.entries.onStart(at, own)
 		s.Unlock()
 		if stall := s.drawStall(); stall > 0 {
-			wire.Trace(operation, "its goroutine rests for %v after Start, as on a busy machine", stall)
+			wire.Trace(wire.Facts{Type: "trace", Operation: operation},
+				"its goroutine rests for %v after Start, as on a busy machine", stall)
 			time.Sleep(stall)
 		}
 	}

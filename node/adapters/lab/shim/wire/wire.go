@@ -119,10 +119,11 @@ func Fail(format string, parts ...interface{}) {
 	os.Exit(1)
 }
 
-// FailInLivelock ends the node with the two texts of node/protocol/rpc_texts.h, so that the check
-// no_livelock fails, and no_crash does not.
+// FailInLivelock ends the node, so that the check no_livelock fails, and no_crash does not.
 func FailInLivelock(format string, parts ...interface{}) {
-	Fail("squall: livelock: %s\nsquall ended the program in a livelock", fmt.Sprintf(format, parts...))
+	Report(Fields{"type": "livelock", "text": fmt.Sprintf(format, parts...)})
+	Flush()
+	os.Exit(1)
 }
 
 func Check(err error) {
