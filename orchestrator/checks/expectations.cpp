@@ -40,7 +40,9 @@ class Expectations final : public Check {
         unmet.late = Timing{event.at - raft::Duration(expectation->span_us)};
         return report(std::move(unmet));
       case evidence::Expectation::About::scenario:
-        if (impossible_.empty()) impossible_ = std::move(unmet.account);
+        if (!impossible_.empty()) return;
+        impossible_ = std::move(unmet.account);
+        obstacle_ = expectation->observed;
         return;
     }
   }
@@ -52,12 +54,14 @@ class Expectations final : public Check {
     conclusion.applies = seen_ > 0;
     if (!impossible_.empty()) {
       conclusion.unknown = fmt::format("The scenario could not go on. {}.", impossible_);
+      conclusion.gist = fmt::format("impossible step: {}.", obstacle_);
     }
     return conclusion;
   }
 
  private:
   std::string impossible_;                          // the first one about the scenario
+  std::string obstacle_;                            // its `observed` text
   std::optional<std::vector<std::string>> checks_;  // each reports the waits for its own rules
   std::uint64_t seen_ = 0;
 };

@@ -186,6 +186,7 @@ CheckResult rule_on(std::string check, const Findings& findings, const replay::R
   } else if (!findings.unknown.empty() || findings.saw.empty()) {
     result.verdict = Verdict::unknown;
     result.message = findings.unknown.empty() ? "saw nothing to judge" : findings.unknown;
+    result.gist = findings.gist;
   }
   RAFT_ASSERT((result.verdict == Verdict::fail) == !result.broken.empty());
   RAFT_ASSERT(result.verdict != Verdict::pass || !result.saw.empty());

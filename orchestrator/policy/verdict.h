@@ -86,6 +86,7 @@ struct CheckResult {
   // fail: the evidence for the others of `broken`, each as if it had failed alone.
   std::vector<CheckResult> further{};
   std::uint64_t judged = 0;  // how many things the check has judged
+  std::string gist{};        // a one-line form of `message`, or empty. It is not stored
 };
 
 // `fail` if a check failed; otherwise `unknown` if a check is unknown or none passed.

@@ -327,11 +327,7 @@ Reason reason_for(const checks::Result& result, const std::filesystem::path& fol
   if (result.verdict == Verdict::pass) return {};
   if (found.empty()) return {"checks", "checks: none of the chosen checks applies", {}};
   const CheckResult& first = *found.front().check;
-  std::string line = first.message;
-  constexpr std::string_view kObserved = ". Observed";
-  if (line.starts_with("The scenario could not go on")) {  // one line has room only for the reason
-    line.replace(0, line.find(kObserved) + kObserved.size(), "impossible step");
-  }
+  const std::string& line = first.gist.empty() ? first.message : first.gist;
   return {first.name, fmt::format("{}: {}", first.name, gist_of(line)), found.front().where()};
 }
 
