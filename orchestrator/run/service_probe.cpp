@@ -107,7 +107,8 @@ void ServiceProbe::on_reply(raft::NodeId node, const node::ClientReply& reply,
   const bool is_abort = sent.kind == node::OpKind::txn;
   if (!is_abort && is_late) return on_served(node, reply.client, sent, is_late);
   requests.asked.erase(node);
-  // An abort without a rival's commit is the answer of the whole cluster.
+  // Unless a write has just succeeded, no conflict explains an abort. It then counts as the whole
+  // cluster's answer, which postpones the probes of all nodes.
   const bool rival_has_committed = run_.now() < writes_.last_success + period_ / 2;
   if (!is_abort || rival_has_committed) return;
   for (const raft::NodeId each : run_.view().all())
@@ -131,7 +132,8 @@ void ServiceProbe::on_served(raft::NodeId node, const std::string& client, const
   requests.open_round.reset();
 }
 
-// A scenario whose clients rest may count on unchanged logs, so it gets only a rare read.
+// While the workload is stopped, the scenario may rely on unchanged logs. So only reads are probed
+// then, and less often.
 std::optional<raft::Time> ServiceProbe::due_at(const Requests& requests) const {
   const bool is_in_use = requests.kind && run_.workload()->is_at_work();
   if (!is_active_ || (!is_in_use && !requests.reads)) return std::nullopt;

@@ -8,7 +8,9 @@ namespace {
 
 using Sent = replay::Service::Sent;
 
-bool has_met_them(const Sent& request, const Asking& asking) {
+// Whether the request was certainly sent to a node that owes service. Only its last node is known,
+// and none if the kind's own clerk has retried it (no attempts).
+bool has_reached_obliged(const Sent& request, const Asking& asking) {
   if (asking.owed.is_of_all) return true;
   if (request.attempts == 0) return false;
   const bool has_tried_all = request.node == raft::NodeId{} || request.attempts > asking.nodes;
@@ -22,7 +24,7 @@ std::vector<replay::Interval> times_of_asking(const Sent& request, const Asking&
   // A few attempts are the normal way to the leader.
   const bool has_found_its_way =
       request.has_succeeded && request.attempts <= 2 * asking.nodes && length <= asking.short_wait;
-  if (has_found_its_way || !has_met_them(request, asking)) return {};
+  if (has_found_its_way || !has_reached_obliged(request, asking)) return {};
   if (request.attempts == 0) return {request};
   const raft::Duration attempt = length / static_cast<std::int64_t>(request.attempts);
   const raft::Time last_sent = request.to - attempt;
@@ -32,6 +34,8 @@ std::vector<replay::Interval> times_of_asking(const Sent& request, const Asking&
                                 asking.owed.is_of_all && last_sent >= asking.owed.from &&
                                 attempt > asking.short_wait / 2;
   if (is_only_evidence) return {request};
+  // Quick retries count as continuous. Of slow ones, only the first and the last send count, which
+  // may be the same.
   if (attempt <= asking.short_wait) return {{request.from, last_sent}};
   return {{request.from, request.from}, {last_sent, last_sent}};
 }

@@ -79,8 +79,11 @@ class Health {
     NodeList healthy = network_.nodes();
     std::erase_if(healthy,
                   [this](raft::NodeId node) { return !is_steady(node) || has_given_up(node); });
+    // Delayed messages may still be in flight between these. settled_at() allows for them.
     keep_connected(healthy, network_, replay::Connectivity::kNever - raft::Duration(1));
     if (healthy.size() == network_.nodes().size()) return healthy;
+    // A node outside the majority is harmless if it is down or paused, or cut off from it in both
+    // directions. So is one that has given up, if its links work both ways. A one-way cut is not.
     const auto is_harmless = [&](raft::NodeId other) {
       const auto is_apart = [&](raft::NodeId node) {
         return network_.is_cut(node, other) && network_.is_cut(other, node);

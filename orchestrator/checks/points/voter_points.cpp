@@ -127,8 +127,11 @@ void VoterPoints::on_answer(const Step& step, PointCounts& reached) {
     --reached[Point::stale_vote_request];
   }
   if (grants && is_binding && request.is_at_candidate) ++reached[Point::term_candidate_yields];
-  const bool was_taken_up = !request.may_be_ignored || (is_binding && answer.term == request.term);
-  if (grants || !was_taken_up) return;
+  // A voter with a lease may deny without comparing logs. A reply in the candidate's term shows
+  // that the lease was not the reason.
+  const bool was_considered =
+      !request.may_be_ignored || (is_binding && answer.term == request.term);
+  if (grants || !was_considered) return;
   for (const Point point : request.if_denied)
     ++reached[point];
 }

@@ -57,7 +57,8 @@ class VoterPoints {
   void on_campaign(const replay::wire::Step& step, PointCounts& reached);
 
   Vote vote_;
-  replay::wire::Position offered_;  // the log that it has at best
+  // An upper bound on the end of its log: the furthest position that a leader has sent it.
+  replay::wire::Position offered_;
   Memory memory_;
 };
 

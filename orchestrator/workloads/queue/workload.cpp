@@ -111,7 +111,7 @@ class QueueGenerator final : public OperationGenerator {
     bool may_be_gone = false;  // not every server tells a missing queue from one without a leader
     bool is_used = false;
     bool is_administered = false;  // by an open operation
-    Positions owed{};              // published, and neither acknowledged nor removed
+    Positions owed{};              // certainly published, and certainly not acked or removed
     Positions doomed{};            // by the open operation
     std::set<std::string> removed{};
     std::string removed_peer{};
@@ -130,7 +130,7 @@ class QueueGenerator final : public OperationGenerator {
     return found == queues_.end() ? nullptr : &*found;
   }
 
-  // A removed message gets no ack. If it has really returned, the drain then finds it.
+  // A removed message gets no ack. If the broker has wrongly restored it, the drain finds it.
   std::optional<Call> next_ack(std::size_t client, raft::Random& random) {
     Fetched& fetched = acks_[client];
     const Queue* const queue = find(std::exchange(fetched.queue, {}));
