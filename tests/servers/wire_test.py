@@ -130,7 +130,10 @@ class ExternalDecoder(WireCase):
             self.assertIn("log_matching", self.checks("fail"))
 
     def test_a_broken_decoder_is_named(self):
+        # Each full pipe wakes the host, which must not take these wake-ups for time.
+        floods = "import os; input(); [os.write(2, b'.\\n' * 32768) for _ in range(2500)]; 1 / 0"
         for code, says in [("input(); 1 / 0", "decoder ended with exit code 1.*ZeroDivision"),
+                           (floods, "decoder ended with exit code 1.*ZeroDivision"),
                            ('input(); print(\'{"trem": 1}\')', "the field 'trem' is not one of")]:
             for flags in (["--simulate"], []):
                 self.aim(HARNESS_ERROR, self.decoded_by(code), *flags, says=says)

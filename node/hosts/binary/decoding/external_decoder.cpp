@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/decoding/external_decoder.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
+#include "proxy/edge/descriptor.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
@@ -63,15 +66,23 @@ void ExternalDecoder::decode(std::uint64_t connection, decoders::Side from, std:
   if (!problem.empty()) throw decoders::Undecodable(problem);
 }
 
-// It counts its polls instead of reading a clock, since the time of a pause is not the decoder's.
+// A poll counts with the time that it took, since any output or a closed pipe ends it early. It
+// counts with kPoll at most, since the time of a pause is not the decoder's.
 std::string ExternalDecoder::await_line() {
   constexpr std::chrono::milliseconds kPoll{10};
   constexpr std::chrono::seconds kPatience{20};
-  for (auto polls = kPatience / kPoll; unread_.find('\n') == std::string::npos; --polls) {
+  constexpr std::size_t kMaxLineBytes = 128 << 20;
+  raft::Duration waited{};
+  raft::Time last_poll = proxy::monotonic_now();
+  while (unread_.find('\n') == std::string::npos) {
     if (program_.end()) fail("ended with " + program_.end()->text());
-    if (polls == 0)
+    if (waited >= kPatience)
       fail("does not answer. It must end each answer with an empty line, and flush stdout");
+    if (unread_.size() > kMaxLineBytes) fail("wrote a line of more than 128 MiB");
     program_.await_exchange(unread_, kPoll);
+    const raft::Time now = proxy::monotonic_now();
+    waited += std::min<raft::Duration>(now - last_poll, kPoll);
+    last_poll = now;
     for (std::string part; program_.read_errors(part); part.clear())
       errors_.add(part);
   }
