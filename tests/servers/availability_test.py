@@ -12,9 +12,17 @@ SLOW_ACTION = "run: {action: compact, target: all, timeout: 900ms, may_fail: tru
 
 
 class Failover(HeartbeatCase):
+    def longest_outage(self):
+        result = json.loads((self.folder / "runs/latest/result.json").read_text())
+        return result["longest_outage"]
+
     def test_a_majority_owes_service(self):
-        self.play(PASS, "Correct", LEADER_DIES, says=r"longest outage: 0\.\d s .*after kill of n1")
+        self.play(PASS, "Correct", LEADER_DIES)
+        # The failover is so short that it may fall between two requests.
+        self.assertLess(self.longest_outage()["seconds"], 1)
         self.breaks("liveness.unavailable", "NoFailover", LEADER_DIES)
+        self.assertGreater(self.longest_outage()["seconds"], 13)
+        self.assertEqual(self.longest_outage()["fault"], "kill of n1")
 
     def test_a_kind_may_promise_that_a_leader_resigns(self):
         steps = "sleep: 1s, {fault: partition, isolate: n1}, sleep: 6s"
