@@ -10,6 +10,9 @@ function(squall_part name)
     PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE} PCH ${arg_PCH})
 endfunction()
 
+# For a source that includes so little that a precompiled header would only slow it down.
+set(small_source SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
+
 squall_part(text PUBLIC proxy_wire)
 squall_part(json PRIVATE simdjson::simdjson)
 squall_part(linearizability PUBLIC proxy_wire PRIVATE text)
@@ -23,8 +26,15 @@ squall_part(supervisor HEADERS orchestrator/evidence/harness_error.h PUBLIC node
   node_process PRIVATE raft_assert PkgConfig::SECCOMP zydis Threads::Threads)
 
 # For the libraries that know both scenarios and evidence: each unit would parse them for seconds.
-squall_pch(model_pch HEADERS <orchestrator/scenario/scenario.h>
-  <orchestrator/evidence/run_events.h> <orchestrator/evidence/run_folder.h>)
+set(model_headers <orchestrator/scenario/scenario.h> <orchestrator/evidence/run_events.h>
+  <orchestrator/evidence/run_folder.h>)
+# Nearly every large unit includes these too. Without a unity build, an edit of one of them would
+# rebuild many sources that do not include it.
+if(CMAKE_UNITY_BUILD)
+  list(APPEND model_headers <orchestrator/evidence/events.h> <orchestrator/scenario/kinds/kinds.h>
+    <proxy/control.h>)
+endif()
+squall_pch(model_pch HEADERS ${model_headers})
 target_include_directories(model_pch PRIVATE ${CMAKE_SOURCE_DIR})
 
 squall_part(cluster PCH model_pch PUBLIC scenario evidence node_hosts proxy
@@ -55,7 +65,7 @@ file(SHA1 ${CMAKE_CURRENT_SOURCE_DIR}/report/page/dist/page.html digest)
 set(page ${CMAKE_CURRENT_BINARY_DIR}/page-${digest}.html)
 configure_file(report/page/dist/page.html ${page} COPYONLY)
 set_source_files_properties(report/html/page.cpp TARGET_DIRECTORY report PROPERTIES
-  COMPILE_DEFINITIONS SQUALL_PAGE="${page}" SKIP_UNITY_BUILD_INCLUSION ON)
+  COMPILE_DEFINITIONS SQUALL_PAGE="${page}" ${small_source})
 
 squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster inspect supervisor
   node_client Threads::Threads)
@@ -117,7 +127,7 @@ add_custom_target(ask_for_the_commit BYPRODUCTS ${built_from} VERBATIM
 file(GLOB options CONFIGURE_DEPENDS commands/*options.cpp)
 add_executable(squall main.cpp help_formatter.cpp ${options} ${built_from})
 set_target_properties(squall PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
-set_source_files_properties(${built_from} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(${built_from} PROPERTIES ${small_source})
 target_include_directories(squall PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(squall PRIVATE commands CLI11::CLI11)
 # A simulation spends a tenth of its time in glibc's allocator. Sanitizers bring their own.
@@ -125,7 +135,7 @@ find_library(MIMALLOC_LIBRARY mimalloc)
 if(MIMALLOC_LIBRARY AND NOT SQUALL_SANITIZE)
   target_link_libraries(squall PRIVATE ${MIMALLOC_LIBRARY})
   target_sources(squall PRIVATE throwing_new.cpp)
-  set_source_files_properties(throwing_new.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  set_source_files_properties(throwing_new.cpp PROPERTIES ${small_source})
 endif()
 target_compile_definitions(squall PRIVATE SQUALL_VERSION="${PROJECT_VERSION}")
 add_dependencies(squall ask_for_the_commit squall-node squall-proxy squall-client)
