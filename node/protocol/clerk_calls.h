@@ -29,4 +29,7 @@ inline bool is_call_for(const ClientRequest& call, std::uint32_t incarnation) {
   return call.operation.key == std::to_string(incarnation);
 }
 
+// The client whose operation a call names: "c3" for "c3/17". Empty if it names none.
+std::string client_of_call(const std::string& message);
+
 }  // namespace node

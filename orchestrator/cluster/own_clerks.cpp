@@ -5,7 +5,6 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include "node/hosts/program/own_exit.h"
 #include "node/hosts/program/step_watchdog.h"
@@ -43,15 +42,6 @@ ClerksFailed failure_of_clerks(const node::KindCrashed& crash) {
   if (ended == nullptr) return {crash.what()};
   const node::OwnExit& exit = ended->exit;
   return {exit.exit_code == 1 && !exit.reason.empty() ? exit.reason : crash.what(), exit.identity};
-}
-
-// A call names its operation, such as "c3/17".
-std::string client_of_call(const std::string& message) {
-  const nlohmann::json name =
-      nlohmann::json::parse(message).at("body").value("operation", nlohmann::json());
-  if (!name.is_string()) return {};
-  const auto& operation = name.get_ref<const std::string&>();
-  return operation.substr(0, operation.rfind('/'));
 }
 
 }  // namespace
@@ -138,7 +128,7 @@ void OwnClerks::fail_calls_to(NodeId node) {
 
 void OwnClerks::send(node::PeerBytes& frame) {
   const NodeId node{static_cast<std::uint64_t>(frame.envelope.dst)};
-  std::string client = client_of_call(frame.payload);
+  std::string client = node::client_of_call(frame.payload);
   const std::vector<NodeId>& only = clerks_[client].only;
   const std::uint32_t incarnation = incarnations_[node];
   if (incarnation == 0 || (!only.empty() && std::ranges::count(only, node) == 0)) {
