@@ -5,8 +5,8 @@
 #include <set>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
+#include "node/protocol/jepsen_line.h"
 #include "node/protocol/requests.h"
 #include "orchestrator/checks/amounts.h"
 #include "orchestrator/checks/judge.h"
@@ -57,62 +57,6 @@ linearizability::Anomaly anomaly_of(const checks::CheckResult& check) {
     if (line.file == evidence::Where::kHistory) anomaly.lines.push_back(line.line);
   }
   return anomaly;
-}
-
-bool has_model(node::OpKind op) {
-  return shape_of(op).is_of_collection();
-}
-
-// The `value` of Jepsen's event, from the fields of a request or of a successful reply.
-squall::Result<nlohmann::json> jepsen_value(node::OpKind op, bool is_reply,
-                                            const std::string& fields) {
-  std::vector<node::TxnStep> steps;
-  if (is_reply) {
-    const auto reply = node::reply_fields(op, fields);
-    if (!reply) return squall::Error{"the reply " + reply.error()};
-    if (shape_of(op).reply == node::Returns::elements) return nlohmann::json(reply->elements);
-    steps = reply->txn;
-  } else {
-    const auto request = node::request_fields(op, fields);
-    if (!request) return squall::Error{"the request " + request.error()};
-    if (shape_of(op).has(node::sends::kElement)) return nlohmann::json(request->element);
-    steps = request->txn;
-  }
-  nlohmann::json value;
-  for (const node::TxnStep& step : steps) {
-    const nlohmann::json found = is_reply ? nlohmann::json(step.list) : nlohmann::json();
-    value.push_back(nlohmann::json::array({step.appends ? "append" : "r", step.key,
-                                           step.appends ? nlohmann::json(step.element) : found}));
-  }
-  return value;
-}
-
-// Empty for an operation on a register, whose key is added to `registers`.
-squall::Result<std::string> jepsen_line(std::string_view text, std::set<std::string>& registers) {
-  const nlohmann::json line = nlohmann::json::parse(text, nullptr, false);
-  const auto field = [&line](const char* name) {
-    const auto found = line.find(name);
-    return found != line.end() && found->is_string() ? found->get<std::string>() : "";
-  };
-  const auto op = node::op_kind_from(field("op"));
-  if (op && node::is_of_register(*op)) {
-    registers.insert(field("key"));
-    return std::string();
-  }
-  if (!op || !has_model(*op))
-    return squall::Error{"this is neither a set operation nor a transaction"};
-  const std::string phase = field("event");
-  nlohmann::json event{
-      {"process", field("client")},
-      {"type", phase},
-      {"f", shape_of(*op).reply == node::Returns::elements ? "read" : field("op")}};
-  if (shape_of(*op).has_key()) event["key"] = field("key");
-  if (phase == "invoke" || phase == "ok") {
-    const auto value = jepsen_value(*op, phase == "ok", field("value"));
-    if (!value) return squall::Error{value.error()};
-    event["value"] = *value;
-  }
-  return event.dump();
 }
 
 }  // namespace
@@ -170,7 +114,7 @@ squall::Result<std::string> rewrite_for_models(std::string& text) {
     if (!op || !node::is_of_register(*op)) break;
   }
   if (!op || node::is_of_register(*op)) return std::string();
-  if (!has_model(*op)) {
+  if (!shape_of(*op).is_of_collection()) {
     return squall::Error{
         fmt::format("{}: queues, locks and watches have no model, and their checks need the faults "
                     "of the run; give "
@@ -183,7 +127,8 @@ squall::Result<std::string> rewrite_for_models(std::string& text) {
   for (std::size_t begin = 0; begin < text.size(); ++number) {
     const std::size_t end = std::min(text.find('\n', begin), text.size());
     if (end > begin) {
-      const auto line = jepsen_line(std::string_view(text).substr(begin, end - begin), registers);
+      const auto line =
+          node::jepsen_line(std::string_view(text).substr(begin, end - begin), registers);
       if (!line) return squall::Error{fmt::format("{}: {}", number, line.error())};
       rewritten += *line;
     }
