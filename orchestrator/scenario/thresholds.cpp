@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The key `thresholds`, and the notation of k6 for one threshold.
 #include <algorithm>
-#include <regex>
+#include <iterator>
+#include <sstream>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -56,19 +57,26 @@ void read_threshold(const YamlNode& node, Threshold& threshold, bool of_times, R
   }
 }
 
+bool is_queue_name(std::string_view word) {
+  return word.size() > 1 && word.starts_with('q') &&
+         word.find_first_not_of("0123456789", 1) == std::string_view::npos;
+}
+
 // "writes", "fetches of q1" or "q1".
 void read_class(const YamlNode& node, const std::string& text, Threshold& threshold,
                 Reading& reading) {
   const std::vector<std::string_view> classes = workloads::class_names();
-  static const std::regex kSelector(R"(([a-z]+)|(?:([a-z]+) +of +)?(q[0-9]+))");
-  std::smatch parts;
-  const bool is_selector = text.size() < 100 && std::regex_match(text, parts, kSelector);
-  if (is_selector) {
-    threshold.of = parts.str(1) + parts.str(2);
-    threshold.queue = parts.str(3);
-  }
-  if (is_selector && (threshold.of.empty() || std::ranges::count(classes, threshold.of) > 0))
+  std::istringstream stream(text);
+  const std::vector<std::string> words(std::istream_iterator<std::string>(stream), {});
+  const bool has_class = !words.empty() && std::ranges::count(classes, words.front()) > 0;
+  const bool has_queue = !words.empty() && is_queue_name(words.back());
+  const bool is_one_name = words.size() == 1 && (has_class || has_queue);
+  const bool is_class_of_queue = words.size() == 3 && has_class && words[1] == "of" && has_queue;
+  if (is_one_name || is_class_of_queue) {
+    if (has_class) threshold.of = words.front();
+    if (has_queue) threshold.queue = words.back();
     return;
+  }
   reading.fail(node.at,
                fmt::format("after 'for', write one of {}, or a queue: 'q1', 'fetches of q1'",
                            fmt::join(classes, ", ")));

@@ -35,6 +35,25 @@ TEST(Reader, fills_in_every_default) {
   EXPECT_EQ(s.steps.front().line, 3);
 }
 
+TEST(Reader, a_threshold_of_outages_selects_a_class_a_queue_or_both) {
+  const auto line = [](std::string_view selector) {
+    return fmt::format(
+        "workload: {{clients: 1}}\nthresholds: {{availability_gap: [max < 2s for {}]}}", selector);
+  };
+  const auto selected = [&](std::string_view selector) {
+    const Scenario s = good(with_lines(line(selector)));
+    const Threshold& threshold = s.thresholds.availability_gap.at(0);
+    return std::vector{threshold.of, threshold.queue};
+  };
+  EXPECT_THAT(selected("writes"), ElementsAre("writes", ""));
+  EXPECT_THAT(selected("q12"), ElementsAre("", "q12"));
+  EXPECT_THAT(selected("fetches of q1"), ElementsAre("fetches", "q1"));
+  EXPECT_THAT(selected("fetches  of  q1"), ElementsAre("fetches", "q1"));
+  for (const char* wrong : {"", "q", "q1x", "fetching", "fetching of q1", "fetches of", "of q1",
+                            "fetches q1", "fetches in q1", "q1 of q2", "fetches of writes"})
+    EXPECT_THAT(line_errors(line(wrong)), SizeIs(1)) << wrong;
+}
+
 TEST(Reader, reads_the_top_level_keys) {
   const Scenario s = good(
       "version: 1\nname: \"a: b\"\ndescription: one, two\n  and three\ntags: [x, y]\n"
