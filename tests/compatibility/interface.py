@@ -102,9 +102,29 @@ SEVENTH_COMMANDS = SIXTH_COMMANDS + [
     *((f"{command} --json d921395/runs/{name}/*", PASS)
       for command in ("logs --messages", "report") for name in SEVENTH_RUNS),
 ]
+# The same for the eighth release.
+EXAMPLE = "own_raft/example/example.yaml"
+EIGHTH_RUNS = {
+    "surveyed_passing": (f"own_raft/older_log.yaml --kind {EXAMPLE}", PASS),
+    "surveyed_failing": (f"own_raft/older_log.yaml --kind {EXAMPLE}:BUG=longer_log_wins", FAIL),
+    "mapped_passing": ("own_raft/failover.yaml --kind own_raft/mapped.yaml", PASS),
+    "mapped_failing": ("own_raft/older_log.yaml --kind own_raft/mapped.yaml:BUG=longer_log_wins",
+                       FAIL),
+    "client_http": ("own_raft/failover.yaml --kind own_raft/http.yaml", PASS),
+    "client_redis": ("own_raft/failover.yaml --kind own_raft/redis.yaml", PASS),
+    "point_missed": ("own_raft/missed_point.yaml --kind own_raft/mapped.yaml", UNKNOWN),
+    "addresses_passing": ("addresses/moves.yaml --kind toy/toy.yaml:PEERS=names", PASS),
+    "addresses_failing": ("addresses/moves.yaml "
+                          "--kind 'toy/toy.yaml:PEERS=names PLANT=caches_address'", FAIL),
+}
+EIGHTH_COMMANDS = SEVENTH_COMMANDS + [
+    *((f"check --json 514c8ba/runs/{name}/*", run[-1]) for name, run in EIGHTH_RUNS.items()),
+    *((f"{command} --json 514c8ba/runs/{name}/*", PASS)
+      for command in ("logs --messages", "report") for name in EIGHTH_RUNS),
+]
 COMMANDS = {"352fe76": FIRST_COMMANDS, "158627f": SECOND_COMMANDS, "6794225": THIRD_COMMANDS,
             "8042863": FOURTH_COMMANDS, "9c9e08b": FIFTH_COMMANDS, "7542ff7": SIXTH_COMMANDS,
-            "d921395": SEVENTH_COMMANDS}
+            "d921395": SEVENTH_COMMANDS, "514c8ba": EIGHTH_COMMANDS}
 
 
 def call(squall: str, folder: pathlib.Path, words: str) -> "subprocess.CompletedProcess[str]":

@@ -9,7 +9,8 @@ import subprocess
 import interface
 from interface import FAIL, PASS
 from kit import needs_namespaces
-from stored import FIFTH, FOURTH, HERE, RELEASES, ROOT, SECOND, SEVENTH, SIXTH, SQUALL, THIRD, Case
+from stored import (EIGHTH, FIFTH, FOURTH, HERE, RELEASES, ROOT, SECOND, SEVENTH, SIXTH, SQUALL,
+                    THIRD, Case)
 
 COMPILE_C = [os.environ.get("CXX", "c++"), "-x", "c"]
 CRASH = """version: 1
@@ -26,6 +27,12 @@ def recorded(release, name):
 def event_in(text, name):
     (event,) = [line for line in map(json.loads, text.splitlines()) if line["event"] == name]
     return event
+
+
+def with_its_bases(grammar):
+    text = grammar.read_text()
+    bases = re.findall(r"(?m)^extends: (\w+)", text)
+    return text + "".join(with_its_bases(grammar.with_stem(base)) for base in bases)
 
 
 def layout_program(header):
@@ -68,8 +75,16 @@ class CommandLine(Case):
         self.assertEqual(soaked["exit_code"], PASS)
 
     def test_the_shipped_scenarios_and_grammars_are_valid(self):
+        seen = set()
         for release in RELEASES:
-            self.squall(PASS, f"validate {release}/scenarios")
+            # A grammar takes a second to validate, and most releases repeat those of the last.
+            folder = self.folder / release / "scenarios"
+            grammars = {with_its_bases(file): file for file in folder.glob("soak/*.yaml")}
+            paths = [path for path in folder.iterdir()
+                     if path.name != "soak" and path.suffix in ("", ".yaml")]
+            paths += [grammars[text] for text in grammars.keys() - seen]
+            seen.update(grammars)
+            self.squall(PASS, "validate " + " ".join(str(self.name_of(path)) for path in paths))
         for grammar in (f"{SECOND}/scenarios/soak/default", f"{THIRD}/scenarios/soak/default",
                         f"{THIRD}/scenarios/soak/blackbox", f"{FOURTH}/scenarios/soak/default"):
             self.squall(PASS, f"soak --simulate --seeds 1 --length 2s {grammar}.yaml")
@@ -95,6 +110,8 @@ class CommandLine(Case):
 
 
 class Kinds(Case):
+    releases = RELEASES[1:7]
+
     def test_a_kind_that_was_compiled_against_the_old_header_runs(self):
         kind = self.folder / SECOND / "kind"
         subprocess.run([*COMPILE_C, "-shared", "-fPIC", "single.c", "-o", "single.so"], cwd=kind,
@@ -146,6 +163,8 @@ class Kinds(Case):
 
 @needs_namespaces
 class Servers(Case):
+    releases = [THIRD, SIXTH]
+
     def test_the_kind_file_and_the_driver_pass_each_step(self):
         steps = self.squall(PASS, f"kinds --verify {THIRD}/server/toy.yaml")
         self.assertIn("joins it again", steps)
@@ -167,3 +186,38 @@ class Servers(Case):
     def test_the_test_template_keeps_its_verdicts(self):
         self.assertIn("tests", self.run_again("tests_passing"))
         self.assertNotIn("tests", self.run_again("tests_failing"))
+
+
+@needs_namespaces
+class OwnRafts(Case):
+    """A kind file that rightly passed still passes, unedited, and still shows its server's bug."""
+
+    releases = [EIGHTH]
+
+    def keeps_its_verdict(self, name):
+        """No check that passed may have stopped judging."""
+        words, exit_code = interface.EIGHTH_RUNS[name]
+        interface.output_of(SQUALL, self.folder / EIGHTH, f"run --simulate {words}", exit_code)
+        stored, now = (json.loads((run / "result.json").read_text())["checks"] for run in
+                       (self.run_of(EIGHTH, name), self.folder / EIGHTH / "runs/latest"))
+        verdict = "pass" if exit_code == PASS else "fail"
+        self.assertLessEqual(*({check["name"] for check in checks if check["verdict"] == verdict}
+                               for checks in (stored, now)))
+
+    def test_the_example(self):
+        self.keeps_its_verdict("surveyed_passing")
+
+    def test_a_mapping(self):
+        self.keeps_its_verdict("mapped_passing")
+        self.keeps_its_verdict("mapped_failing")
+
+    def test_clients_without_ok(self):
+        self.keeps_its_verdict("client_http")
+        self.keeps_its_verdict("client_redis")
+
+    def test_the_shipped_kinds_and_the_faults_of_addresses_are_valid(self):
+        kinds = [str(self.name_of(file)) for file in self.folder.glob(f"{EIGHTH}/adapters/*/*.yaml")
+                 if file.parent.name != "traces"]  # which holds no kind
+        self.assertEqual(len(kinds), 12)
+        self.squall(PASS, f"validate {' '.join(kinds)}")
+        self.squall(PASS, f"validate --kind {EIGHTH}/toy/toy.yaml:PEERS=names {EIGHTH}/addresses")

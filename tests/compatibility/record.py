@@ -152,6 +152,22 @@ def record_queues_and_ledger(work: pathlib.Path, stored: pathlib.Path) -> None:
                                for name, (words, exit_code) in interface.SEVENTH_RUNS.items()])
 
 
+def record_own_rafts_and_addresses(work: pathlib.Path, checkout: pathlib.Path,
+                                   stored: pathlib.Path) -> None:
+    """The servers are the release's example, and its Raft behind the transports of its tests."""
+    example = checkout / "node/adapters/example"
+    no_cache = shutil.ignore_patterns("__pycache__")
+    shutil.copytree(example, work / "own_raft/example", ignore=no_cache)
+    transports = shutil.copytree(checkout / "tests/servers/transports",
+                                 work / "own_raft/transports", ignore=no_cache)
+    shutil.copy(example / "example_raft.py", transports)
+    for folder in ("own_raft", "addresses"):
+        shutil.copytree(HERE / folder, work / folder, dirs_exist_ok=True)
+        shutil.copytree(work / folder, stored / folder)
+    record_runs(work, stored, [(name, f"--simulate {words}", exit_code)
+                               for name, (words, exit_code) in interface.EIGHTH_RUNS.items()])
+
+
 def without_owner(member: tarfile.TarInfo) -> tarfile.TarInfo:
     member.uid = member.gid = member.mtime = 0
     member.uname = member.gname = ""
@@ -197,6 +213,8 @@ def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
         record_wire_and_tests(work, checkout, stored)
     if (checkout / "tests/servers/toy/queue_plants.py").is_file():
         record_queues_and_ledger(work, stored)
+    if (checkout / "docs/your-raft.md").is_file():
+        record_own_rafts_and_addresses(work, checkout, stored)
     pack(stored, out / "stored.tar.xz", [checkout, HERE, pathlib.Path.home() / ".cache"])
 
     for earlier in set(interface.COMMANDS) - {release}:  # some commands read their runs

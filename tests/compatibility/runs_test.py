@@ -8,10 +8,10 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from interface import (FAIL, OPERATED_RUNS, PASS, SEVENTH_RUNS, SIXTH_RUNS, UNKNOWN, USAGE,
-                       WORKLOAD_RUNS)
-from stored import (FIFTH, FIRST, FOURTH, HERE, RELEASES, SECOND, SEVENTH, SIXTH, SQUALL, THIRD,
-                    Case)
+from interface import (EIGHTH_RUNS, FAIL, OPERATED_RUNS, PASS, SEVENTH_RUNS, SIXTH_RUNS, UNKNOWN,
+                       USAGE, WORKLOAD_RUNS)
+from stored import (EIGHTH, FIFTH, FIRST, FOURTH, HERE, RELEASES, SECOND, SEVENTH, SIXTH, SQUALL,
+                    THIRD, Case)
 
 EXIT_CODES = {"passing": PASS, "failing": FAIL, "on_processes": PASS, "backlog": PASS}
 SINCE_THIRD = {"server_passing": PASS, "server_failing": FAIL, "disks": PASS,
@@ -40,6 +40,19 @@ def replace(file, pattern, text, count=0):
     changed, found = re.subn(pattern, text, file.read_text(), count=count)
     assert found, f"{file} has no {pattern}"
     file.write_text(changed)
+
+
+def assert_is_read_whole(case, run):
+    text = case.squall(PASS, f"logs --json --messages {case.name_of(run)}")
+    printed = {(line["file"], line["line"]): line.get("evidence")
+               for line in map(json.loads, text.splitlines())}
+    for file in (run / "faults.jsonl", run / "history.jsonl", *run.glob("nodes/n*.jsonl")):
+        for number, line in enumerate(file.read_text().splitlines(), 1):
+            place, event = (str(file.relative_to(run)), number), json.loads(line)
+            if event["event"] != "wire_totals":  # counters, which `logs` does not print
+                case.assertEqual(printed.get(place), event, (case.name_of(run), place))
+    data = json.loads(case.squall(PASS, f"report --json {case.name_of(run)}"))
+    case.assertEqual((data["result"], data["damage"]), (result_of(run), []))
 
 
 @contextlib.contextmanager
@@ -124,7 +137,7 @@ class Whole(Case):
         for release in RELEASES:
             results = [result_of(run) for run in self.folder.glob(f"{release}/runs/*/*")]
             rows = self.squall(PASS, f"ls {release}/runs").splitlines()[1:]
-            self.assertEqual(sorted(re.search(r"\b(pass|fail)\b", row)[0] for row in rows),
+            self.assertEqual(sorted(re.search(r"\b(pass|fail|unknown)\b", row)[0] for row in rows),
                              sorted(result["verdict"] for result in results))
             with served(self.folder / release / "runs") as get:
                 listed = json.loads(get("runs.json")[1])["runs"]
@@ -260,22 +273,38 @@ class WireTestsAndResources(Case):
             for text in texts:
                 self.assertIn(text, (self.run_of(SEVENTH, name) / file).read_text())
         for run, _ in self.runs_of(SIXTH, SIXTH_RUNS) + self.runs_of(SEVENTH, SEVENTH_RUNS):
-            text = self.squall(PASS, f"logs --json --messages {self.name_of(run)}")
-            printed = {(line["file"], line["line"]): line.get("evidence")
-                       for line in map(json.loads, text.splitlines())}
-            for file in (run / "faults.jsonl", run / "history.jsonl", *run.glob("nodes/n*.jsonl")):
-                for number, line in enumerate(file.read_text().splitlines(), 1):
-                    place, event = (str(file.relative_to(run)), number), json.loads(line)
-                    if event["event"] != "wire_totals":  # counters, which `logs` does not print
-                        self.assertEqual(printed.get(place), event, (self.name_of(run), place))
-            data = json.loads(self.squall(PASS, f"report --json {self.name_of(run)}"))
-            self.assertEqual((data["result"], data["damage"]), (result_of(run), []))
+            assert_is_read_whole(self, run)
 
     def test_the_report_has_every_resource_sample(self):
         run = self.run_of(SIXTH, "resources")
         data = json.loads(self.squall(PASS, f"report --json {self.name_of(run)}"))
         samples = (run / "resources.csv").read_text().splitlines()[1:]
         self.assertEqual(data["resources"]["count"], len(samples))
+
+
+class OwnRaftsAndAddresses(Case):
+    releases = [EIGHTH]
+
+    def test_check_gives_the_stored_verdicts_rules_and_points(self):
+        """A later release may add points, and count them more finely."""
+        for name, (_, exit_code) in EIGHTH_RUNS.items():
+            with self.subTest(name):
+                run = self.run_of(EIGHTH, name)
+                stored = result_of(run)
+                now = json.loads(self.squall(exit_code, f"check --json {self.name_of(run)}"))
+                self.assertLessEqual(verdicts(stored).items(), verdicts(now).items())
+                self.assertEqual((rules(now), now["numbers"]), (rules(stored), stored["numbers"]))
+                aim = re.search(r"(?m)^points: \[(.*)\]", (run / "scenario.yaml").read_text())
+                if aim:
+                    self.assertEqual(aim[1] in now["points"], aim[1] in stored["points"])
+
+    def test_logs_and_report_read_every_line(self):
+        for name, file, text in [("surveyed_passing", "nodes/n1.jsonl", '"mapping"'),
+                                 ("mapped_passing", "nodes/n1.jsonl", "body.prev_index"),
+                                 ("addresses_passing", "faults.jsonl", "10.77.1.2")]:
+            self.assertIn(text, (self.run_of(EIGHTH, name) / file).read_text())
+        for name in EIGHTH_RUNS:
+            assert_is_read_whole(self, self.run_of(EIGHTH, name))
 
 
 class Damaged(Case):

@@ -12,7 +12,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 SQUALL = os.path.abspath(os.environ.get("SQUALL", ROOT / "build/bin/squall"))
 RELEASES = list(interface.COMMANDS)
-FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH = RELEASES[:7]
+FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH = RELEASES[:8]
 
 
 class Case(unittest.TestCase):
