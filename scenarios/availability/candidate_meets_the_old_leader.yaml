@@ -1,5 +1,6 @@
 # The deposed leader's messages reach a candidate while a vote is on its way. They are of an old term,
-# so the election goes on. An early timeout spoils an attempt.
+# so the election goes on. The vote waits for only a moment, because a candidate may give up on a slow
+# call. An early timeout spoils an attempt.
 # Fails with: old_term_not_rejected
 version: 1
 name: candidate meets the old leader
@@ -17,8 +18,7 @@ steps:
       - {fault: hold, dst: old}
       - {fault: hold, id: late, src: old}
       - {fault: hold, id: votes, messages: [request_vote_reply]}
-      - {wait_for: {vote: {by: old+1, for: old+2}}, premise: true}
-      - heal: late
-      - sleep: 20ms
+      - {when: {vote: {by: old+1, for: old+2}}, heal: late, premise: true}
+      - sleep: 5ms
       - heal: votes
-      - wait_for: {message: {src: old+2, messages: [append_entries]}, timeout: 60ms}
+      - wait_for: {message: {src: old+2, messages: [append_entries]}, timeout: 100ms}
