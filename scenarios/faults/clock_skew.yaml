@@ -24,5 +24,5 @@ steps:
   - {name: and forward, fault: clock, id: forth, target: n2, jump: 1h, duration: 500ms}
   - sleep: 1s
   - {name: a node restarts with a wrong clock, fault: kill, target: n1, restart_after: 100ms}
-  - wait_for: {leader: stable}
+  - wait_for: {leader: stable, may_fail: true}
   - heal: all

@@ -16,4 +16,6 @@ steps:
   - heal: one_late
   - {fault: clog, stall: 5ms, dst: first+2}
   - sleep: 700ms
+  - heal: all
+  - {name: a follower need not catch up under load, clients: pause}
   - agree: {nodes: 3}

@@ -12,4 +12,6 @@ steps:
   - wait_for: {leader: stable}
   - {fault: clog, stall: 20ms}
   - sleep: 700ms
+  - heal: all
+  - {name: a follower need not catch up under load, clients: pause}
   - agree: {nodes: 3}

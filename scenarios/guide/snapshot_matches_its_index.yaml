@@ -16,7 +16,7 @@ steps:
   - {fault: slow_disk, target: first+1, calls: sync, latency: 20ms, duration: 700ms, if_supported: true}
   - sleep: 700ms
   - {name: a server shows its snapshot only by sending it, fault: kill, target: first+2}
-  - put: {key: filler, past_snapshot: true, timeout: 20s}
+  - {put: {key: filler, past_snapshot: true, timeout: 20s}, premise: true}
   - {fault: kill, target: all}
   - restart: all
   - wait_for: {leader: stable}

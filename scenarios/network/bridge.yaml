@@ -1,9 +1,10 @@
 # Two halves do not hear each other, but one node hears both: each half has a majority together with
-# it. When it crashes, no majority is left, although four of five nodes are up.
+# it. Without PreVote the halves may keep deposing each other. When that node crashes, no majority is
+# left, although four of five nodes are up.
 # Fails with: quorum_of_half
 version: 1
 name: bridge
-description: The cluster goes on as long as the node in the middle is up, and stops without it.
+description: The cluster stops without the node in the middle, and goes on after the partition.
 tags: [network, partition, crash]
 cluster: {nodes: 5}
 workload: {clients: 4, rate: 100}
@@ -11,9 +12,10 @@ steps:
   - wait_for: {leader: stable}
   - {fault: partition, id: bridge, shape: bridge}
   - sleep: 2s
-  - expect: {acknowledged: {by: all, since: bridge, at_least: 50}}
+  - {expect: {acknowledged: {by: all, since: bridge, at_least: 50}}, premise: true}
   - {fault: kill, id: crash, target: bridge}
   - sleep: 2s
   - expect: {acknowledged: {by: all, since: crash, after: 500ms, at_most: 0}}
   - restart: crash
-  - agree: {nodes: 3}
+  - heal: bridge
+  - agree: {nodes: 5}

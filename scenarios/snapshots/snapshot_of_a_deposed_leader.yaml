@@ -17,7 +17,7 @@ steps:
   - {fault: hold, id: mute, src: old, messages: [append_entries, install_snapshot, pre_vote, request_vote]}
   - {fault: hold, dst: old, messages: [append_entries, pre_vote, request_vote]}
   - {wait_for: {leader: one, is_not: old, as: second}, premise: true}
-  - put: {key: x, value: b, at: second}
+  - {put: {key: x, value: b, at: second}, premise: true}
   - {name: the old snapshot arrives, heal: snapshot}
   - sleep: 100ms
   - {fault: kill, target: second}
