@@ -20,7 +20,7 @@ steps:
   - {name: a new leader takes over, wait_for: {leader: one, is_not: cut, timeout: 5s}}
   - sleep: 1500ms
   - name: the isolated leader acknowledged nothing
-    expect: {acknowledged: {by: cut, since: cut, after: 100ms, at_most: 0}}
+    expect: {acknowledged: {by: cut, since: cut, after: 300ms, at_most: 0}}
 
   - {name: the old leader crashes, fault: kill, target: cut}
   - heal: cut

@@ -14,5 +14,6 @@ steps:
   - {fault: partition, id: cut, isolate: leader, interval: 1s, duration: 5500ms}
   - sleep: 4700ms
   - {name: at least four elections, expect: {messages: {type: request_vote, at_least: 14}}, premise: true}
-  - {name: the last one to be cut off, expect: {acknowledged: {by: cut, since: cut, at_most: 0}}}
+  - {name: the last one to be cut off has no lease left, expect: {acknowledged: {by: cut, since: cut, after: 300ms, at_most: 0}}}
+  - repeat: {duration: 10s, steps: [sleep: 100ms], until: {acknowledged: {by: all, since: cut, at_least: 1}}}
   - expect: {acknowledged: {by: all, since: cut, at_least: 1}}

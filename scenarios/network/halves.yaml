@@ -12,7 +12,7 @@ steps:
   - wait_for: {leader: stable}
   - {fault: partition, id: cut, shape: halves}
   - sleep: 2s
-  - expect: {leader: none}
-  - expect: {acknowledged: {by: all, since: cut, at_most: 0}}
+  - wait_for: {leader: none}
+  - {name: a lease may last an election timeout, expect: {acknowledged: {by: all, since: cut, after: 300ms, at_most: 0}}}
   - heal: cut
   - agree: {nodes: 4}

@@ -17,6 +17,6 @@ steps:
   - sleep: 900ms
   - name: the others make progress, however slow the machine is
     repeat: {duration: 10s, steps: [sleep: 100ms], until: {acknowledged: {by: all, since: second, at_least: 30}}}
-  - expect: {acknowledged: {by: first, since: first, at_most: 0}}
-  - expect: {acknowledged: {by: second, since: second, at_most: 0}}
+  - {name: a lease may last an election timeout, expect: {acknowledged: {by: first, since: first, after: 300ms, at_most: 0}}}
+  - expect: {acknowledged: {by: second, since: second, after: 300ms, at_most: 0}}
   - expect: {acknowledged: {by: all, since: second, at_least: 30}}

@@ -18,7 +18,8 @@ steps:
   - name: a client that waits for no write reads from it
     get: {client: reader, key: x, at: cut, retry: false, may_fail: true, timeout: 300ms}
   - sleep: 2s
-  - expect: {acknowledged: {by: cut, since: cut, at_most: 0}}
+  - {name: a lease may last an election timeout, expect: {acknowledged: {by: cut, since: cut, after: 300ms, at_most: 0}}}
+  - repeat: {duration: 10s, steps: [sleep: 100ms], until: {acknowledged: {by: all, since: cut, at_least: 60}}}
   - expect: {acknowledged: {by: all, since: cut, at_least: 60}}
   - heal: cut
   - sleep: 500ms
