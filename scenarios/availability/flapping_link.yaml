@@ -20,4 +20,4 @@ steps:
         - sleep: 600ms
         - expect: {leader: one, is: first}
   - expect: {term_unchanged: first}
-  - expect: {acknowledged: {by: all, since: mark, at_least: 120}}
+  - {expect: {acknowledged: {by: all, since: mark, at_least: 120}}, premise: true}

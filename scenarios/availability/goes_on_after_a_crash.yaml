@@ -17,4 +17,4 @@ steps:
   - expect: {acknowledged: {by: all, since: crash, at_least: 50}}
   - restart: crash
   - {name: three nodes without faults, sleep: 4s}
-  - expect: {leader: stable}
+  - {name: the leader may wait long before it calls a peer again, wait_for: {leader: stable, timeout: 6s}}

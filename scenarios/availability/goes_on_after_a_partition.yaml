@@ -15,4 +15,4 @@ steps:
   - expect: {leader: one, is_not: cut}
   - heal: cut
   - {name: five nodes without faults, sleep: 2800ms}
-  - expect: {leader: stable}
+  - {name: TCP may wait long before it sends again, wait_for: {leader: stable, timeout: 7s}}

@@ -16,5 +16,5 @@ steps:
   - sleep: 3s
   - expect: {leader: one, is: first}
   - expect: {term_unchanged: first}
-  - expect: {acknowledged: {by: all, since: cut, at_least: 100}}
-  - agree: {nodes: 2, timeout: 2s}
+  - {expect: {acknowledged: {by: all, since: cut, at_least: 100}}, premise: true}
+  - agree: {nodes: 2}

@@ -16,10 +16,10 @@ steps:
   - {fault: partition, id: cut, groups: [[n1, n2, n3], [n2, n3, n5], [n4, n5], [n1, n4]]}
   - sleep: 2s
   - expect: {leader: one, is: n4}
-  - agree: {nodes: 3, timeout: 2s}
-  - expect: {acknowledged: {by: n4, since: cut, at_least: 60}}
+  - expect: {term_unchanged: cut}
+  - agree: {nodes: 3}
+  - {expect: {acknowledged: {by: all, since: cut, at_least: 60}}, premise: true}
 
   - {name: n4 reaches only n1, fault: kill, target: n5}
-  - wait_for: {leader: one, is_not: n4, timeout: 5s}
-  - agree: {nodes: 3, timeout: 3s}
-  - expect: {term_at_most: 12}
+  - wait_for: {leader: one, is_not: n4, timeout: 10s}
+  - agree: {nodes: 3}

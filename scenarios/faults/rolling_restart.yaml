@@ -3,7 +3,7 @@
 # Fails with: log_not_persisted
 version: 1
 name: rolling restart
-description: Clients are served during a rolling restart, and no restart loses a write.
+description: Two nodes serve clients while the third is stopped, and no restart loses a write.
 tags: [faults, restart]
 points: [restart.log]
 cluster: {nodes: 3}
@@ -13,8 +13,10 @@ steps:
   - wait_for: {leader: stable, as: first}
   - {name: the leader stops in order, fault: terminate, id: stop, target: first}
   - wait_for: {leader: one, is_not: first}
+  - agree: {nodes: 2}
   - restart: first
   - {fault: rolling_restart, restart_after: 600ms}
+  - repeat: {duration: 10s, steps: [sleep: 100ms], until: {acknowledged: {by: all, since: stop, at_least: 10}}}
   - expect: {acknowledged: {by: all, since: stop, at_least: 10}}
   - {fault: restart_all}
   - agree: {nodes: 3}

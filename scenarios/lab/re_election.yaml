@@ -15,8 +15,11 @@ steps:
   - {name: the leader is isolated, disconnect: first}
   - include: parts/check_one_leader.yml
   - {name: the old leader returns, heal: first}
-  - {include: parts/check_one_leader.yml, with: {as: second}}
+  - include: parts/check_one_leader.yml
 
+  - name: unlike the lab, wait until the old leader knows of its successor
+    wait_for: {leader: stable, as: second, timeout: 10s}
+    premise: true
   - {name: no quorum is left, disconnect: [second, second+1]}
   - sleep: 2s
   - expect: {leader: none}

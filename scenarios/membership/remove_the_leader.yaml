@@ -19,4 +19,5 @@ steps:
   - expect: {voters: [n2, n3, n4]}
   - sleep: 1s
   - {name: n1 does not disturb the others, expect: {leader: stable, is: successor}}
+  - repeat: {duration: 10s, steps: [sleep: 100ms], until: {acknowledged: {by: [n2, n3, n4], since: mark, at_least: 40}}}
   - expect: {acknowledged: {by: [n2, n3, n4], since: mark, at_least: 40}}

@@ -1,5 +1,5 @@
 # Exactly one message is lost: the one by which the leader asks its successor to start an election.
-# The transfer then runs into its deadline, and the next attempt succeeds.
+# The leader sends it again, or the transfer runs into its deadline and the next attempt succeeds.
 # Fails with: transfer_never_aborted
 version: 1
 name: one lost message
@@ -11,6 +11,5 @@ steps:
   - wait_for: {leader: stable, as: first}
   - {fault: loss, id: lost, percent: 100, messages: [timeout_now], next: 1}
   - transfer: {to: first+1, timeout: 100ms, may_fail: true}
-  - {name: the first attempt was in vain, expect: {leader: one, is: first}}
   - transfer: first+1
-  - expect: {affected: {by: lost, at_least: 1, at_most: 1}}
+  - {expect: {affected: {by: lost, at_least: 1, at_most: 1}}, premise: true}

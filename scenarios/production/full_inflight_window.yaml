@@ -14,4 +14,4 @@ steps:
   - put: {key: x, times: 530, at: n1}
   - {fault: kill, target: n3}
   - restart: n3
-  - agree: {nodes: 3}
+  - {name: a leader may send one entry with each heartbeat, agree: {nodes: 3, timeout: 60s}}

@@ -14,7 +14,8 @@ cluster:
   node_settings:
     n1: {election_timeout: {min: 700ms, max: 900ms}}
     n3: {election_timeout: {min: 3s, max: 4s}}
-workload: {clients: 4, rate: 100}
+# n2 may pass a request on to n1, whose answer is lost. Its client must not wait long for that.
+workload: {clients: 4, rate: 100, request_timeout: 200ms}
 steps:
   - elect: n1
   - {name: n2 does not hear n1, fault: partition, id: cut, links: [[n1, n2]]}

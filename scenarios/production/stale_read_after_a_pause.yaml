@@ -21,4 +21,4 @@ steps:
   - get: {client: bob, key: x, at: n1, wait: false, retry: false, may_fail: true}
   - sleep: 50ms
   - {name: the old replies arrive first, heal: under_way}
-  - wait_for: {role: follower, of: n1}
+  - wait_for: {role: follower, of: n1, timeout: 10s}

@@ -18,4 +18,5 @@ steps:
   - transfer: {to: follower, timeout: 950ms}
   - wait_for: {leader: stable, is_not: n3}
   - sleep: 1s
+  - repeat: {duration: 10s, steps: [sleep: 100ms], until: {acknowledged: {by: all, since: mark, at_least: 60}}}
   - expect: {acknowledged: {by: all, since: mark, at_least: 60}}
