@@ -12,7 +12,7 @@ steps:
   - {name: a server may limit the size of a value, put: {key: large, value_size: 500000, timeout: 1s}, premise: true}
   - race:
       - {fault: power_loss, target: n1, after: {call: rename}, loses: all, timeout: 60s}
-      - put: {key: large, value_size: 500000, times: 160}
+      - {put: {key: large, value_size: 500000, times: 160}, premise: true}
   - {expect: {down: n1}, premise: true}
   - restart: n1
   - get: {key: x, value: kept}

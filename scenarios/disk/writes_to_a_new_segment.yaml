@@ -14,7 +14,7 @@ steps:
     race:
       - {wait_for: {event: {type: disk_call, text: rename to}, timeout: 60s}, premise: true, skip_if_unmet: true}
       - serial:
-          - put: {client: filler, key: large, value_size: 500000, times: 160}
+          - {put: {client: filler, key: large, value_size: 500000, times: 160}, premise: true, skip_if_unmet: true}
           - {name: it has begun no new file, expect: {down: n1}, premise: true, skip_if_unmet: true}
   - name: squall's own Raft shows its snapshots
     if_supported: true

@@ -14,14 +14,14 @@ steps:
   - {fault: loss, percent: 100, id: only_n2, src: n1, dst: [n3, n4, n5], messages: [append_entries]}
   - {fault: hold, id: late, src: n2, dst: n1, messages: [append_entries_reply], entries: some}
   - start: {target: n1, count: 2}
-  - wait_for: {entry: {log_index: 3, in: n2}}
+  - {wait_for: {entry: {log_index: 3, in: n2}}, premise: true}
   - elect: {node: n5, keep: true}
-  - agree: {nodes: 5, log_index: 2}
+  - {agree: {nodes: 5, log_index: 2}, premise: true}
   - heal: only_n2
   - elect: {node: n1, keep: true}
   - {fault: loss, percent: 100, src: n1, dst: [n2, n4, n5], messages: [append_entries]}
   - put: {client: bob, key: x, value: b, at: n1, wait: false, retry: false, may_fail: true}
-  - wait_for: {entry: {log_index: 3, in: n3}}
+  - {wait_for: {entry: {log_index: 3, in: n3}}, premise: true}
   - {name: the reply of term 1 arrives, heal: late}
   - sleep: 100ms
   - expect: {operation: {client: bob, is: open}}

@@ -6,7 +6,7 @@ version: 1
 name: crash between snapshot and log
 description: After each restart a node continues behind its snapshot, and applies no entry twice.
 tags: [guide, snapshot, crash]
-needs: [snapshot_threshold]
+needs: [snapshot_threshold, reads]
 points: [snapshot.installed]
 cluster: {nodes: 3, snapshot_threshold: 4, trailing_entries: 2}
 steps:

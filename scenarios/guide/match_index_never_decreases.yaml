@@ -12,7 +12,7 @@ steps:
   - agree: {nodes: 5}
   - {fault: kill, target: [n4, n5]}
   - {fault: hold, id: late, src: n2, messages: [heartbeat_reply]}
-  - wait_for: {affected: {by: late, at_least: 1}}
+  - {wait_for: {affected: {by: late, at_least: 1}}, premise: true}
   - {fault: freeze_timers, target: n1}
   - {fault: hold, id: slow, dst: n3}
   - put: {client: bob, key: x, value: b, at: n1, wait: false, retry: false, may_fail: true}

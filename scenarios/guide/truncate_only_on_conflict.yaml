@@ -14,7 +14,7 @@ steps:
   - agree: {nodes: 3}
   - {fault: partition, isolate: n3}
   - {fault: hold, id: late, dst: n2, messages: [heartbeat]}
-  - wait_for: {affected: {by: late, at_least: 1}}
+  - {wait_for: {affected: {by: late, at_least: 1}}, premise: true}
   - put: {key: x, value: a, at: n1}
   - {fault: freeze_timers, target: n1}
   - {name: the old heartbeat arrives, release: late, order: [1]}

@@ -15,7 +15,7 @@ steps:
   - add: {nodes: n4, as: learner}
   - expect: {voters: [n1, n2, n3], learners: [n4]}
   - {name: n4 has the state, wait_for: {snapshot: {of: n4, log_index: 200}}}
-  - {name: it arrived in many chunks, expect: {messages: {type: install_snapshot, at_least: 8}}}
+  - {name: it arrived in many chunks, expect: {messages: {type: install_snapshot, at_least: 8}}, premise: true}
   - promote: n4
   - expect: {voters: [n1, n2, n3, n4]}
   - {name: one of four voters crashes, fault: kill, target: follower, restart_after: 2s}

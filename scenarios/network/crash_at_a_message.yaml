@@ -12,7 +12,7 @@ deliver_stale: true
 steps:
   - wait_for: {leader: stable, as: old}
   - {fault: delay, latency: 3s, src: old, dst: old+1, entries: some}
-  - {when: {message: {src: old, dst: old+1, entries: some}}, fault: kill, target: old}
+  - {when: {message: {src: old, dst: old+1, entries: some}}, fault: kill, target: old, premise: true}
   - agree: {nodes: 2}
   - name: the follower answers the dead leader, unless it needs a connection for that
     wait_for: {message: {src: old+1, dst: old, messages: [append_entries_reply]}, timeout: 3200ms, may_fail: true}

@@ -12,4 +12,4 @@ steps:
   - {fault: corrupt, id: noise, percent: 10}
   - {name: a node finds the damage, wait_for: {event: {type: discarded}, timeout: 20s}}
   - sleep: 3s
-  - wait_for: {affected: {by: noise, at_least: 30}, timeout: 20s}
+  - {wait_for: {affected: {by: noise, at_least: 30}, timeout: 20s}, premise: true}

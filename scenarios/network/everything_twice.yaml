@@ -15,4 +15,4 @@ steps:
   - {wait_for: {affected: {by: copies, at_least: 50}, timeout: 20s}, premise: true}
   - {fault: duplicate, percent: 100, messages: [timeout_now]}
   - transfer: follower
-  - {name: one TimeoutNow arrived twice, expect: {messages: {type: timeout_now, at_least: 2}}}
+  - {name: one TimeoutNow arrived twice, expect: {messages: {type: timeout_now, at_least: 2}}, premise: true}

@@ -11,6 +11,6 @@ workload: {clients: 4, rate: 100}
 steps:
   - wait_for: {leader: stable}
   - {fault: delay, id: late, latency: 8ms, jitter: 10ms, distribution: pareto, correlation: 30}
-  - {name: a follower finds a gap in its log, wait_for: {event: {type: append_rejected}, timeout: 20s}}
+  - {name: a follower finds a gap in its log, wait_for: {event: {type: append_rejected}, timeout: 20s}, premise: true}
   - sleep: 3s
-  - wait_for: {affected: {by: late, at_least: 100}, timeout: 20s}
+  - {wait_for: {affected: {by: late, at_least: 100}, timeout: 20s}, premise: true}

@@ -12,7 +12,7 @@ workload: {clients: 4, rate: 100, value_size: 200}
 steps:
   - wait_for: {leader: stable, as: first}
   - {fault: limit_data, id: dead, bytes: 30000, src: first, dst: first+1}
-  - wait_for: {affected: {by: dead, at_least: 10}, timeout: 20s}
+  - {wait_for: {affected: {by: dead, at_least: 10}, timeout: 20s}, premise: true}
   - {name: the follower misses its leader, wait_for: {role: pre_candidate, of: first+1, timeout: 20s}, premise: true}
   - agree: {nodes: 2}
   - expect: {leader: one, is: first}

@@ -11,6 +11,6 @@ workload: {clients: 4, rate: 100}
 steps:
   - wait_for: {leader: stable}
   - {fault: loss, id: bursts, percent: 20, burst: 4}
-  - {name: a follower finds a gap in its log, wait_for: {event: {type: append_rejected}, timeout: 20s}}
+  - {name: a follower finds a gap in its log, wait_for: {event: {type: append_rejected}, timeout: 20s}, premise: true}
   - sleep: 3s
-  - wait_for: {affected: {by: bursts, at_least: 50}, timeout: 20s}
+  - {wait_for: {affected: {by: bursts, at_least: 50}, timeout: 20s}, premise: true}

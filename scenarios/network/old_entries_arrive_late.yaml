@@ -12,7 +12,7 @@ steps:
   - wait_for: {leader: stable, as: old}
   - {fault: hold, id: late, src: old, dst: old+1, messages: [append_entries], entries: some, next: 2}
   - agree: {nodes: 3, times: 3}
-  - wait_for: {affected: {by: late, at_least: 2}}
+  - {wait_for: {affected: {by: late, at_least: 2}}, premise: true}
   - transfer: old+2
   - agree: {nodes: 3, times: 3}
   - name: only the old entries make the follower answer the old leader
@@ -22,6 +22,6 @@ steps:
     dst: old
     messages: [append_entries_reply]
   - {release: late, order: [2, 1]}
-  - wait_for: {affected: {by: answers, at_least: 2}}
+  - {wait_for: {affected: {by: answers, at_least: 2}}, premise: true}
   - heal: answers
   - agree: {nodes: 3}

@@ -11,6 +11,6 @@ workload: {clients: 4, rate: 150}
 steps:
   - wait_for: {leader: stable}
   - {fault: reorder, id: overtaking, percent: 50, gap: 2, latency: 15ms}
-  - {name: a follower finds a gap in its log, wait_for: {event: {type: append_rejected}, timeout: 20s}}
+  - {name: a follower finds a gap in its log, wait_for: {event: {type: append_rejected}, timeout: 20s}, premise: true}
   - sleep: 3s
-  - wait_for: {affected: {by: overtaking, at_least: 100}, timeout: 20s}
+  - {wait_for: {affected: {by: overtaking, at_least: 100}, timeout: 20s}, premise: true}

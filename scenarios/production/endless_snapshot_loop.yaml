@@ -6,7 +6,7 @@ version: 1
 name: endless snapshot loop
 description: n3 installs one snapshot and continues from the log, while the load goes on.
 tags: [production, snapshot]
-needs: [snapshot_threshold, snapshot_chunk_bytes]
+needs: [snapshot_threshold, snapshot_chunk_bytes, reads]
 points: [snapshot.installed]
 cluster: {nodes: 3, snapshot_threshold: 10, trailing_entries: 150, snapshot_chunk_bytes: 64}
 workload: {clients: 4, rate: 150, value_size: 60, mix: {put: 100}}

@@ -20,5 +20,6 @@ steps:
   - name: it arrived in many chunks
     only_if: {snapshot: {of: down, log_index: 300}}
     expect: {messages: {type: install_snapshot, at_least: 20}}
+    premise: true
     if_supported: true
   - agree: {nodes: 3}
