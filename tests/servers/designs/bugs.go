@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+// BUG=forgets_vote,03 plants bugs, by name or by number. TRACE=1 logs the first time that each
+// bug's branch is reached, whether or not the bug is planted.
+
+import (
+	"log"
+	"os"
+	"sync"
+)
+
+// Public Rafts have had these.
+var (
+	// A candidate that yields to the leader of its term forgets its vote.
+	forgetsVote = newBug("01", "forgets_vote")
+	// A candidate does not save its new term and its own vote.
+	unsavedCampaign = newBug("03", "unsaved_campaign")
+	// A late append cuts off what follows it.
+	lateAppendTruncates = newBug("05", "late_append_truncates")
+	// A follower acknowledges its last index, with a stale tail. It needs a match index.
+	acksStaleTail = newBug("07", "acks_stale_tail")
+	// A follower commits entries that it has not compared.
+	commitsUnchecked = newBug("09", "commits_unchecked")
+	// The leader counts its copy before it is durable. It needs parallel_fsync.
+	countsUnsynced = newBug("11", "counts_unsynced")
+	// A restart applies the whole log, committed or not.
+	restartAppliesAll = newBug("13", "restart_applies_all")
+	// A late snapshot rolls the values back.
+	loadsLateSnapshot = newBug("15", "loads_late_snapshot")
+	// After a failed transfer, the follower stays paused.
+	snapshotNotRetried = newBug("17", "snapshot_not_retried")
+	// A new leader reads before it has committed an entry of its term.
+	readsBeforeCommit = newBug("19", "reads_before_commit")
+	// A client gets the result of another leader's entry.
+	waiterByIndex = newBug("21", "waiter_by_index")
+	// A deposed leader refuses writes that may still commit.
+	refusesOpenWrites = newBug("23", "refuses_open_writes")
+)
+
+// Each of these resembles a legal habit, or hides behind one.
+var (
+	// The followers get the keys of the entries, but not their values.
+	noValues = newBug("25", "no_values")
+	// After a restart, a candidate sends its true last index with a last term of 0.
+	lostLastTerm = newBug("26", "lost_last_term")
+	// The leader waits for nobody: it answers a write before its commit, and a read from its copy.
+	earlyReply = newBug("27", "early_reply")
+	// A voter does not compare the logs.
+	ignoresLogs = newBug("28", "ignores_logs")
+	// Appends to the log are not synced.
+	noSync = newBug("29", "no_sync")
+	// The leader takes a failed call, or an error, for an acknowledgement.
+	failureIsAck = newBug("30", "failure_is_ack")
+	// A write that has not committed in time gets the reply of one that has.
+	timeoutIsSuccess = newBug("31", "timeout_is_success")
+	// A node that knows no leader says that the key is missing.
+	missingWithoutLeader = newBug("32", "missing_without_leader")
+)
+
+var tracing = os.Getenv("TRACE") == "1"
+
+type bug struct {
+	number, name string
+	planted      bool
+	reached      sync.Once
+}
+
+func newBug(number, name string) *bug {
+	byNumber, byName := listed("BUG", number), listed("BUG", name)
+	return &bug{number: number, name: name, planted: byNumber || byName}
+}
+
+// strikes is asked only where the wrong code would differ from the right code.
+func (b *bug) strikes() bool {
+	if tracing {
+		b.reached.Do(func() { log.Printf("branch %s reached: %s", b.number, b.name) })
+	}
+	return b.planted
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+// Calls to peers, whatever the transport.
+//
+//	lines, length_prefix, gob_stream  one connection, with the replies in order (peer_stream.go)
+//	one_shot                          a connection for each call (peer_one_shot.go)
+//	http, http_query                  a pool of connections (peer_http.go)
+//	gob, jsonrpc                      net/rpc: one connection, in any order (peer_rpc.go)
+
+import (
+	"net"
+	"time"
+)
+
+// A caller makes one call, and blocks until its reply or its deadline. Many run at a time, so
+// requests overtake each other, and so do replies. An error that the peer sent is a reply.
+type caller func(Message) (Message, error)
+
+func (n *Node) talkToPeers(l net.Listener) {
+	var newCaller func(address string) caller
+	serve := n.serveStreams
+	switch transport {
+	case "one_shot":
+		newCaller, serve = oneShotCaller, n.serveOneShots
+	case "http", "http_query":
+		newCaller, serve = httpCaller, n.serveHTTPPeers
+	case "gob", "jsonrpc":
+		newCaller, serve = rpcCaller, n.serveRPC
+	}
+	for _, p := range n.peers {
+		if newCaller != nil {
+			p.caller = newCaller(p.address + peerPort)
+		}
+	}
+	go serve(l)
+}
+
+// call sends a request. done runs once, under the lock, with nil if the call failed. The peer may
+// act on a failed call, even much later.
+func (n *Node) call(p *peer, m Message, done func(*Message)) {
+	n.dropStalledLink(p)
+	if p.link == nil && n.role == leader && time.Now().Before(p.retryAt) {
+		done(nil)
+		return
+	}
+	n.calls++
+	m.ID, m.From = n.calls, n.self
+	if p.caller == nil {
+		n.sendOnLink(p, m, done)
+		return
+	}
+	go func() {
+		reply, err := p.caller(m)
+		n.Lock()
+		defer n.Unlock()
+		if err == nil {
+			p.failures, p.retryAt, p.settled = 0, time.Time{}, max(p.settled, m.ID)
+		} else if m.ID > p.settled { // one outage fails all open calls, and counts once
+			p.settled = n.calls
+			p.backOff()
+		}
+		n.deliver(outcome(reply, err), done)
+	}()
+}
+
+func (p *peer) backOff() {
+	p.retryAt = time.Now().Add(heartbeat / 2)
+	if backoff {
+		p.retryAt = time.Now().Add(10 * time.Millisecond << min(p.failures, 9))
+	}
+	p.failures++
+}
+
+// deliver heeds a newer term first, so done never mistakes a rejection of its term for one of its log.
+func (n *Node) deliver(reply *Message, done func(*Message)) {
+	if reply != nil {
+		n.seeTerm(reply.Term)
+		if n.role != leader {
+			n.flush()
+		}
+	}
+	done(reply)
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+// What a follower does with its leader's entries and snapshots.
+
+import (
+	"log"
+)
+
+func (n *Node) onAppend(m Message) Message {
+	if m.PrevLogIndex > n.last() {
+		return Message{ConflictIndex: n.last() + 1}
+	}
+	if term := n.termAt(m.PrevLogIndex); m.PrevLogIndex > n.snapshot.Index && term != m.PrevLogTerm {
+		first := m.PrevLogIndex
+		for first-1 > n.snapshot.Index && n.termAt(first-1) == term {
+			first--
+		}
+		return Message{ConflictIndex: first, ConflictTerm: term}
+	}
+	n.saveState()
+	for i, sent := range m.Entries {
+		index, entry := m.PrevLogIndex+1+i, sent.entry()
+		if index <= n.snapshot.Index || n.termAt(index) == entry.Term {
+			continue
+		}
+		n.store(index, entry)
+	}
+	match := m.PrevLogIndex + len(m.Entries)
+	if len(m.Entries) > 0 && match < n.last() && match > n.snapshot.Index && lateAppendTruncates.strikes() {
+		n.store(match, m.Entries[len(m.Entries)-1].entry())
+	}
+	if min(m.LeaderCommit, n.last()) > max(match, n.commit) && commitsUnchecked.strikes() {
+		n.commitTo(min(m.LeaderCommit, n.last()))
+	}
+	n.commitTo(min(m.LeaderCommit, match))
+	if n.last() > match && n.termAt(n.last()) != n.term && acksStaleTail.strikes() {
+		match = n.last()
+	}
+	return Message{Success: true, MatchIndex: match}
+}
+
+// onSnapshot rejects a chunk that does not continue the last one, and the leader starts again.
+// Chunks of two transfers may mix, since one index has only one encoding.
+func (n *Node) onSnapshot(m Message) Message {
+	if m.Offset == 0 {
+		n.incoming = Snapshot{Index: m.LastIncludedIndex, Term: m.LastIncludedTerm}
+	}
+	if n.incoming.Index != m.LastIncludedIndex || len(n.incoming.Data) != m.Offset {
+		return Message{}
+	}
+	n.incoming.Data = append(n.incoming.Data, m.Data...)
+	n.saveState()
+	n.flush()
+	if m.Done && n.incoming.Index < n.applied && loadsLateSnapshot.strikes() {
+		n.values = decodeValues(n.incoming.Data)
+	}
+	if m.Done && n.incoming.Index > n.commit {
+		log.Printf("installs snapshot %d", n.incoming.Index)
+		n.values, n.commit, n.applied = decodeValues(n.incoming.Data), n.incoming.Index, n.incoming.Index
+		n.compact(n.incoming)
+	}
+	return Message{Success: true}
+}

@@ -1,0 +1,3 @@
+module designs
+
+go 1.19

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+// The state of a node, and where its peers' requests enter.
+
+import (
+	"log"
+	"sync"
+	"time"
+)
+
+const (
+	follower = iota
+	candidate
+	leader
+)
+
+type Entry struct {
+	Term    int     `json:"term"`
+	Command Command `json:"command"`
+}
+
+type Snapshot struct {
+	Index, Term int
+	Data        []byte
+}
+
+type peer struct {
+	address  string
+	link     *link  // on a transport with one ordered connection
+	caller   caller // on any other
+	failures int    // in a row
+	settled  int    // no failure of a call up to this one is news
+	retryAt  time.Time
+	progress
+}
+
+// progress is what a leader knows of a follower in one term.
+type progress struct {
+	next, match int
+	inFlight    int
+	inStep      bool      // the last append succeeded, so more may be pipelined
+	round       int       // the latest round of reads that it has confirmed
+	confirmed   time.Time // when the last request that it answered was sent
+	heard       time.Time
+}
+
+type Node struct {
+	sync.Mutex
+	self  string
+	peers []*peer
+	calls int
+	disk  disk
+
+	term     int
+	vote     string
+	snapshot Snapshot
+	log      []Entry // the entries after the snapshot
+
+	role            int
+	leader          string
+	commit, applied int
+	synced          int // the leader's last durable entry
+	deadline, heard time.Time
+	warmAt          time.Time // until then it answers its peers with errors
+	restarted       bool
+	ballot          int // counts campaigns, and the events that end one
+	votes           map[string]bool
+	incoming        Snapshot
+	syncWanted      chan bool
+
+	values  map[string]string
+	waiters map[int]waiter
+	reads   []read
+	round   int
+}
+
+func newNode(self string, peers []string) *Node {
+	n := &Node{self: self, values: map[string]string{}, waiters: map[int]waiter{},
+		syncWanted: make(chan bool, 1)}
+	for _, address := range peers {
+		n.peers = append(n.peers, &peer{address: address})
+	}
+	if !noDisk {
+		n.recover()
+	}
+	n.resetTimer()
+	if n.restarted && warmUp {
+		n.warmAt, n.deadline = time.Now().Add(2*electionMin), n.deadline.Add(2*electionMin)
+	}
+	n.heard = time.Now() // a lease may have been granted before the restart
+	log.Printf("starts in term %d with snapshot %d and last index %d", n.term, n.snapshot.Index, n.last())
+	return n
+}
+
+func (n *Node) quorum() int        { return (len(n.peers)+1)/2 + 1 }
+func (n *Node) last() int          { return n.snapshot.Index + len(n.log) }
+func (n *Node) slot(index int) int { return index - n.snapshot.Index - 1 }
+
+// termAt is -1 for an entry that this node does not have.
+func (n *Node) termAt(index int) int {
+	if index == n.snapshot.Index {
+		return n.snapshot.Term
+	}
+	if index < n.snapshot.Index || index > n.last() {
+		return -1
+	}
+	return n.log[n.slot(index)].Term
+}
+
+func (n *Node) majority(agrees func(*peer) bool) bool {
+	count := 1
+	for _, p := range n.peers {
+		if agrees(p) {
+			count++
+		}
+	}
+	return count >= n.quorum()
+}
+
+// onRequest answers a peer. Requests may come in any order, and long after they were sent.
+func (n *Node) onRequest(m Message) (reply Message) {
+	n.Lock()
+	defer n.Unlock()
+	switch {
+	case time.Now().Before(n.warmAt):
+		reply.Error = "warming up"
+	case m.Type == "PreVote" || m.Type == "RequestVote":
+		reply.VoteGranted = n.onVote(m)
+	case m.Term >= n.term:
+		n.seeTerm(m.Term)
+		if n.role == candidate && forgetsVote.strikes() {
+			n.vote = ""
+		}
+		n.stepDown()
+		n.leader = m.From
+		switch m.Type {
+		case "AppendEntries":
+			reply = n.onAppend(m)
+		case "InstallSnapshot":
+			reply = n.onSnapshot(m)
+		case "Heartbeat": // its commit index is at most what this node has acknowledged
+			n.commitTo(min(m.LeaderCommit, n.last()))
+		}
+		// After the sync, so that a slow disk does not use up the timeout.
+		defer func() { n.heard = time.Now(); n.resetTimer() }()
+	}
+	if n.role != leader { // a leader has promised nothing here, and syncs at its own pace
+		n.flush()
+	}
+	reply.Type, reply.ID, reply.From, reply.Term = m.Type+"Reply", m.ID, n.self, n.term
+	return reply
+}
