@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A Raft is tested without a driver or a decoder: docs/your-raft.md, and each other transport."""
+"""A Raft is tested without a driver or a decoder: docs/your-raft.md, and the transports that
+designs_test.py lacks."""
 import itertools
 import json
 import os
@@ -34,7 +35,7 @@ CLIENTS = {
 
 @needs_namespaces
 class OwnRaft(Case):
-    def transport(self, framing="lines", encoding="json", clients="http", **keys):
+    def transport(self, framing="length_prefix", encoding="msgpack", clients="http", **keys):
         """A key that is None is left out."""
         usual = {
             "speaks": "ip", "ready": {"port": 7002}, "time_scale": 2, "inherits": [],
@@ -83,33 +84,19 @@ class Transports(OwnRaft):
     def test_http_with_msgpack(self):
         self.each("http", "msgpack", "frame")
 
-    def test_lines_with_json(self):
-        self.each("lines", "json", "http")
-
     def test_a_length_prefix_with_msgpack(self):
         self.each("length_prefix", "msgpack", "line")
-
-    def test_net_rpc_with_gob(self):
-        self.each("net_rpc", "gob", "command")
-
-    def test_a_stream_of_gob(self):
-        self.each("stream", "gob", "redis")
 
     def test_numbered_protobuf_is_asked_for_and_answered(self):
         kind = self.transport("length_prefix", "protobuf")
         self.squall(USAGE, "run", "--simulate", "--kind", kind, OLDER_LOG,
                     says="VoteReply.*messages:")
         wire = {"port": 7001, "proto": PROTO, "messages": {"0": "VoteRequest", "1": "VoteReply"}}
-        self.passes_and_shows_its_bug(self.transport("length_prefix", "protobuf", wire=wire),
-                                      "length_prefix", "protobuf")
+        kind = self.transport("length_prefix", "protobuf", "command", wire=wire)
+        self.passes_and_shows_its_bug(kind, "length_prefix", "protobuf")
 
 
 class WithoutClient(OwnRaft):
-    def test_the_wire_shows_the_leader(self):
-        self.squall(PASS, "run", "--simulate", "--kind", self.transport(client=None),
-                    "lab/re_election")
-        self.assertIn("election_safety", self.checks("pass"))
-
     def test_a_wire_that_is_not_decoded_accuses_nobody(self):
         mute = ["sh", "-c", "while read -r piece; do echo; done"]
         kind = self.transport(client=None, wire={"port": 7001, "decoder": mute})
@@ -177,7 +164,7 @@ class BadInput(OwnRaft):
 
     def test_traffic_that_cannot_be_read(self):
         self.refuses("7001", wire={"port": 7002})
-        self.refuses("gzip", "length_prefix", environment={"QUIRK": "gzip"})
+        self.refuses("gzip", "length_prefix", "json", environment={"QUIRK": "gzip"})
         self.refuses("`proto:", "http", "protobuf", wire={"port": 7001})
 
     def test_tls_and_unknown_bytes(self):
@@ -212,16 +199,6 @@ class Verify(OwnRaft):
             verify.terminate()
         self.assertIn("Thread 2 (python3)", first_step)
         self.assertIn(verify.returncode, (128 + signal.SIGTERM, -signal.SIGTERM))
-
-    def test_a_proposed_wire_can_be_pasted(self):
-        plain = self.transport(wire=None, client=None)
-        wire = re.search(r"(?ms)^wire:.*?\n\n", self.lines("kinds", "--verify", plain))[0]
-        keys = json.loads((self.folder / plain).read_text())
-        rest = "".join(f"{key}: {json.dumps(keys[key])}\n" for key in keys)
-        self.write("pasted.yaml", rest + wire)
-        self.squall(PASS, "run", "--simulate", "--kind", "pasted.yaml", "lab/re_election")
-        self.assertEqual(self.recorded_mapping()["mapping"]["append_entries"]["log_index"],
-                         "body.prev_index")
 
     def test_the_chapter_and_the_readme_have_the_kind_file_of_the_example(self):
         for page in ("README.md", "docs/your-raft.md"):

@@ -1,20 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """usage: server.py ADDRESS PEER,PEER... FRAMING ENCODING CLIENTS
 
-The Raft of the shipped example, behind other transports. Its peers use port 7001, and its clients
-port 7002. QUIRK is gzip (between the peers), spins, thread_dies or local_reads.
+The Raft of the shipped example, behind the transports and client protocols that ../designs lacks.
+Its peers use port 7001, and its clients port 7002. QUIRK is gzip (between the peers), spins,
+thread_dies or local_reads.
 """
 import asyncio
 import gzip
-import io
 import json
 import os
 import pathlib
 import sys
 import threading
 import urllib.parse
-
-import gob
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "node/adapters/example"))
 from example_raft import Raft  # noqa: E402
@@ -32,8 +30,6 @@ if ENCODING == "msgpack":
 def encode(kind, fields):
     if ENCODING == "protobuf":
         return example_server.encode(f".example.{kind}", fields)
-    if ENCODING == "gob":
-        return gob.encode(kind, fields)
     data = msgpack.packb(fields) if ENCODING == "msgpack" else json.dumps(fields).encode()
     return gzip.compress(data) if QUIRK == "gzip" else data
 
@@ -41,8 +37,6 @@ def encode(kind, fields):
 def decode(kind, data):
     if ENCODING == "protobuf":
         return example_server.decode(f".example.{kind}", data)
-    if ENCODING == "gob":
-        return gob.decode(io.BytesIO(data))[1]
     data = gzip.decompress(data) if QUIRK == "gzip" else data
     return msgpack.unpackb(data) if ENCODING == "msgpack" else json.loads(data)
 
@@ -56,45 +50,24 @@ async def read_http(reader):
     return first.split(), await reader.readexactly(sizes[0] if sizes else 0)
 
 
-async def read_gobs(reader, count):
-    data = b""
-    while more := await reader.read(1 << 16):
-        stream = io.BytesIO(data := data + more)
-        try:
-            return [gob.decode(stream) for _ in range(count)]
-        except IndexError:
-            pass
-    raise EOFError
-
-
-def framed(kind, fields, header):
+def framed(kind, fields):
     data = encode(kind, fields)
     if FRAMING == "http" and kind.endswith("Reply"):
         return b"HTTP/1.0 200 OK\r\n\r\n" + data
     if FRAMING == "http":
         return f"POST /raft/{kind} HTTP/1.1\r\nContent-Length: {len(data)}\r\n\r\n".encode() + data
-    if FRAMING == "lines":
-        return json.dumps({"type": kind, "body": fields}).encode() + b"\n"
-    if FRAMING == "length_prefix":
-        return bytes([TAGS.index(kind)]) + len(data).to_bytes(4, "big") + data
-    return gob.encode("Header", header) + data if FRAMING == "net_rpc" else data
+    return bytes([TAGS.index(kind)]) + len(data).to_bytes(4, "big") + data
 
 
 async def read_frame(reader, expected=None):
-    """Returns the type, the fields, and the header of net/rpc."""
+    """Returns the type and the fields."""
     if FRAMING == "http":
         words, data = await read_http(reader)
         kind = expected or words[1].split("/")[-1]
-        return kind, decode(kind, data), None
-    if FRAMING == "lines":
-        line = json.loads(await reader.readuntil())
-        return line["type"], line["body"], None
-    if FRAMING == "length_prefix":
-        head = await reader.readexactly(5)
-        data = await reader.readexactly(int.from_bytes(head[1:], "big"))
-        return TAGS[head[0]], decode(TAGS[head[0]], data), None
-    values = await read_gobs(reader, 2 if FRAMING == "net_rpc" else 1)
-    return *values[-1], values[0][1]
+        return kind, decode(kind, data)
+    head = await reader.readexactly(5)
+    data = await reader.readexactly(int.from_bytes(head[1:], "big"))
+    return TAGS[head[0]], decode(TAGS[head[0]], data)
 
 
 class Sockets:
@@ -102,16 +75,13 @@ class Sockets:
 
     def __init__(self):
         self.idle = {}
-        self.calls = 0
 
     async def call(self, peer, method, request):
         reader, writer = self.idle.pop(peer, None) or await asyncio.open_connection(
             peer, 7001, limit=1 << 26)
-        self.calls += 1
         try:
-            writer.write(framed(METHODS[method] + "Request", request,
-                                {"ServiceMethod": f"Raft.{method}", "Seq": self.calls}))
-            _, reply, _ = await read_frame(reader, METHODS[method] + "Reply")
+            writer.write(framed(METHODS[method] + "Request", request))
+            _, reply = await read_frame(reader, METHODS[method] + "Reply")
             if FRAMING != "http":
                 self.idle[peer] = reader, writer
             return reply
@@ -122,10 +92,10 @@ class Sockets:
     async def listen(self):
         async def serve(reader, writer):
             while True:
-                kind, request, header = await read_frame(reader)
+                kind, request = await read_frame(reader)
                 method = "RequestVote" if kind == "VoteRequest" else "AppendEntries"
                 reply = await raft.handle(method, request)
-                writer.write(framed(METHODS[method] + "Reply", reply, header))
+                writer.write(framed(METHODS[method] + "Reply", reply))
                 if FRAMING == "http":
                     return
 

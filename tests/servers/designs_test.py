@@ -1,0 +1,205 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A correct Raft passes, whatever its design, and a bug in the same situation still fails.
+designs/draw.py --setup shows any of these runs."""
+import json
+import re
+import shutil
+import subprocess
+import sys
+import unittest
+
+from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, Case, needs_namespaces
+
+sys.path.insert(0, str(ROOT / "tests/servers/designs"))
+import setups  # noqa: E402
+
+AVOIDED_POINT, FAILOVER, FIRST_CALL, NO_LEADER, UNREAD_TERM, WARMING_UP = (
+    setups.HERE / f"scenarios/{name}.yaml" for name in
+    ("avoided_point", "failover", "first_call", "no_leader", "unread_term", "warming_up"))
+OLDER_LOG = "guide/longer_log_is_not_newer"
+
+
+class Switches(unittest.TestCase):
+    def test_each_is_drawn(self):
+        source = (setups.HERE / "switches.go").read_text()
+        for function, drawn in ("design", setups.DESIGNS), ("habit", setups.HABITS):
+            self.assertCountEqual(re.findall(rf'\b{function}\("(\w+)"\)', source), drawn)
+        lists = [re.findall(r'"(\w+)"', one) for one in re.findall(r'oneOf\(("[^)]*)', source)]
+        self.assertEqual({name: choices for name, *choices in lists},
+                         {"PEERS": setups.PEERS, **setups.REPLY_STYLES})
+
+
+@needs_namespaces
+@unittest.skipUnless(shutil.which("go"), "the server needs Go")
+class Designs(Case):
+    def kind_of(self, setup):
+        return setups.write_kind(setup, self.folder / "kind.yaml").name
+
+    def simulate(self, exit_code, setup, scenario):
+        self.squall(exit_code, "run", "--simulate", "--kind", self.kind_of(setup), scenario)
+        return json.loads((self.folder / "runs/latest/result.json").read_text())
+
+    def recorded_mapping(self):
+        lines = (self.folder / "runs/latest/nodes/n1.jsonl").read_text().splitlines()
+        return next(line for line in map(json.loads, lines) if "mapping" in line)
+
+    def passes(self, setup, scenario, judged=None):
+        """A pass that looked away would not do, so `judged` names a rule that it must have held."""
+        with self.subTest(setup):
+            result = self.simulate(PASS, setup, scenario)
+            if judged:
+                states = {entry["rule"]: entry["state"] for entry in result["ledger"]}
+                self.assertEqual(states[judged], "judged")
+
+    def breaks(self, rule, setup, scenario):
+        """`rule` is a rule's id, or a check."""
+        with self.subTest(setup):
+            checks = self.simulate(FAIL, setup, scenario)["checks"]
+            self.assertIn(rule, [name for check in checks if check["verdict"] == "fail"
+                                 for name in (check["name"], *check["rules"])])
+
+    def tells_apart(self, setup, bug, rule, scenario):
+        self.passes(setup, scenario, judged=rule if "." in rule else None)
+        self.breaks(rule, f"{setup} BUG={bug}", scenario)
+
+
+class Draws(Designs):
+    def draw(self, *words):
+        done = subprocess.run([setups.HERE / "draw.py", "--squall", SQUALL, *words], text=True,
+                              cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertRegex(done.stdout, r"(?m)^[1-9]\d* pass")
+
+    def test_a_sample_of_the_guide(self):
+        self.draw("--draws", "9", "--per-setup", "3", "--seed", "1", "guide")
+
+    def test_a_sample_of_the_suite(self):
+        self.draw("--draws", "32", "--seed", "2")
+
+
+class Transports(Designs):
+    def is_decoded(self, setup, framing, encoding):
+        self.passes(setup, OLDER_LOG, judged="conformance.up_to_date")
+        self.assertLessEqual({"conformance", "commit_safety", "acknowledged_when_durable",
+                              "election_safety"}, set(self.checks("pass")))
+        recorded = self.recorded_mapping()
+        self.assertEqual((recorded["framing"], recorded["encoding"]), (framing, encoding))
+        self.breaks("conformance.up_to_date", f"{setup} BUG=ignores_logs", OLDER_LOG)
+        self.assertRegex(self.checks("fail")["conformance"], "(?i)granted: true.*last_?log_?term")
+
+    def test_lines_with_json(self):
+        self.is_decoded("PEERS=lines CLIENT=http", "lines", "json")
+
+    def test_net_rpc_with_gob(self):
+        self.is_decoded("PEERS=gob", "net_rpc", "gob")
+
+    def test_a_stream_of_gob(self):
+        self.is_decoded("PEERS=gob_stream", "stream", "gob")
+
+    def test_votes_in_the_query(self):
+        self.is_decoded("PEERS=http_query", "http", "json")
+
+    def test_0_is_an_id(self):
+        self.passes("PEERS=jsonrpc", FIRST_CALL, "commit_safety.no_quorum")
+        self.breaks("commit_safety.no_quorum", "PEERS=jsonrpc BUG=failure_is_ack", WARMING_UP)
+
+    def test_a_message_without_a_line_break_arrives_with_its_last_byte(self):
+        self.passes("PEERS=one_shot", "guide/two_leaders_in_one_term", "commit_safety.no_quorum")
+        self.breaks("commit_safety.no_quorum", "PEERS=one_shot BUG=failure_is_ack", WARMING_UP)
+
+    def test_a_503_with_json_is_no_reply(self):
+        self.tells_apart("PEERS=http HABIT=warm_up,json_errors,reject,zeros", "failure_is_ack",
+                         "commit_safety.no_quorum", WARMING_UP)
+
+    def test_an_error_of_json_rpc_is_no_reply(self):
+        self.tells_apart("PEERS=jsonrpc HABIT=warm_up,reject", "failure_is_ack",
+                         "commit_safety.no_quorum", WARMING_UP)
+
+    def test_a_kind_may_name_an_outcome_that_only_a_rejection_has(self):
+        self.tells_apart("PEERS=http HABIT=reject", "ignores_logs", "conformance.up_to_date",
+                         OLDER_LOG)
+
+    def test_the_order_of_a_map_is_no_content(self):
+        self.passes("PEERS=gob HABIT=maps", FAILOVER, "log_matching.logs_differ")
+
+    def test_a_failure_quotes_the_index_that_was_sent(self):
+        self.breaks("conformance.persistent_state", "PEERS=http HABIT=zeros BUG=lost_last_term",
+                    "lab/persist1")
+        self.assertRegex(self.checks("fail")["conformance"], r"last_log_index: [1-9]")
+
+
+class Replies(Designs):
+    AS_FIRST_WRITTEN = "CLIENT=http DESIGN=redirect KIND=no_refused,no_cas"
+
+    def is_not_written(self, style):
+        self.tells_apart(f"{self.AS_FIRST_WRITTEN} LATE={style}", "timeout_is_success",
+                         "linearizable", FAILOVER)
+
+    def test_202_is_not_written(self):
+        self.is_not_written("202")
+
+    def test_committed_false_is_not_written(self):
+        self.is_not_written("uncommitted")
+
+    def test_a_text_that_no_list_has_is_not_written(self):
+        self.is_not_written("text")
+
+    def test_404_without_a_leader_is_not_missing(self):
+        self.tells_apart(f"{self.AS_FIRST_WRITTEN} NO_LEADER=404", "missing_without_leader",
+                         "linearizable", NO_LEADER)
+
+    def test_a_read_without_its_value_is_no_refusal(self):
+        setup = f"{self.AS_FIRST_WRITTEN},states_missing"
+        self.passes(setup, "blackbox/isolated_leader")
+        result = self.simulate(None, f"{setup} BUG=no_values", "blackbox/isolated_leader")
+        self.assertNotEqual(result["verdict"], "pass")
+        self.assertFalse(result.get("not_reached"))
+
+    def test_a_json_string_is_its_content(self):
+        self.tells_apart(f"{self.AS_FIRST_WRITTEN} VALUE=string", "timeout_is_success",
+                         "linearizable", FAILOVER)
+
+
+class Behaviour(Designs):
+    def test_msync_makes_durable_only_if_it_waits(self):
+        self.tells_apart("DESIGN=mmap", "no_sync", "acknowledged_when_durable.early_ack",
+                         NO_LEADER)
+
+    def test_without_a_client_the_wire_shows_the_leader(self):
+        keys = setups.kind("PEERS=lines")
+        del keys["client"]
+        self.squall(PASS, "run", "--simulate", "--kind", self.kind(**keys), "lab/re_election")
+        self.assertIn("election_safety", self.checks("pass"))
+
+    def test_a_term_that_was_never_read_deposes_nobody(self):
+        self.passes("PEERS=lines", UNREAD_TERM)
+
+    def test_a_short_deadline_misses_at_most_the_point(self):
+        result = self.simulate(None, "PEERS=http HABIT=short_deadline",
+                               "availability/candidate_meets_the_old_leader")
+        self.assertTrue(result["verdict"] == "pass" or result.get("not_reached"), result["checks"])
+
+    def test_a_design_may_avoid_a_point(self):
+        self.assertIs(self.simulate(UNKNOWN, "SNAPSHOT=20", AVOIDED_POINT).get("not_reached"), True)
+        self.assertFalse(self.simulate(PASS, "SNAPSHOT=100", AVOIDED_POINT).get("not_reached"))
+
+
+class Verify(Designs):
+    def test_a_proposed_wire_can_be_pasted(self):
+        keys = setups.kind("PEERS=jsonrpc")
+        for key in ("wire", "client", "fixed"):
+            del keys[key]
+        wire = re.search(r"(?ms)^wire:.*?\n\n", self.lines("kinds", "--verify", self.kind(**keys)))
+        rest = "".join(f"{key}: {json.dumps(keys[key])}\n" for key in keys)
+        self.write("pasted.yaml", rest + wire[0])
+        self.squall(PASS, "run", "--simulate", "--kind", "pasted.yaml", "lab/re_election")
+        self.assertEqual(self.recorded_mapping()["mapping"]["append_entries"]["log_index"],
+                         "params.0.PrevLogIndex")
+
+    def test_a_server_without_a_disk_keeps_its_promises(self):
+        self.squall(PASS, "kinds", "--verify", self.kind_of("DESIGN=no_disk"))
+
+    def test_a_reply_before_the_commit_is_the_fault_of_the_server(self):
+        """--verify has no JSON, so only its words show whom it suspects."""
+        self.squall(None, "kinds", "--verify", self.kind_of("BUG=early_reply"),
+                    says=r"FAILED.*(server is at fault|before [a-z ]*(commit|appl))")
