@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 cmake_minimum_required(VERSION 3.25)
-project(squall VERSION 0.4.0 DESCRIPTION "A cluster testbed for Raft" LANGUAGES CXX)
+project(squall VERSION 0.5.0 DESCRIPTION "A cluster testbed for Raft" LANGUAGES CXX)
 
 option(SQUALL_TESTS "build the tests" ON)
 option(CMAKE_COMPILE_WARNING_AS_ERROR "warnings are errors, as in the presets dev and release" OFF)
