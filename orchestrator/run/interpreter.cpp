@@ -203,6 +203,7 @@ void Interpreter::on_polled_status(const node::Status& polled) {
   context_.view().set_sees_members(polled_roles_->knows_members());
   if (context_.wire() == nullptr) return on_status(numbered);
   context_.wire()->on_status(polled);
+  context_.wire()->look_at_silence(polled.node, context_.now(), context_.scaled(kSilenceOfDeposed));
   context_.view().on_configuration(numbered);
   on_status(context_.wire()->completed(numbered));
 }
@@ -214,7 +215,7 @@ void Interpreter::on_wire_message(const cluster::NodeMessage& event, const node:
     context_.view().on_snapshot_chunk(event.node, context_.now());
   context_.view().groups().on_message(event.node, seen);
   if (context_.wire() == nullptr) return;
-  for (node::Accepted accepted : context_.wire()->on_message(event.node, seen)) {
+  for (node::Accepted accepted : context_.wire()->on_message(event.node, seen, context_.now())) {
     context_.submissions().on_accepted(accepted);
     if (const Clerk* clerk = context_.clerks().find(accepted.client))
       accepted.request = clerk->client.request();

@@ -29,7 +29,8 @@ void WireView::on_own_term(Node& node, std::uint64_t term) {
   node.may_have_lower_term = false;
 }
 
-std::vector<node::Accepted> WireView::on_message(raft::NodeId node, const node::WireSeen& seen) {
+std::vector<node::Accepted> WireView::on_message(raft::NodeId node, const node::WireSeen& seen,
+                                                 raft::Time now) {
   if (seen.type == node::WireSeen::kUndecoded) {
     has_gap_ = true;
     return {};
@@ -46,6 +47,7 @@ std::vector<node::Accepted> WireView::on_message(raft::NodeId node, const node::
   const bool is_pre_vote = wire.message.type == node::WireType::pre_vote ||
                            wire.message.type == node::WireType::pre_vote_reply;
   if (seen.is_sent && !is_pre_vote) on_own_term(nodes_[node], seen.term.value);
+  if (seen.is_sent || !server.shown.may_be_outranked()) nodes_[node].silent_since = now;
   std::uint64_t index = server.on_message(node, wire).before.last.index;
   if (server.shown.role != raft::Role::leader) unsent.clear();
   std::vector<node::Accepted> appended;
@@ -63,14 +65,21 @@ void WireView::on_status(const node::Status& polled) {
   const bool leads = polled.role == raft::Role::leader;
   const bool has_changed = std::exchange(node.driver_says_it_leads, leads) != leads;
   if (has_driver_terms_ && leads) on_own_term(node, polled.term.value);
-  if (has_driver_terms_) shown.enter(polled.term.value);
+  if (has_driver_terms_) shown.declare(polled.term.value);
   if (has_driver_terms_ && polled.term.value < shown.term) return;
   if (has_changed && !leads && shown.role == raft::Role::leader) {
     shown.resign();
+    shown.enter(shown.unread_term);
   } else if (has_changed && leads && (has_driver_terms_ || counts_.empty())) {
     shown.role = raft::Role::leader;
     shown.leader = polled.node;
   }
+}
+
+void WireView::look_at_silence(raft::NodeId node, raft::Time now, raft::Duration patience) {
+  Shown& shown = nodes_[node].server.shown;
+  if (shown.may_be_outranked() && now >= nodes_[node].silent_since + patience)
+    shown.enter(shown.unread_term);
 }
 
 void WireView::on_exited(raft::NodeId node) {

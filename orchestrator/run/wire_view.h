@@ -14,15 +14,22 @@
 
 namespace run {
 
+// A leader sends a heartbeat within the shortest election timeout, here at a time scale of 1.
+inline constexpr std::chrono::milliseconds kSilenceOfDeposed{150};
+
 class WireView {
  public:
   // With `has_driver_terms`, a driver reports its leader together with that leader's term.
   explicit WireView(bool has_driver_terms) : has_driver_terms_(has_driver_terms) {}
 
   // Returns the writes that the message shows to be in the leader's log.
-  std::vector<node::Accepted> on_message(raft::NodeId node, const node::WireSeen& seen);
+  std::vector<node::Accepted> on_message(raft::NodeId node, const node::WireSeen& seen,
+                                         raft::Time now = {});
   // Of the node's host, which knows what the driver has said.
   void on_status(const node::Status& polled);
+  // A leader steps down without a message. If a newer term has reached it, and it has then sent
+  // nothing for so long, it has most likely read that.
+  void look_at_silence(raft::NodeId node, raft::Time now, raft::Duration patience);
   void on_exited(raft::NodeId node);
   // A write is on its way to the node. If that leads, the next new entry that it sends is taken for
   // the write's. A server need not append a write at once, or at all.
@@ -42,6 +49,7 @@ class WireView {
   struct Node {
     replay::wire::Server server;
     bool driver_says_it_leads = false;
+    raft::Time silent_since{};  // its last message, or the first arrival of a newer term
     bool may_have_lower_term =
         false;  // it has restarted, perhaps as a new member with an empty disk
     std::deque<node::Accepted> unsent;  // writes, as yet without an index

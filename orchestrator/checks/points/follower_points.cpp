@@ -24,7 +24,7 @@ void FollowerPoints::on_step(const Step& step, PointCounts& reached) {
   if (step.wire.is_sent && message.answers_leader()) return on_answer(step, reached);
   if (step.wire.is_sent || !message.is_append()) return;
   if (message.term < step.before.sent_term) return on_stale_append(step, reached);
-  if (message.term == step.server.shown.term) on_append(step);
+  if (message.term >= step.server.shown.term) on_append(step);
 }
 
 // A server need not answer it. If it accepts it, the points are taken back.
@@ -45,7 +45,8 @@ void FollowerPoints::on_stale_append(const Step& step, PointCounts& reached) {
 void FollowerPoints::on_append(const Step& step) {
   const node::WireMessage& append = step.message;
   const Shown& own = step.before;
-  const std::uint64_t matched = step.server.shown.matched;
+  const Shown& now = step.server.shown;
+  const std::uint64_t matched = append.term == now.term ? now.matched : 0;
   unanswered_.stale.erase(step.wire.peer);
   const bool has_own_tail =
       own.last.term == led_term_ && own.last.index > own.commit_index && matched < own.last.index;
@@ -93,7 +94,8 @@ void FollowerPoints::on_answer(const Step& step, PointCounts& reached) {
   for (const Point point : std::exchange(unanswered_.if_accepted, {}))
     ++reached[point];
   const Shown& now = step.server.shown;
-  const bool acknowledges_new_entries = now.matched > step.before.matched && unanswered_.syncs;
+  const std::uint64_t matched_before = step.before.term == now.term ? step.before.matched : 0;
+  const bool acknowledges_new_entries = now.matched > matched_before && unanswered_.syncs;
   if (acknowledges_new_entries) {
     if (unanswered_.syncs < step.server.syncs) ++reached[Point::sync_before_ack];
     unanswered_.syncs.reset();

@@ -50,9 +50,10 @@ class Acknowledgements final : public WireCheck {
     const node::WireMessage& message = step.message;
     const bool answers_append = message.type == WireType::append_entries_reply;
     const bool may_be_ack = answers_append && message.success != false;
-    const bool lacks_field = !message.success.has_value() || !message.log_index;
+    const bool lacks_field =
+        !message.success.has_value() || !message.log_index || message.term == 0;
     if (may_be_ack && lacks_field) suspend(kEarlyAck, step.event.at, kFieldMissing);
-    if (!message.acknowledges() || follower.arrived.empty()) return;
+    if (!message.acknowledges() || lacks_field || follower.arrived.empty()) return;
     const bool is_judged = judges_syncs(kEarlyAck, step);
     if (!is_judged) return;
     if (answers_append) judged("acknowledgement");

@@ -55,12 +55,13 @@ class Elections final : public WireCheck {
     }
     if (asks || step.takes_office) on_vote(step, {Cited(step), step.event.node, asks});
     if (step.takes_office) on_leader(step);
-    if (message.type == WireType::request_vote_reply && !message.success) {
+    const bool may_grant = message.type == WireType::request_vote_reply && message.success != false;
+    if (may_grant && (!message.success || message.term == 0)) {
       suspend(kTwoVotes, step.event.at, kFieldMissing);
       suspend(kVoteNotDurable, step.event.at, kFieldMissing);
+    } else if (may_grant) {
+      judge_granted_vote(step);
     }
-    if (!message.grants_vote()) return;
-    judge_granted_vote(step);
   }
 
   void judge_granted_vote(const Step& step) {

@@ -22,6 +22,11 @@ void Shown::enter(std::uint64_t newer_term) {
   resign();
 }
 
+void Shown::declare(std::uint64_t own_term) {
+  enter(own_term);
+  sent_term = std::max(sent_term, own_term);
+}
+
 void Shown::resign() {
   role = raft::Role::follower;
   leader = {};
@@ -45,13 +50,15 @@ Server::Effect Server::on_message(raft::NodeId self, const evidence::OnWire& wir
     commit_index = std::max(commit_index, committed.value_or(0));
     may_be_committed = std::max(may_be_committed, commit_index);
   }
-  shown.commit_index = std::max(shown.commit_index, std::min(commit_index, shown.matched));
+  // What it has matched with one leader need not be what a later one commits.
+  if (shown.term >= newest_leader_term)
+    shown.commit_index = std::max(shown.commit_index, std::min(commit_index, shown.matched));
   return effect;
 }
 
 void Server::on_restart() {
   shown.resign();
-  shown.matched = 0;
+  shown.matched = shown.unread_term = 0;
 }
 
 void Server::show_sent(raft::NodeId self, const evidence::OnWire& wire, Effect& effect) {
@@ -59,10 +66,14 @@ void Server::show_sent(raft::NodeId self, const evidence::OnWire& wire, Effect& 
   // A pre-vote names a term that nobody has entered.
   if (message.type == WireType::pre_vote_reply) return;
   const bool is_pre_vote = message.type == WireType::pre_vote;
-  if (!is_pre_vote) {
-    shown.enter(message.term);
-    shown.sent_term = std::max(shown.sent_term, message.term);
+  // It campaigns or leads in a term below one that has reached it, so it has not read that.
+  const bool claims_term = message.type == WireType::request_vote || message.replicates();
+  if (claims_term && shown.sent_term <= message.term && message.term < shown.term) {
+    shown.unread_term = std::exchange(shown.term, message.term);
+    shown.resign();
   }
+  if (!is_pre_vote) shown.declare(message.term);
+  if (message.answers_leader()) return show_answer(wire, effect);
   if (message.term < shown.term) return;
   if (is_pre_vote || message.type == WireType::request_vote) {
     // A request may leave after its election is over, if its connection was stalled.
@@ -77,15 +88,24 @@ void Server::show_sent(raft::NodeId self, const evidence::OnWire& wire, Effect& 
     const Position end = end_of(message).value_or(Position{});
     shown.last = {std::max(shown.last.term, end.term), std::max(shown.last.index, end.index)};
     shown.commit_index = std::max(shown.commit_index, message.commit_index.value_or(0));
-  } else if (message.answers_leader() && message.success == true) {
-    show_acknowledged(message, effect);
   } else if (message.grants_vote()) {
     shown.voted_for = wire.peer;
   }
 }
 
+// A reply that states no term most likely answers the newest leader.
+void Server::show_answer(const evidence::OnWire& wire, Effect& effect) {
+  const node::WireMessage& reply = wire.message;
+  const bool answers_offer =
+      reply.term == offer_.term || (reply.term == 0 && wire.peer == offer_.leader);
+  if (!answers_offer || offer_.term < shown.term) return;
+  shown.enter(offer_.term);
+  shown.role = raft::Role::follower;
+  shown.leader = offer_.leader;
+  if (reply.success == true) show_acknowledged(reply, effect);
+}
+
 void Server::show_acknowledged(const node::WireMessage& reply, Effect& effect) {
-  if (reply.term != offer_.term) return;
   // A reply without an index most likely answers the latest message of its type.
   const std::uint64_t latest = reply.type == WireType::heartbeat_reply ? 0 : offer_.end.index;
   const bool answers_snapshot = reply.type == WireType::install_snapshot_reply && snapshot_;
@@ -110,15 +130,19 @@ void Server::show_acknowledged(const node::WireMessage& reply, Effect& effect) {
   if (snapshot_ && *snapshot_ < shown.last) snapshot_.reset();
 }
 
-// A request for a vote changes nothing until it is answered, since a server may ignore it.
+// A server may never read a message, so none changes its role. A follower has none to lose, and
+// need not answer a heartbeat. A request for a vote changes nothing until it is answered.
 void Server::show_received(const evidence::OnWire& wire, Effect& effect) {
   const node::WireMessage& message = wire.message;
+  const bool follows = shown.role == raft::Role::follower;
   const bool is_denial = message.type == WireType::request_vote_reply && message.success != true;
-  if (message.replicates() || message.answers_leader() || is_denial) shown.enter(message.term);
-  if (!message.replicates() || message.term < shown.term) return;
-  shown.role = raft::Role::follower;
-  shown.leader = wire.peer;
-  if (message.term > offer_.term) offer_ = {message.term, {}, {}};
+  if (message.replicates() || message.answers_leader() || is_denial) {
+    shown.unread_term = std::max(shown.unread_term, message.term);
+    if (follows) shown.enter(message.term);
+  }
+  if (!message.replicates() || message.term < std::max(shown.term, offer_.term)) return;
+  if (follows) shown.leader = wire.peer;
+  if (message.term > offer_.term) offer_ = {message.term, wire.peer, {}, {}};
   offer_.log.add(message);
   if (const auto end = end_of(message); end && end->index > 0) offer_.end = *end;
   const bool continues_log = !message.entries.empty() && message.log_index <= shown.last.index;
@@ -174,6 +198,12 @@ void Server::bound_by_received(const evidence::OnWire& wire, evidence::Where whe
   const node::WireMessage& message = wire.message;
   if (message.type == WireType::read_index_reply)
     may_be_committed = std::max(may_be_committed, message.log_index.value_or(0));
+  // A reply that states no term may belong to any of them, and may say anything.
+  for (auto& [term, own] : candidacies) {
+    if (message.term != 0 || message.success == false) break;
+    if (message.type == WireType::request_vote_reply) own.votes.insert(wire.peer);
+    own.lacks_match_index = own.lacks_match_index || message.answers_leader();
+  }
   const auto found = candidacies.find(message.term);
   if (found == candidacies.end()) return;
   Candidacy& own = found->second;

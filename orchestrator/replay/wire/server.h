@@ -45,8 +45,14 @@ struct Shown {
   Position last;              // that it has sent or acknowledged
   std::uint64_t matched = 0;  // with the log of this term's leader
   std::uint64_t commit_index = 0;
+  // The highest that has reached it as a leader or a candidate. It may never read that, as when it
+  // has given up on the call, so it keeps its role until it shows another.
+  std::uint64_t unread_term = 0;
 
+  bool may_be_outranked() const { return unread_term > term; }
   void enter(std::uint64_t newer_term);
+  // The server itself has stated the term.
+  void declare(std::uint64_t own_term);
   void resign();
 };
 
@@ -86,11 +92,13 @@ class Server {
   // What the newest leader has sent to it.
   struct Offer {
     std::uint64_t term = 0;
+    raft::NodeId leader;
     KnownLog log;
     Position end;  // of the latest message
   };
 
   void show_sent(raft::NodeId self, const evidence::OnWire& wire, Effect& effect);
+  void show_answer(const evidence::OnWire& wire, Effect& effect);
   void show_acknowledged(const node::WireMessage& reply, Effect& effect);
   void show_received(const evidence::OnWire& wire, Effect& effect);
   void show_snapshot(const evidence::OnWire& wire, Effect& effect);
