@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -68,6 +69,14 @@ struct PlannedExit {
   friend bool operator==(const PlannedExit&, const PlannedExit&) = default;
 };
 
+// What the survey has seen of the peers' replies that grant or accept.
+struct ConfirmedReplies {
+  std::set<std::string> remarks{};  // the paths of the flags and texts that any of them had set
+  std::set<std::string> stated{};   // the types of reply whose `success` the kind itself maps
+
+  friend bool operator==(const ConfirmedReplies&, const ConfirmedReplies&) = default;
+};
+
 // A Raft on a common RPC layer (node/rpc/). A survey fills in what the kind file leaves empty.
 struct RpcSpec {
   // By the type of a message, and then by one of kRoles: where a call has that.
@@ -86,7 +95,8 @@ struct RpcSpec {
   std::string id_field{};  // that a reply repeats
   std::vector<std::string> ignore{};
   Mapping mapping{};
-  std::string schema{};  // not in the file: what protoc makes of `proto`, in base64
+  std::string schema{};          // not in the file: what protoc makes of `proto`, in base64
+  ConfirmedReplies confirmed{};  // not in the file
 
   friend bool operator==(const RpcSpec&, const RpcSpec&) = default;
 };

@@ -30,6 +30,8 @@ void append_fields(proxy::JsonLine& line, const WireMessage& message) {
   if (!message.sender_id.empty()) line.field("sender_id", message.sender_id);
   if (!message.group.empty()) line.field("group", message.group);
   if (message.ends_log) line.field("ends_log", true);
+  if (!message.quote.empty()) line.field("quote", message.quote);
+  if (!message.question.empty()) line.field("question", message.question);
   if (!message.voter_ids.empty()) {
     line.begin_array("voter_ids");
     for (const std::string& id : message.voter_ids)

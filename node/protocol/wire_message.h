@@ -72,6 +72,9 @@ struct WireMessage {
   std::string group{};                   // of a server that runs several
   std::vector<std::string> voter_ids{};  // in place of `voters`
   bool ends_log = false;  // of a rejection: `log_index` and `log_term` are the sender's last entry
+  // These two are for people, and only a mapping gives them.
+  std::string quote{};     // the call, with the server's own names and values
+  std::string question{};  // why this reply lacks `success`, and the line that settles it
 
   bool is_append() const { return type == WireType::append_entries || type == WireType::heartbeat; }
   // Only the leader of its term sends it, to replicate its log.

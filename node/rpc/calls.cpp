@@ -58,12 +58,27 @@ std::string named_part(const Tree& body) {
   return family_of(type) != Family::none ? type : "";
 }
 
-// What a reply repeats of its request. A plain `id` is that only in JSON-RPC.
+bool is_json_rpc(const Tree& body) {
+  const auto has = [&body](std::string_view key) { return body.find(key) != nullptr; };
+  return has("id") && (has("method") || has("result") || has("error"));
+}
+
+// JSON-RPC 1.0 sets the one of `result` and `error` that does not apply to null, and 2.0 omits it.
+bool reports_error(const Tree& body) {
+  const auto is_set = [&body](std::string_view key) {
+    const Tree* field = body.find(key);
+    return field != nullptr && !field->is_zero();
+  };
+  if (is_msgpack_rpc(body)) return body.text_at("0") == "1" && is_set("2");
+  return is_json_rpc(body) && is_set("error") && !is_set("result") && !stated_term(body);
+}
+
+// What a reply repeats of its request. A plain `id` is that only in JSON-RPC, where 0 is an id like
+// any other. Elsewhere a zero may be a field that is not used.
 std::string exchange_id(const Tree& body, const std::string& id_field) {
   if (!id_field.empty()) return body.text_at(id_field);
   if (is_msgpack_rpc(body)) return body.text_at("1");
-  if (body.find("method") != nullptr || body.find("result") != nullptr)
-    if (const Tree* id = body.find("id"); id != nullptr && !id->is_zero()) return id->shown();
+  if (is_json_rpc(body)) return body.text_at("id");
   for (const char* key : {"in_reply_to", "request_id", "requestId", "RequestID", "req_id", "rpc_id",
                           "correlation_id", "correlationId", "message_id", "messageId"}) {
     const Tree* id = body.find(key);
@@ -106,7 +121,7 @@ Selector success_in(const RpcSpec& spec, WireType reply) {
 
 std::optional<std::int64_t> stated_term(const Tree& body) {
   for (const auto& [path, value] : fields_of(body))
-    if (notions_of(path) == "T") return value->integer();
+    if (raft_name_of(path) == field::kTerm) return value->integer();
   return std::nullopt;
 }
 
@@ -194,7 +209,9 @@ std::vector<Call> CallReader::Connection::calls_of(Side from, Frames frames) {
 
 // An envelope may carry its message as bytes, in its own encoding or in JSON.
 void CallReader::Connection::open_payload(Tree& body, const std::string& name) const {
-  const auto is_of_message = [](const Tree& field) { return notions_of(field.key).size() > 1; };
+  const auto is_of_message = [](const Tree& one) {
+    return raft_name_of(one.key).value_or(FieldName{}).is_position_in_log();
+  };
   for (Tree& field : body.children) {
     if (field.text.empty() || !names_a_payload(field.key)) continue;
     if (std::ranges::any_of(body.children, is_of_message)) return;
@@ -244,7 +261,11 @@ Call CallReader::Connection::call_of(Side from, Frame frame) {
     if (call.is_reply && own_name.empty() && frame.name.empty() && !call.name.empty())
       call.name += " reply";
   }
+  call.is_error = call.is_reply && (frame.is_error || reports_error(call.body));
   if (!call.is_reply) {
+    const bool must_have_fields = is_vote(family) || family == Family::append;
+    if (must_have_fields && call.body.kind == Tree::Kind::null && call.problem.empty())
+      call.problem = "the call " + call.name + " has neither a body nor a query";
     remember(from, frame.channel, call);
     return call;
   }
@@ -282,12 +303,36 @@ void CallReader::Connection::remember(Side from, std::uint64_t channel, const Ca
   ++open_count_;
 }
 
+// An equal id decides, and otherwise the order. Sets the pairing if it finds a request.
+CallReader::Requests::iterator CallReader::Connection::find_open(Requests& open, Family family,
+                                                                 const std::string& id,
+                                                                 Call& reply) {
+  const auto has_same_id = [&](const Request& one) {
+    return may_answer(family, one.family) && one.id == id;
+  };
+  const auto has_no_other_id = [&](const Request& one) {
+    return may_answer(family, one.family) && (id.empty() || one.id.empty());
+  };
+  const auto oldest_that = [&](const auto& fits) {
+    const auto oldest = std::ranges::find_if(open, fits);
+    if (oldest != open.end())
+      reply.pairing =
+          std::none_of(oldest + 1, open.end(), fits) ? Pairing::certain : Pairing::by_order;
+    return oldest;
+  };
+  if (has_lost_order_) return open.end();
+  // Once replies repeat ids, one without an id has had the id 0, which many encodings omit.
+  const bool goes_by_id = !id.empty() || reader_.repeats_ids_;
+  if (const auto found = goes_by_id ? oldest_that(has_same_id) : open.end(); found != open.end()) {
+    reader_.repeats_ids_ = true;
+    return found;
+  }
+  return oldest_that(has_no_other_id);
+}
+
 void CallReader::Connection::pair(Side from, std::uint64_t channel, Family family, Call& reply) {
   const Side asker = from == kClient ? kServer : kClient;
   const std::string id = exchange_id(reply.body, reader_.spec_.id_field).substr(0, kMaxCallName);
-  const auto fits = [&](const Request& one) {
-    return may_answer(family, one.family) && (id.empty() || one.id.empty() || one.id == id);
-  };
   const auto choose = [&reply](Request& request, Pairing how) {
     reply.request = request.call;
     reply.pairing = how;
@@ -297,11 +342,9 @@ void CallReader::Connection::pair(Side from, std::uint64_t channel, Family famil
   for (; id.empty() && open.size() > 1 && reader_.is_passed_over(open.front(), reply.body);
        --open_count_)
     open.pop_front();
-  if (const auto oldest = std::ranges::find_if(open, fits);
-      oldest != open.end() && !has_lost_order_) {
-    const bool is_alone = std::find_if(oldest + 1, open.end(), fits) == open.end();
-    choose(*oldest, is_alone ? Pairing::certain : Pairing::by_order);
-    open.erase(oldest);
+  if (const auto found = find_open(open, family, id, reply); found != open.end()) {
+    reply.request = found->call;
+    open.erase(found);
     --open_count_;
     return;
   }
@@ -311,7 +354,7 @@ void CallReader::Connection::pair(Side from, std::uint64_t channel, Family famil
   Requests& recent = recent_from(asker);
   std::vector<Request*> unanswered;
   for (auto request = recent.rbegin(); request != recent.rend(); ++request) {
-    if (!id.empty() && request->id == id && fits(*request))
+    if (!id.empty() && request->id == id && may_answer(family, request->family))
       return choose(*request, Pairing::certain);
     if (!is_vote(family) || request->family != family) continue;
     if (term && stated_term(request->call->body) == term) return choose(*request, Pairing::by_term);

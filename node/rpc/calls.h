@@ -3,7 +3,7 @@
 // request. The names do not depend on the mapping, so the guess and the runs see the same calls.
 //
 //   gRPC     /raft.Raft/RequestVote                        RequestVote, and "RequestVote reply"
-//   HTTP     POST /raft/n2/vote?x=1                        /raft/*/vote
+//   HTTP     POST /raft/n2/vote?x=1                        /raft/*/vote, with the field x
 //   others   {"type": "vote_request", "args": {...}}       vote_request
 #pragma once
 
@@ -32,10 +32,13 @@ struct Call {
   std::string unread{};   // the start of its bytes, in that case
   bool is_compressed = false;
   bool is_reply = false;
+  bool is_error = false;  // by the status of HTTP, or by the envelope of JSON-RPC or msgpack-rpc
   bool is_named_by_request = false;  // a reply of the framing, which may be a mere receipt
   Pairing pairing = Pairing::none;
   // Without long texts. Each of its lists is empty, and has its former size as `number`.
   std::shared_ptr<const Call> request{};
+
+  bool has_content() const { return body.kind != Tree::Kind::null && !is_error; }
 };
 
 std::optional<std::int64_t> stated_term(const Tree& body);
@@ -69,6 +72,7 @@ class CallReader {
   const RpcSpec& spec_;
   std::shared_ptr<const Schema> schema_;
   Selector granted_, accepted_;  // `success` in the two kinds of replies, once they are mapped
+  bool repeats_ids_ = false;     // a reply has had the id of its request
   // The latest ones, for replies on other connections: by peer, and by whether the node sent them.
   std::map<std::pair<raft::NodeId, bool>, Requests> recent_;
 };
@@ -87,6 +91,7 @@ class CallReader::Connection {
   Call call_of(Side from, Frame frame);
   void open_payload(Tree& body, const std::string& name) const;
   void remember(Side from, std::uint64_t channel, const Call& call);
+  Requests::iterator find_open(Requests& open, Family family, const std::string& id, Call& reply);
   void pair(Side from, std::uint64_t channel, Family family, Call& reply);
   Requests& recent_from(Side from) { return reader_.recent_[{link_.peer, from == link_.own_side}]; }
 

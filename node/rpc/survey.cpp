@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "node/rpc/mapping/guess.h"
+#include "node/rpc/mapping/id_field.h"
 #include "raft/assert.h"
 
 namespace node::rpc {
@@ -180,6 +181,13 @@ Reading with_numbered_frames(Reading reading, const Traffic& traffic) {
   return reading;
 }
 
+Reading with_id_field(Reading reading, const Traffic& traffic) {
+  const bool framing_pairs = reading.spec.framing == "http" || reading.spec.framing == "net_rpc";
+  if (framing_pairs || !reading.spec.id_field.empty()) return reading;
+  reading.spec.id_field = id_field_in(reading.sightings);
+  return reading.spec.id_field.empty() ? reading : read_as(std::move(reading.spec), traffic);
+}
+
 std::string plain_or_quoted(const std::string& text) {
   const bool is_plain = !text.empty() && text.find_first_not_of(
                                              "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -222,10 +230,11 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
   Reading& reading = best.value();
   if (!reading.question.empty()) return {given, {reading.question}};
   if (is_readable(reading)) {
+    reading = with_id_field(std::move(reading), traffic);
     Trial trial = try_mapping(std::move(reading.spec), reading.sightings);
     if (trial.questions.empty() && !trial.has_seen_raft)
-      trial.questions.push_back(question_on(
-          WireType::request_vote, "call",
+      trial.questions.push_back(question_on_call(
+          WireType::request_vote,
           fmt::format("No call on this port looks like one of Raft. The first is {}.",
                       Shape(std::ranges::find_if(
                                 reading.sightings,

@@ -84,6 +84,8 @@ std::string json_of(const Tree& tree);
 
 std::string base64_of(std::string_view bytes);
 std::optional<std::string> from_base64(std::string_view text);
+// A % that no two hexadecimal digits follow stays as it is.
+std::string percent_decoded(std::string_view text);
 
 // Whether the text matches a pattern in which `*` stands for any bytes, and nothing else is
 // special.

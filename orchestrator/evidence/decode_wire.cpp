@@ -25,7 +25,9 @@ node::WireMessage wire_message(Fields&& f) {
                             .read = text_if_any(f, "read"),
                             .sender_id = text_if_any(f, "sender_id"),
                             .group = text_if_any(f, "group"),
-                            .ends_log = f.has("ends_log") && f.flag("ends_log")};
+                            .ends_log = f.has("ends_log") && f.flag("ends_log"),
+                            .quote = text_if_any(f, "quote"),
+                            .question = text_if_any(f, "question")};
   squall::read_value(f, "type", message.type);
   if (f.has("log_index")) message.log_index = f.number("log_index");
   if (f.has("log_term")) message.log_term = f.number("log_term");

@@ -19,8 +19,9 @@ class Encoding {
  public:
   virtual ~Encoding() = default;
 
-  // Whether its values show where they end, so that they need no framing. protobuf's do not.
-  virtual bool delimits_values() const { return true; }
+  // Whether a value that begins so shows where it ends, and needs no framing. protobuf's do not,
+  // and neither does a number in JSON.
+  virtual bool delimits_value_at(std::string_view /*start*/) const { return true; }
   // Takes bytes from the front, up to the end of the next value, and returns that. If they do not
   // end it, it keeps them all and returns nothing.
   virtual std::optional<Tree> take(std::string_view& bytes) = 0;

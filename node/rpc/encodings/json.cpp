@@ -55,6 +55,16 @@ class JsonEncoding final : public Encoding {
     return text ? std::optional(parse_json(*text)) : std::nullopt;
   }
   bool drop_unfinished() override { return std::exchange(splitter_, {}).is_within_value(); }
+  bool delimits_value_at(std::string_view start) const override {
+    return start.empty() || std::string_view("{[ \t\r\n").find(start.front()) != start.npos;
+  }
+  // RFC 8259 allows a body that is a scalar, such as the `true` of a granted vote.
+  Tree read(std::string_view body, BodyOf of) override {
+    if (!of.is_reply || delimits_value_at(body)) return Encoding::read(body, of);
+    Tree fields{Tree::Kind::map};
+    fields.add("result", parse_json(body));
+    return fields.children.front().kind == Tree::Kind::null ? Tree{} : fields;
+  }
 
  private:
   decoders::JsonSplitter splitter_;

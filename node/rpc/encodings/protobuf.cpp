@@ -35,7 +35,7 @@ class ProtobufEncoding final : public Encoding {
                    const std::map<std::string, std::string>& types)
       : schema_(std::move(schema)), types_(types) {}
 
-  bool delimits_values() const override { return false; }
+  bool delimits_value_at(std::string_view /*start*/) const override { return false; }
   std::optional<Tree> take(std::string_view& /*bytes*/) override {
     throw Undecodable("protobuf needs a framing that says where a message ends");
   }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "node/rpc/encodings/encoding.h"
 
@@ -36,6 +37,7 @@ class Schema {
   const Method* method_at(std::string_view path) const;
 
   // The tree has the zeros that the encoding omits, except for messages and members of a oneof.
+  // A map is the list of its entries, sorted by key.
   Tree decode(const std::string& type, std::string_view bytes) const;
   // Whether the bytes decode, and have no field that the message lacks.
   bool fits(const std::string& type, std::string_view bytes) const;
@@ -52,6 +54,7 @@ class Schema {
   std::uint64_t bits_of(const Field& field, const Tree& value) const;
 
   std::map<std::string, Message> messages_;
+  std::set<std::string> map_entries_;  // the messages that protoc has made for maps
   std::map<std::string, std::map<std::int32_t, std::string>> enums_;
   std::vector<Method> methods_;
 };

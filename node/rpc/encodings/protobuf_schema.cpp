@@ -108,6 +108,18 @@ Schema::Field field_in(std::string_view descriptor) {
   return field;
 }
 
+// The order of a map on the wire is undefined, and of entries with one key the last counts.
+void sort_by_key(std::vector<Tree>& entries) {
+  std::map<std::string, Tree> by_key;
+  for (Tree& entry : entries) {
+    const std::string key = entry.text_at("key");
+    by_key[key] = std::move(entry);
+  }
+  entries.clear();
+  for (auto& [key, entry] : by_key)
+    entries.push_back(std::move(entry));
+}
+
 // The position of the one full name that `name` abbreviates.
 std::size_t only_fit(const std::vector<std::string_view>& all, std::string_view name,
                      std::string_view noun) {
@@ -148,7 +160,8 @@ void Schema::add_file(std::string_view bytes) {
 }
 
 void Schema::add_message(const std::string& scope, std::string_view bytes, std::size_t depth) {
-  enum : std::uint8_t { kField = 2, kNestedType, kEnumType };
+  enum : std::uint8_t { kField = 2, kNestedType, kEnumType, kOptions = 7 };
+  constexpr std::uint32_t kIsMapEntry = 7;  // in the options
   Budget().spend(depth);
   const std::string name = scope + '.' + text_in(bytes);
   Message& fields = messages_[name];
@@ -156,6 +169,10 @@ void Schema::add_message(const std::string& scope, std::string_view bytes, std::
     if (part.number == kField) fields.push_back(field_in(part.bytes));
     if (part.number == kNestedType) add_message(name, part.bytes, depth + 1);
     if (part.number == kEnumType) add_enum(name, part.bytes);
+    if (part.number != kOptions) return;
+    for_each_record(part.bytes, [&](const ProtoRecord& option) {
+      if (option.number == kIsMapEntry && option.bits != 0) map_entries_.insert(name);
+    });
   });
 }
 
@@ -261,6 +278,8 @@ Tree Schema::decode(const std::string& type, std::string_view bytes, std::size_t
     while (!record.bytes.empty())
       store(scalar(*field, take_packed(form, record.bytes)));
   });
+  for (std::size_t i = 0; i < fields.size(); ++i)
+    if (map_entries_.contains(fields[i].type_name)) sort_by_key(map.children[i].children);
   return map;
 }
 

@@ -17,11 +17,12 @@ struct Frame {
   Role role = Role::unknown;
   std::string name{};         // of the call, such as a path or a method
   std::uint64_t channel = 0;  // a reply has that of its request. 0: the framing does not pair them
-  Tree body{};                // null in a reply that reports an error
+  Tree body{};                // null if there is none, as in most errors
   std::string problem{};      // why the body could not be read. The next one may be readable
   std::string unread{};       // the start of that body
   bool is_compressed = false;
   bool ends_channel = false;  // this is all that it says
+  bool is_error = false;      // by its status
 };
 using Frames = std::vector<Frame>;
 using Encodings = std::array<std::unique_ptr<Encoding>, 2>;  // by the side that sends

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // HTTP/1.1. Responses come in the order of their requests.
+#include <algorithm>
 #include <deque>
 #include <utility>
 
@@ -10,6 +11,42 @@ namespace node::rpc {
 namespace {
 
 using decoders::HttpStream;
+
+// Python writes its flags with a capital letter.
+Tree typed(const std::string& text) try {
+  if (text == "True" || text == "False") return Tree::of_flag(text == "True");
+  return parse_json(text);
+} catch (const Undecodable&) {
+  return Tree::of_text(text);
+}
+
+// A query has only texts, so these get the types that they would have in JSON. RFC 3986 leaves its
+// form open, and servers read it as an HTML form.
+Tree query_of(std::string_view target) {
+  Tree query{Tree::Kind::map};
+  const auto decoded = [](std::string_view part) {
+    std::string text(part);
+    std::ranges::replace(text, '+', ' ');
+    return percent_decoded(text);
+  };
+  for (std::size_t at = target.find('?'); at < target.size(); at = target.find('&', at)) {
+    ++at;
+    const std::string_view pair = target.substr(at, target.find('&', at) - at);
+    const std::size_t sign = pair.find('=');
+    if (sign == std::string_view::npos) continue;
+    query.add(decoded(pair.substr(0, sign)), typed(decoded(pair.substr(sign + 1))));
+  }
+  return query;
+}
+
+// A field of the body goes before a parameter of the same name.
+void add_query(const Tree& query, Tree& body) {
+  if (query.children.empty()) return;
+  if (body.kind == Tree::Kind::null) body.kind = Tree::Kind::map;
+  if (body.kind != Tree::Kind::map) return;
+  for (const Tree& parameter : query.children)
+    if (body.find(parameter.key) == nullptr) body.children.push_back(parameter);
+}
 
 class Http final : public Framing {
  public:
@@ -24,8 +61,10 @@ class Http final : public Framing {
   struct Direction {
     HttpStream http;
     std::optional<Frame> frame{};  // whose body is arriving
-    bool is_error = false;
-    std::string body{};  // if the encoding needs it whole
+    Tree query{};
+    bool is_at_start = true;  // of the body
+    bool needs_whole_body = false;
+    std::string body{};
   };
 
   void on_events(Side from, const std::vector<HttpStream::Event>& events, Frames& out) {
@@ -37,7 +76,8 @@ class Http final : public Framing {
           event.kind == HttpStream::Event::kEnd ? end_body(from) : add_to_body(from, event.body);
       if (!is_whole) continue;
       // The text of an error need not be in the encoding.
-      if (way.is_error) way.frame->problem.clear();
+      if (way.frame->is_error) way.frame->problem.clear();
+      add_query(way.query, way.frame->body);
       out.push_back(*std::exchange(way.frame, {}));
     }
   }
@@ -47,6 +87,9 @@ class Http final : public Framing {
     Direction& way = ways_.at(from);
     way.frame.reset();
     way.body.clear();
+    way.is_at_start = true;
+    way.needs_whole_body = !encodings_.at(from)->delimits_value_at({});
+    way.query = query_of(head.path);
     encodings_.at(from)->drop_unfinished();
     if (from == kClient) {
       if (paths_.size() == kMaxOpenRequests) throw Undecodable("requests get no responses");
@@ -54,7 +97,7 @@ class Http final : public Framing {
       way.frame = {Frame::Role::request, paths_.back(), answered_ + paths_.size()};
     } else if (head.status >= HTTP_STATUS_OK && !paths_.empty()) {
       way.frame = {Frame::Role::reply, paths_.front(), ++answered_};
-      way.is_error = head.status >= HTTP_STATUS_MULTIPLE_CHOICES;
+      way.frame->is_error = head.status >= HTTP_STATUS_MULTIPLE_CHOICES;
       paths_.pop_front();
     }
     if (way.frame && !head.header.empty() && head.header != "identity")
@@ -67,7 +110,9 @@ class Http final : public Framing {
     Direction& way = ways_.at(from);
     Frame& frame = way.frame.value();
     if (!frame.problem.empty()) return true;
-    if (!encodings_.at(from)->delimits_values()) {
+    if (std::exchange(way.is_at_start, false))
+      way.needs_whole_body = !encodings_.at(from)->delimits_value_at(bytes);
+    if (way.needs_whole_body) {
       decoders::append_bounded(way.body, bytes);
       return false;
     }
@@ -87,7 +132,7 @@ class Http final : public Framing {
     Frame& frame = way.frame.value();
     Encoding& encoding = *encodings_.at(from);
     if (encoding.drop_unfinished()) frame.problem = "a body ends within a value";
-    if (!encoding.delimits_values() && !way.is_error && frame.problem.empty())
+    if (way.needs_whole_body && !frame.is_error && frame.problem.empty())
       read_body(frame, encoding, way.body, {frame.name, from == kServer});
     return true;
   }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "node/rpc/framings/framing.h"
+#include "node/rpc/mapping/vocabulary.h"
 
 namespace node::rpc {
 namespace {
@@ -20,36 +21,70 @@ std::string_view compression_of(std::string_view bytes) {
   return bytes.starts_with("\x04\x22\x4d\x18") ? "lz4" : "";
 }
 
-// A line is a JSON value, perhaps after the name of its call. Any other line is no call.
+// A line is a JSON value, perhaps after the name of its call. The call counts from the value's last
+// byte, since a receiver need not wait for the line break, and a sender may leave it out.
 class Lines final : public Framing {
  public:
   explicit Lines(Encodings encodings) : encodings_(std::move(encodings)) {}
 
   void feed(Side from, std::string_view bytes, Frames& out) override {
-    std::string& line = lines_.at(from);
+    Line& line = lines_.at(from);
     while (!bytes.empty()) {
       const std::size_t end = std::min(bytes.find('\n'), bytes.size() - 1) + 1;
-      decoders::append_bounded(line, bytes.substr(0, end));
+      std::string_view part = bytes.substr(0, end);
       bytes.remove_prefix(end);
-      if (line.ends_with('\n')) close(from, out);
+      const bool ends_line = part.ends_with('\n');
+      while (!part.empty() && !line.is_spoiled)
+        line.is_in_value ? read_value(from, part, out) : read_name(line, part);
+      if (ends_line) end_line(from, out);
     }
   }
 
-  void close(Side from, Frames& out) override {
-    const std::string line = std::exchange(lines_.at(from), {});
-    const std::size_t body = line.find_first_of("{[");
-    if (body == std::string::npos) return;
-    const std::string name = line.substr(0, std::min(body, kMaxFrameName));
-    if (std::ranges::any_of(name, [](char c) { return c < '\t' || c > '~'; }))
+ private:
+  struct Line {
+    std::string name;
+    bool is_in_value = false;
+    bool is_spoiled = false;  // its value is no JSON, so the rest of it is skipped
+  };
+
+  static void read_name(Line& line, std::string_view& part) {
+    const std::string_view text = part.substr(0, part.find_first_of("{["));
+    line.name += text.substr(0, kMaxFrameName - line.name.size());
+    part.remove_prefix(text.size());
+    line.is_in_value = !part.empty();
+    const auto is_binary = [](char c) { return c < '\t' || c > '~'; };
+    if (line.is_in_value && std::ranges::any_of(line.name, is_binary))
       throw Undecodable("it is not lines of text");
-    Frame& frame = out.emplace_back();
-    frame.name = name.substr(0, name.find_last_not_of(" \t:|") + 1);
-    read_body(frame, *encodings_.at(from), std::string_view(line).substr(body), {});
   }
 
- private:
+  void read_value(Side from, std::string_view& part, Frames& out) try {
+    std::optional<Tree> value = encodings_.at(from)->take(part);
+    if (value) end_call(lines_.at(from), out).body = *std::move(value);
+  } catch (const Undecodable& error) {
+    end_call(lines_.at(from), out).problem = error.what();
+    lines_.at(from).is_spoiled = true;
+  }
+
+  // A line without a value is a greeting or a ping, unless it is named like a call of Raft.
+  void end_line(Side from, Frames& out) {
+    Line& line = lines_.at(from);
+    const Family family = family_of(line.name.substr(0, line.name.find(' ')));
+    if (line.is_in_value) {
+      end_call(line, out).problem = "a body ends within a value";
+    } else if (family != Family::none && family != Family::heartbeat) {
+      end_call(line, out).problem = "a line has no JSON value";
+    }
+    encodings_.at(from)->drop_unfinished();
+    line = {};
+  }
+
+  static Frame& end_call(Line& line, Frames& out) {
+    const std::string name = std::exchange(line, {}).name;
+    return out.emplace_back(Frame{.name = name.substr(0, name.find_last_not_of(" \t\r\n:|") + 1)});
+  }
+
   Encodings encodings_;
-  std::array<std::string, 2> lines_;
+  std::array<Line, 2> lines_;
 };
 
 // A value that is only a text or a number names the next one.

@@ -14,7 +14,7 @@ std::vector<Shape> shapes_in(const RpcSpec& given, const std::vector<Sighting>& 
   std::vector<Shape> shapes;
   for (const Sighting& sighting : sightings) {
     const Call& call = sighting.call;
-    if (is_ignored(given, call) || call.body.kind == Tree::Kind::null) continue;
+    if (is_ignored(given, call) || !call.has_content()) continue;
     const auto known = std::ranges::find(shapes, call.name, &Shape::name);
     if (known != shapes.end()) {
       known->add(call);
@@ -29,9 +29,8 @@ std::vector<Shape> shapes_in(const RpcSpec& given, const std::vector<Sighting>& 
 }
 
 std::optional<WireType> type_given_to(const RpcSpec& given, const Shape& shape) {
-  constexpr auto kTypes = words_of(WireType{});
   for (const auto& [name, roles] : given.mapping) {
-    const auto type = static_cast<WireType>(std::ranges::find(kTypes, name) - kTypes.begin());
+    const WireType type = type_named(name);
     if (roles.contains("call") && matches(roles.at("call"), shape.name) &&
         (is_reply(type) || !shape.is_named_by_request))
       return type;
@@ -58,12 +57,12 @@ CallTypes assign_types(const RpcSpec& given, const std::vector<Sighting>& sighti
             : shape.type(request != requests.end() ? std::optional(request->second) : std::nullopt);
     if (!type) {
       if ((shape.has_term() || shape.is_positional()) && !shape.is_named_by_request)
-        found.questions.push_back(
-            question_on(WireType::append_entries, "call",
-                        fmt::format("Which of Raft's messages is {}? If it is none, list it under "
-                                    "`ignore`. If a field tells, name that as `call_field`.",
-                                    shape.text()),
-                        fmt::format("{:?}", shape.name)));
+        found.questions.push_back(question_on_call(
+            WireType::append_entries,
+            fmt::format("Which of Raft's messages is {}? If it is none, list it under "
+                        "`ignore`. If a field tells, name that as `call_field`.",
+                        shape.text()),
+            fmt::format("{:?}", shape.name)));
       continue;
     }
     if (!is_reply(*type)) requests.emplace(shape.name, *type);
@@ -78,8 +77,8 @@ CallTypes assign_types(const RpcSpec& given, const std::vector<Sighting>& sighti
       const std::string other = found.shapes.contains(*type)
                                     ? found.shapes.at(*type).text()
                                     : given.mapping.at(std::string(name_of(*type))).at("call");
-      found.questions.push_back(question_on(
-          *type, "call",
+      found.questions.push_back(question_on_call(
+          *type,
           fmt::format("Which is {}: {} or {}? Give the other its own type, or list it under "
                       "`ignore`.",
                       name_of(*type), other, shape.text()),

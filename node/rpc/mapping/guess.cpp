@@ -6,18 +6,16 @@
 
 #include <fmt/format.h>
 
+#include "raft/assert.h"
+
 namespace node::rpc {
 namespace {
 
 using ShapeField = Shape::Field;
-using Notions = std::initializer_list<std::string_view>;
+using Names = std::initializer_list<FieldName>;
 
 bool is_ever_set(const ShapeField& field) {
   return !field.values.front().is_zero();
-}
-
-std::string_view last_key(std::string_view path) {
-  return path.substr(path.rfind('.') + 1);
 }
 
 // Enough of a list to show the fields of its entries.
@@ -32,16 +30,19 @@ Tree sample_of(const Tree& value) {
 
 // How this field says yes; empty if it is no outcome.
 std::string outcome_in(const ShapeField& field) {
-  const Tree& sample = field.values.front();
-  const std::string_view key = last_key(field.path);
-  const auto is_bit = [](const Tree& value) { return value.number == 0 || value.number == 1; };
-  const bool is_flag = sample.kind == Tree::Kind::flag;
   if (names_a_pre_vote(field.path) || names_a_type(field.path)) return {};
-  if (is_flag || (sample.kind == Tree::Kind::number && notions_of(field.path).empty() &&
-                  std::ranges::all_of(field.values, is_bit))) {
-    const bool is_plain = family_of(key) == Family::vote || names_a_reply(key);
+  const Tree& sample = field.values.front();
+  const std::string_view key = leaf_of(field.path);
+  const auto is_zero_or_one = [](const Tree& value) {
+    return value.number == 0 || value.number == 1;
+  };
+  const bool is_flag = sample.kind == Tree::Kind::flag;
+  const bool is_bit = sample.kind == Tree::Kind::number && !raft_name_of(field.path) &&
+                      std::ranges::all_of(field.values, is_zero_or_one);
+  if (is_flag || is_bit) {
     if (polarity_of(key) == Polarity::no) return is_flag ? field.path + " == false" : "";
-    return polarity_of(key) == Polarity::yes || (is_flag && is_plain) ? field.path : "";
+    const bool is_the_answer = is_flag && (family_of(key) == Family::vote || names_a_reply(key));
+    return polarity_of(key) == Polarity::yes || is_the_answer ? field.path : "";
   }
   for (const Tree& value : field.values) {
     const bool is_enumerator = !value.text.empty() && value.text.find(' ') == std::string::npos;
@@ -49,6 +50,12 @@ std::string outcome_in(const ShapeField& field) {
       return fmt::format("{} == {}", field.path, value.text);
   }
   return {};
+}
+
+std::string question_on_key(WireType type, std::string_view key, std::string_view doubt,
+                            std::string_view example) {
+  return fmt::format("{} Answer under `wire`, as in `mapping: {{{}: {{{}: {}}}}}`.", doubt,
+                     name_of(type), key, example);
 }
 
 class Guesser {
@@ -61,25 +68,27 @@ class Guesser {
     const WireType type = guess_.rule.type;
     if (guess_.rule.call.empty()) guess_.rule.call = shape_.name;
     check_given_paths();
-    pick_number("term", {"T"});
+    pick_number(Role::term, {field::kTerm});
     if (!is_reply(type)) {
-      if (type != timeout_now) demand("term", "Which field is the sender's term?");
-      pick("group", [](const auto& one) { return names_a_group(one.path) && varies(one); });
+      if (type != timeout_now) demand(Role::term, "Which field is the sender's term?");
+      pick(Role::group, [](const auto& one) { return names_a_group(one.path) && varies(one); });
     }
     if (type == request_vote || type == request_vote_reply)
-      pick("pre_vote", [](const ShapeField& one) { return names_a_pre_vote(one.path); });
+      pick(Role::pre_vote, [](const ShapeField& one) { return names_a_pre_vote(one.path); });
     if (type == request_vote || type == pre_vote) {
-      pick_number("log_index", {"IL", "GI", "I", "IP"});
-      pick_number("log_term", {"LT", "GT", "PT"});
+      pick_number(Role::log_index,
+                  {field::kLastLogIndex, field::kLogIndex, field::kIndex, field::kPrevLogIndex});
+      pick_number(Role::log_term, {field::kLastLogTerm, field::kLogTerm, field::kPrevLogTerm});
     }
     if (type == append_entries) guess_entries();
     if (type == heartbeat) guess_heartbeat();
     if (type == install_snapshot) {
-      pick_number("log_index", {"ILS", "IS", "IL", "I"});
-      pick_number("log_term", {"LST", "ST", "LT", "GT"});
-      pick("done", [](const ShapeField& one) { return names_last_chunk(one.path); });
+      pick_number(Role::log_index,
+                  {field::kLastIncludedIndex, field::kLastLogIndex, field::kIndex});
+      pick_number(Role::log_term, {field::kLastIncludedTerm, field::kLastLogTerm, field::kLogTerm});
+      pick(Role::done, [](const ShapeField& one) { return names_last_chunk(one.path); });
       // Without a mark on the last chunk, no reply shows that the snapshot is installed.
-      if (is_open("done") &&
+      if (is_open(Role::done) &&
           !select([](const auto& one) { return names_a_chunk(one.path); }).empty())
         guess_.rule.done = Selector("false");
     }
@@ -93,8 +102,8 @@ class Guesser {
 
   static bool varies(const ShapeField& field) { return field.values.size() > 1; }
 
-  bool is_open(const std::string& role) {
-    return !given_.contains(role) && !guess_.rule[role].is_mapped();
+  bool is_open(Role role) const {
+    return !given_.contains(std::string(name_of(role))) && !guess_.rule[role].is_mapped();
   }
 
   Found select(const Test& test) const {
@@ -104,11 +113,11 @@ class Guesser {
     return found;
   }
 
-  void ask(std::string_view role, const std::string& doubt, std::string_view example) {
+  void ask(Role role, const std::string& doubt, std::string_view example) {
     guess_.questions.push_back(question_on(guess_.rule.type, role, doubt, example));
   }
 
-  void demand(const std::string& role, std::string_view question) {
+  void demand(Role role, std::string_view question) {
     if (is_open(role))
       ask(role, fmt::format("{} The call is {}.", question, shape_.text()), "FIELD");
   }
@@ -125,13 +134,13 @@ class Guesser {
   void check_given_paths() {
     const bool has_list =
         !select([](const auto& one) { return !one.values.front().is_scalar(); }).empty();
-    for (const std::string role :
-         {"term", "log_index", "log_term", "commit_index", "success", "entries"}) {
+    for (const Role role : {Role::term, Role::log_index, Role::log_term, Role::commit_index,
+                            Role::success, Role::entries}) {
       const Selector& selector = guess_.rule[role];
-      const bool is_constant = selector.path == "true" || selector.path == "false";
       const bool may_be_omitted =
-          (!selector.is_negated && selector.holds({})) || (role == "entries" && !has_list);
-      if (!selector.is_mapped() || is_constant || may_be_omitted || has_field(selector.path))
+          (!selector.is_negated && selector.holds({})) || (role == Role::entries && !has_list);
+      if (!selector.is_mapped() || selector.is_constant() || may_be_omitted ||
+          has_field(selector.path))
         continue;
       ask(role, fmt::format("{} has no field `{}`.", shape_.text(), selector.path), "FIELD");
     }
@@ -139,7 +148,7 @@ class Guesser {
 
   // Of several, one that is never set is unused, and an inner one is part of something else. But an
   // outer outcome may be the transport's.
-  const ShapeField* pick(const std::string& role, const Test& test) {
+  const ShapeField* pick(Role role, const Test& test) {
     if (!is_open(role)) return nullptr;
     Found found = select(test);
     if (std::ranges::any_of(found, [](const ShapeField* one) { return is_ever_set(*one); }))
@@ -147,12 +156,12 @@ class Guesser {
     if (found.empty()) return nullptr;
     const auto depth = [](const ShapeField* one) { return std::ranges::count(one->path, '.'); };
     const auto outermost = depth(std::ranges::min(found, {}, depth));
-    if (role != "success")
+    if (role != Role::success)
       std::erase_if(found, [&](const ShapeField* one) { return depth(one) > outermost; });
     if (found.size() > 1 && is_ever_set(*found.front())) {
       ask(role,
-          fmt::format("Is the {} of {} in `{}` or in `{}`?", role, shape_.name, found[0]->path,
-                      found[1]->path),
+          fmt::format("Is the {} of {} in `{}` or in `{}`?", name_of(role), shape_.name,
+                      found[0]->path, found[1]->path),
           found[0]->path);
     }
     guess_.rule[role] = Selector(found.front()->path);
@@ -161,11 +170,11 @@ class Guesser {
 
   // The names are in the order of preference. One struct for all messages has the fields of the
   // others too, and leaves them zero.
-  void pick_number(const std::string& role, Notions names) {
+  void pick_number(Role role, Names names) {
     for (const bool must_be_set : {true, false}) {
-      for (const std::string_view notions : names) {
+      for (const FieldName name : names) {
         pick(role, [&](const ShapeField& one) {
-          return one.values.front().integer() && notions_of(one.path) == notions &&
+          return one.values.front().integer() && raft_name_of(one.path) == name &&
                  (is_ever_set(one) || !must_be_set);
         });
       }
@@ -173,27 +182,33 @@ class Guesser {
   }
 
   void guess_heartbeat() {
-    pick_number("log_index", {"IP"});
-    pick_number("log_term", {"PT"});
-    pick_number("commit_index", {"C", "CI", "CIL"});
+    pick_number(Role::log_index, {field::kPrevLogIndex});
+    pick_number(Role::log_term, {field::kPrevLogTerm});
+    pick_number(Role::commit_index, {field::kCommitIndex});
   }
 
   void guess_entries() {
-    pick_number("log_index", {"IP", "IN", "IL", "GI", "I"});
-    pick_number("log_term", {"PT", "LT", "GT"});
-    pick_number("commit_index", {"C", "CI", "CIL"});
+    pick_number(Role::log_index, {field::kPrevLogIndex, field::kNextIndex, field::kLastLogIndex,
+                                  field::kLogIndex, field::kIndex});
+    pick_number(Role::log_term, {field::kPrevLogTerm, field::kLastLogTerm, field::kLogTerm});
+    pick_number(Role::commit_index, {field::kCommitIndex});
     const auto is_list = [](const ShapeField& one) {
       return is_ever_set(one) && !one.values.front().is_scalar();
     };
-    pick("entries", [&](const ShapeField& one) { return is_list(one) && names_entries(one.path); });
-    pick("entries", [&](const ShapeField& one) {
+    pick(Role::entries,
+         [&](const ShapeField& one) { return is_list(one) && names_entries(one.path); });
+    pick(Role::entries, [&](const ShapeField& one) {
       return is_list(one) && !one.values.front().children.front().is_scalar();
     });
     const ShapeField* entries = shape_.find(guess_.rule.entries.path);
-    if (entries == nullptr || !is_list(*entries)) return;
+    if (entries != nullptr && is_list(*entries)) guess_parts_of_entry(*entries);
+  }
+
+  void guess_parts_of_entry(const ShapeField& entries) {
+    RAFT_ASSERT(guess_.rule.type == WireType::append_entries);
     std::vector<std::string> content;
     std::vector<std::string> paths;
-    for (const Tree& value : entries->values) {
+    for (const Tree& value : entries.values) {
       if (value.is_zero() || value.is_scalar()) continue;
       const Tree& entry = value.kind == Tree::Kind::list ? value.children.front() : value;
       for (std::size_t i = 0; i < entry.children.size(); ++i) {
@@ -201,20 +216,21 @@ class Guesser {
         const std::string path = entry.kind == Tree::Kind::list ? std::to_string(i) : part.key;
         if (std::ranges::count(paths, path) > 0) continue;
         paths.push_back(path);
-        const bool is_term = notions_of(path) == "T" || notions_of(path) == "GT" || path == "0";
-        if (is_term && part.integer() && is_open("entry_term"))
+        const std::optional<FieldName> name = raft_name_of(path);
+        const bool is_term = name == field::kTerm || name == field::kLogTerm || path == "0";
+        if (is_term && part.integer() && is_open(Role::entry_term))
           guess_.rule.entry_term = Selector(path);
         if (names_content(path) || (part.key.empty() && !part.integer())) content.push_back(path);
       }
     }
-    if (is_open("entry_content"))
+    if (is_open(Role::entry_content))
       guess_.rule.entry_content = Selector(fmt::format("{}", fmt::join(content, ", ")));
     const std::string& term = guess_.rule.entry_term.path;
     const bool lacks_term =
         !term.empty() && std::ranges::count(paths, term.substr(0, term.find('.'))) == 0;
-    if (is_open("entry_term") || lacks_term) {
-      ask("entry_term",
-          fmt::format("Which field of an entry in `{}` is its term? It has: {}.", entries->path,
+    if (is_open(Role::entry_term) || lacks_term) {
+      ask(Role::entry_term,
+          fmt::format("Which field of an entry in `{}` is its term? It has: {}.", entries.path,
                       fmt::join(paths, ", ")),
           "FIELD");
     }
@@ -223,6 +239,7 @@ class Guesser {
   void guess_reply() {
     using enum WireType;
     const WireType type = guess_.rule.type;
+    RAFT_ASSERT(is_reply(type));
     const bool is_vote = type == request_vote_reply || type == pre_vote_reply;
     const auto is_outcome = [](const ShapeField& one) { return !outcome_in(one).empty(); };
     const auto is_its_own = [&](const ShapeField& one) {
@@ -230,20 +247,21 @@ class Guesser {
       return is_outcome(one) && one.values.front().kind == Tree::Kind::flag &&
              is_of_vote == is_vote;
     };
-    const ShapeField* outcome =
-        pick("success", [&](const ShapeField& one) { return is_its_own(one) && is_ever_set(one); });
-    if (outcome == nullptr) outcome = pick("success", is_outcome);
+    const ShapeField* outcome = pick(
+        Role::success, [&](const ShapeField& one) { return is_its_own(one) && is_ever_set(one); });
+    if (outcome == nullptr) outcome = pick(Role::success, is_outcome);
     if (outcome != nullptr) guess_.rule.success = Selector(outcome_in(*outcome));
     const Polarity by_name = shape_.is_named_by_request ? Polarity::none : polarity_of(shape_.name);
-    if (is_open("success") && by_name != Polarity::none)
+    if (is_open(Role::success) && by_name != Polarity::none)
       guess_.rule.success = Selector(by_name == Polarity::yes ? "true" : "false");
-    if (is_vote) demand("success", "Which field says that the vote is granted?");
+    if (is_vote) demand(Role::success, "Which field says that the vote is granted?");
     if (type != append_entries_reply) return;
-    demand("success", "Which field says that the entries were accepted?");
+    demand(Role::success, "Which field says that the entries were accepted?");
     // A follower's last index may lie beyond what it acknowledges. Without the request it is all
     // that the leader has.
-    pick_number("log_index", {"IM", "M", "ILM", "IN"});
-    if (shape_.request_name.empty()) pick_number("log_index", {"IL", "GI", "I"});
+    pick_number(Role::log_index, {field::kMatchIndex, field::kNextIndex});
+    if (shape_.request_name.empty())
+      pick_number(Role::log_index, {field::kLastLogIndex, field::kLogIndex, field::kIndex});
   }
 
   Guess guess_;
@@ -285,19 +303,20 @@ const Shape::Field* Shape::find(std::string_view path) const {
 bool Shape::has_term() const {
   // A client's request in one struct with the others has a term of 0. So may a cluster's founder.
   const auto is_of_log = [](const Field& one) {
-    return is_ever_set(one) && notions_of(one.path).size() > 1;
+    return is_ever_set(one) && raft_name_of(one.path).value_or(FieldName{}).is_position_in_log();
   };
   const bool may_be_zero =
       family_of(name) != Family::none || std::ranges::any_of(fields, is_of_log);
   return std::ranges::any_of(fields, [may_be_zero](const Field& one) {
-    return notions_of(one.path) == "T" && one.values.front().integer() >= (may_be_zero ? 0 : 1);
+    return raft_name_of(one.path) == field::kTerm &&
+           one.values.front().integer() >= (may_be_zero ? 0 : 1);
   });
 }
 
 bool Shape::is_positional() const {
   constexpr std::size_t kFewestFields = 4;  // of a request of Raft
   return fields.size() >= kFewestFields && std::ranges::all_of(fields, [](const Field& one) {
-           return Tree::of_text(last_key(one.path)).integer().has_value();
+           return Tree::of_text(leaf_of(one.path)).integer().has_value();
          });
 }
 
@@ -339,10 +358,13 @@ Guess guess_rule(WireType type, const Shape& shape, const Rule::Roles& given) {
   return Guesser(type, shape, given).run();
 }
 
-std::string question_on(WireType type, std::string_view role, std::string_view doubt,
+std::string question_on(WireType type, Role role, std::string_view doubt,
                         std::string_view example) {
-  return fmt::format("{} Answer under `wire`, as in `mapping: {{{}: {{{}: {}}}}}`.", doubt,
-                     name_of(type), role, example);
+  return question_on_key(type, name_of(role), doubt, example);
+}
+
+std::string question_on_call(WireType type, std::string_view doubt, std::string_view example) {
+  return question_on_key(type, "call", doubt, example);
 }
 
 }  // namespace node::rpc

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Guesses a rule from the names in a call. This is only a hypothesis: trial.h tests it.
+//
+//   Vote {term, lastIdx, lastTerm}       request_vote: {term: term, log_index: lastIdx, ...}
+//   Vote reply {term, denied: false}     request_vote_reply: {term: term, success: denied == false}
+//   Append {commit: 3, commit_index: 4}  a question: either may be the commit index
 #pragma once
 
 #include "node/rpc/calls.h"
@@ -43,7 +47,8 @@ struct Guess {
 Guess guess_rule(WireType type, const Shape& shape, const Rule::Roles& given);
 
 // "Which field ...? Say it under `wire`, as in `mapping: {TYPE: {ROLE: EXAMPLE}}`."
-std::string question_on(WireType type, std::string_view role, std::string_view doubt,
-                        std::string_view example);
+std::string question_on(WireType type, Role role, std::string_view doubt, std::string_view example);
+// The same for the key `call`.
+std::string question_on_call(WireType type, std::string_view doubt, std::string_view example);
 
 }  // namespace node::rpc

@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 
 #include "node/rpc/mapping/guess.h"
+#include "node/rpc/mapping/reply_outcome.h"
+#include "raft/assert.h"
 
 namespace node::rpc {
 namespace {
@@ -17,16 +19,49 @@ std::uint64_t at_least_zero(std::int64_t number) {
 // An empty log ends at index 0 of term 0, whatever a server sends for it.
 void read_position(const Rule& rule, const Tree& body, WireMessage& message) {
   if (!rule.log_index.is_mapped()) return;
-  const bool is_start = rule.log_index.number(body) <= 0;
+  const bool has_no_index = rule.log_index.raw(body) <= 0;
   const bool has_no_term = rule.log_term.is_mapped() && rule.log_term.number(body) <= 0;
   // Many heartbeats leave both fields at zero instead of naming the entry before them.
-  const bool is_unset =
-      has_no_term || (!rule.log_term.is_mapped() && rule.log_index.raw(body) <= 0);
+  const bool is_unset = has_no_term || (!rule.log_term.is_mapped() && has_no_index);
   if (message.type == WireType::heartbeat && is_unset) return;
-  const bool is_empty_log = is_start || (has_no_term && !message.is_append());
+  // If the log starts at 0, only the term tells its first entry from none.
+  const bool is_empty_log =
+      rule.log_index.number(body) <= 0 || (has_no_index && has_no_term && !message.is_append());
   message.log_index = is_empty_log ? 0 : at_least_zero(rule.log_index.number(body));
   if (rule.log_term.is_mapped())
     message.log_term = is_empty_log ? 0 : at_least_zero(rule.log_term.number(body));
+}
+
+// "Vote {term: 3, last_idx: -1}": the values as they were sent, without offsets or omitted zeros.
+std::string in_own_words(const Rule& rule, const Call& call) {
+  constexpr std::size_t kMaxValue = 40;
+  std::vector<std::string> fields;
+  for (const Role role :
+       {Role::term, Role::log_index, Role::log_term, Role::commit_index, Role::success}) {
+    const std::string& path = rule[role].path;
+    if (const Tree* value = rule[role].is_mapped() ? call.body.find(path) : nullptr)
+      fields.push_back(fmt::format("{}: {:.{}}", path, value->shown(), kMaxValue));
+  }
+  return fmt::format("{} {{{}}}", call.name, fmt::join(fields, ", "));
+}
+
+// Shows the reply, and the line that says what it means.
+std::string question_on_reply(const Rule& rule, const Call& reply) {
+  constexpr std::size_t kMaxReply = 200;
+  const Tree* word = rule.success.compared_with ? reply.body.find(rule.success.path) : nullptr;
+  std::string example = "FIELD == VALUE";
+  if (word != nullptr && !word->text.empty() && !rule.success.holds(reply.body))
+    example = fmt::format("{}|{:.{}}", rule.success.text(), word->text, kMaxReply);
+  return question_on(rule.type, Role::success,
+                     fmt::format("Does {} {:.{}} say yes? List all values that do.", reply.name,
+                                 json_of(reply.body), kMaxReply),
+                     example);
+}
+
+bool is_later_chunk(const Tree& request) {
+  return std::ranges::any_of(fields_of(request), [](const NamedValue& field) {
+    return names_a_chunk(field.path) && field.value->integer() > 0;
+  });
 }
 
 // Without the entries. Nothing for the later chunks of a snapshot, which may leave the term out.
@@ -51,12 +86,8 @@ std::optional<WireMessage> read_request(const Rule& rule, const Tree& body) {
 }  // namespace
 
 Mapper::Mapper(const RpcSpec& spec) : spec_(spec) {
-  constexpr auto kTypes = words_of(WireType{});
-  for (const auto& [type, roles] : spec.mapping) {
-    if (roles.contains("call"))
-      rules_.emplace_back(static_cast<WireType>(std::ranges::find(kTypes, type) - kTypes.begin()),
-                          roles);
-  }
+  for (const auto& [type, roles] : spec.mapping)
+    if (roles.contains("call")) rules_.emplace_back(type_named(type), roles);
 }
 
 const Rule* Mapper::rule_for(const Call& call) const {
@@ -123,19 +154,36 @@ void Mapper::read(const Call& call, decoders::Decoded& out) {
   const Rule* rule = rule_for(call);
   if (hides_a_message(call) || (rule != nullptr && !call.problem.empty())) out.doubt = call.problem;
   if (call.body.kind == Tree::Kind::null) return;
-  if (rule == nullptr) rule = learn(call, out);
+  if (rule == nullptr && !call.is_error) rule = learn(call, out);
   if (rule == nullptr) return;
   std::optional<WireMessage> message =
       is_reply(rule->type) ? read_reply(*rule, call) : read_request(*rule, call.body);
-  if (!message) return;
+  if (!message) {
+    const bool is_vote = rule->type == WireType::request_vote && !rule->pre_vote.holds(call.body);
+    const bool needs_term = is_vote || rule->count_entries(call.body) > 0;
+    if (needs_term) out.doubt = in_own_words(*rule, call) + " states no term";
+    return;
+  }
   if (message->type == WireType::append_entries) message->entries = rule->entries_in(call.body);
+  message->quote = quote_of(*rule, call);
   out.messages.push_back(*std::move(message));
+}
+
+std::string Mapper::quote_of(const Rule& rule, const Call& call) const {
+  const Rule* asked = call.request ? rule_for(*call.request) : nullptr;
+  return in_own_words(rule, call) +
+         (asked != nullptr ? ", to " + in_own_words(*asked, *call.request) : "");
 }
 
 std::optional<WireMessage> Mapper::read_reply(const Rule& rule, const Call& call) const {
   using enum WireType;
+  RAFT_ASSERT(is_reply(rule.type));
+  const ReplyOutcome outcome = outcome_of(rule, call, spec_.confirmed);
+  if (outcome == ReplyOutcome::nothing) return std::nullopt;
   WireMessage reply{rule.type, at_least_zero(rule.term.number(call.body))};
-  if (rule.success.is_mapped()) reply.success = rule.success.holds(call.body);
+  if (outcome == ReplyOutcome::unclear) reply.question = question_on_reply(rule, call);
+  if (outcome == ReplyOutcome::no) reply.success = false;
+  if (outcome == ReplyOutcome::yes && rule.success.is_mapped()) reply.success = true;
   if (rule.log_index.is_mapped() && reply.success == true)
     reply.log_index = at_least_zero(rule.log_index.number(call.body));
   if (rule.pre_vote.holds(call.body)) reply.type = pre_vote_reply;
@@ -150,8 +198,14 @@ std::optional<WireMessage> Mapper::read_reply(const Rule& rule, const Call& call
 
   reply.group = request->group;
   if (!rule.pre_vote.is_mapped()) reply.type = reply_to(request->type);
-  if (reply.type == install_snapshot_reply && !reply.success)
-    reply.success = reply.term <= request->term;
+  // In Figure 13, the reply has only a term.
+  const bool says_it_by_term =
+      reply.type == install_snapshot_reply && outcome == ReplyOutcome::yes && !reply.success;
+  if (says_it_by_term) reply.success = reply.term <= request->term;
+  if (outcome == ReplyOutcome::unclear && reply.term > request->term) {
+    reply.success = false;
+    reply.question.clear();
+  }
   if (reply.success != false || reply.term == 0) reply.term = request->term;
   if (reply.success != true) return reply;
 
@@ -160,7 +214,10 @@ std::optional<WireMessage> Mapper::read_reply(const Rule& rule, const Call& call
   if (call.pairing == Call::Pairing::doubtful || may_answer_pre_vote) reply.success.reset();
   if (!request->replicates()) return reply;
   const std::size_t entries = asked->count_entries(call.request->body);
-  const bool is_whole = !asked->done.is_mapped() || asked->done.holds(call.request->body);
+  // A follower that has missed a chunk drops the last one, and such a reply does not show that.
+  const bool may_lack_chunks = says_it_by_term && is_later_chunk(call.request->body);
+  const bool is_whole =
+      (!asked->done.is_mapped() || asked->done.holds(call.request->body)) && !may_lack_chunks;
   // A follower may store only some of the entries, and say how many.
   const std::uint64_t stored = entries > 0 ? reply.log_index.value_or(UINT64_MAX) : UINT64_MAX;
   if (request->log_index && is_whole) {

@@ -25,6 +25,7 @@ class Mapper {
   const Rule* rule_of(WireType type) const;
   const Rule* learn(const Call& call, decoders::Decoded& out);
   std::optional<WireMessage> read_reply(const Rule& rule, const Call& call) const;
+  std::string quote_of(const Rule& rule, const Call& call) const;
 
   const RpcSpec& spec_;
   std::deque<Rule> rules_;

@@ -11,6 +11,7 @@
 namespace node::rpc {
 namespace {
 
+// In the order of Role.
 constexpr std::array<std::pair<std::string_view, Selector Rule::*>, 11> kRoles{
     {{"term", &Rule::term},
      {"log_index", &Rule::log_index},
@@ -72,7 +73,7 @@ std::int64_t Selector::raw(const Tree& body) const {
 }
 
 bool Selector::holds(const Tree& body) const {
-  if (path == "true" || path == "false") return path == "true";
+  if (is_constant()) return path == "true";
   const Tree* field = is_mapped() ? body.find(path) : nullptr;
   const bool is_zero = field == nullptr || field->is_zero();
   if (!compared_with) return !is_zero;
@@ -83,19 +84,27 @@ bool Selector::holds(const Tree& body) const {
 }
 
 Rule::Rule(WireType its_type, const Roles& roles) : type(its_type) {
-  for (const auto& [role, text] : roles) {
-    if (role == "call") {
+  for (const auto& [key, text] : roles) {
+    const auto* role = std::ranges::find(kRoles, key, [](const auto& one) { return one.first; });
+    RAFT_ASSERT(role != kRoles.end() || key == "call");  // the kind's reader has checked the keys
+    if (role == kRoles.end()) {
       call = text;
     } else {
-      (*this)[role] = Selector(text);
+      this->*role->second = Selector(text);
     }
   }
 }
 
-Selector& Rule::operator[](std::string_view role) {
-  const auto* found = std::ranges::find(kRoles, role, [](const auto& one) { return one.first; });
-  RAFT_ASSERT(found != kRoles.end());
-  return this->*found->second;
+Selector& Rule::operator[](Role role) {
+  return this->*kRoles.at(static_cast<std::size_t>(role)).second;
+}
+
+const Selector& Rule::operator[](Role role) const {
+  return this->*kRoles.at(static_cast<std::size_t>(role)).second;
+}
+
+std::string_view name_of(Role role) {
+  return kRoles.at(static_cast<std::size_t>(role)).first;
 }
 
 Rule::Roles Rule::roles() const {
@@ -132,6 +141,13 @@ std::vector<WireEntry> Rule::entries_in(const Tree& body) const {
 
 std::string_view name_of(WireType type) {
   return words_of(type).at(static_cast<std::size_t>(type));
+}
+
+WireType type_named(std::string_view name) {
+  constexpr auto kNames = words_of(WireType{});
+  const auto* found = std::ranges::find(kNames, name);
+  RAFT_ASSERT(found != kNames.end());
+  return static_cast<WireType>(found - kNames.begin());
 }
 
 bool is_reply(WireType type) {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where the fields of one of Raft's messages are in a server's call: one line of the kind's
 // `mapping`. docs/reference/wire.md explains the syntax.
+//
+//   append_entries: {call: Replicate, log_index: first - 1, entries: batch}
+//
+// is a rule whose role log_index has the selector "first - 1". For {first: 5}, that gives 4.
 #pragma once
 
 #include <map>
@@ -15,6 +19,7 @@ struct Selector {
   explicit Selector(std::string_view text);
 
   bool is_mapped() const { return !path.empty(); }
+  bool is_constant() const { return path == "true" || path == "false"; }
   std::string text() const;
 
   // A field that the body lacks is zero, since many encodings omit zeros.
@@ -29,14 +34,31 @@ struct Selector {
   bool is_negated = false;
 };
 
+// What a field of a call is to a Raft message.
+enum class Role : std::uint8_t {
+  term,
+  log_index,
+  log_term,
+  commit_index,
+  success,
+  pre_vote,
+  done,
+  group,
+  entries,
+  entry_term,
+  entry_content,
+};
+std::string_view name_of(Role role);  // its key in the kind file
+
 struct Rule {
-  using Roles = std::map<std::string, std::string>;
+  using Roles = std::map<std::string, std::string>;  // as in the kind file
 
   Rule(WireType its_type, const Roles& roles);
 
   // All that are mapped.
   Roles roles() const;
-  Selector& operator[](std::string_view role);
+  Selector& operator[](Role role);
+  const Selector& operator[](Role role) const;
 
   // Of an append. `body` may be the outline of a request.
   std::size_t count_entries(const Tree& body) const;
@@ -50,6 +72,8 @@ struct Rule {
 };
 
 std::string_view name_of(WireType type);
+// Precondition: it is the name of one.
+WireType type_named(std::string_view name);
 bool is_reply(WireType type);
 // Each type of reply follows that of its request.
 WireType reply_to(WireType request);

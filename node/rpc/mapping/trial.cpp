@@ -8,6 +8,8 @@
 
 #include "node/rpc/mapping/call_types.h"
 #include "node/rpc/mapping/guess.h"
+#include "node/rpc/mapping/reply_outcome.h"
+#include "raft/assert.h"
 
 namespace node::rpc {
 namespace {
@@ -33,6 +35,7 @@ class Examiner {
     trial_.has_seen_raft = !rules_.empty();
     trial_.has_seen_leader = rules_.contains(append_entries) || rules_.contains(heartbeat);
     if (trial_.questions.empty()) test_rules();
+    confirm_replies();
     for (const auto& [type, rule] : rules_) {
       Rule::Roles& roles = trial_.spec.mapping[std::string(name_of(type))];
       for (const auto& [role, text] : rule.roles())
@@ -56,7 +59,7 @@ class Examiner {
       for (const WireType type : types) {
         const auto rule = rules_.find(type);
         if (rule == rules_.end() || !matches(rule->second.call, one.call.name) ||
-            one.call.body.kind == Tree::Kind::null)
+            !one.call.has_content())
           continue;
         if (const Selector& group = rule->second.group; group.is_mapped()) {
           if (!group_) group_ = one.call.body.text_at(group.path);
@@ -69,23 +72,23 @@ class Examiner {
     return found;
   }
 
-  bool is_given(WireType type, const std::string& role) {
-    return given_[std::string(name_of(type))].contains(role);
+  bool is_given(WireType type, Role role) {
+    return given_[std::string(name_of(type))].contains(std::string(name_of(role)));
   }
 
   // What the user has mapped is their decision.
-  void doubt(WireType type, const std::string& role, const std::string& contradiction) {
+  void doubt(WireType type, Role role, const std::string& contradiction) {
     const std::string field = rules_.at(type)[role].text();
-    const std::string text =
-        fmt::format("Is `{}` the {} of {}? {}", field, role, rules_.at(type).call, contradiction);
+    const std::string text = fmt::format("Is `{}` the {} of {}? {}", field, name_of(role),
+                                         rules_.at(type).call, contradiction);
     if (is_given(type, role)) return trial_.notes.push_back(text);
     trial_.questions.push_back(
         question_on(type, role, text + " If it is, the server has a bug, which the runs will show.",
                     field.empty() ? "FIELD" : field));
   }
 
-  void leave_out(WireType type, std::initializer_list<const char*> roles) {
-    for (const char* role : roles)
+  void leave_out(WireType type, std::initializer_list<Role> roles) {
+    for (const Role role : roles)
       if (rules_.contains(type) && !is_given(type, role)) rules_.at(type)[role] = {};
   }
 
@@ -111,8 +114,19 @@ class Examiner {
       return;
     }
     for (const WireType type : {request_vote, pre_vote, append_entries, heartbeat})
-      leave_out(type, {"log_index", "log_term", "commit_index"});
-    leave_out(append_entries_reply, {"log_index"});
+      leave_out(type, {Role::log_index, Role::log_term, Role::commit_index});
+    leave_out(append_entries_reply, {Role::log_index});
+  }
+
+  // The quiet run has shown what these replies mean: they have elected a leader, and let it commit.
+  void confirm_replies() {
+    ConfirmedReplies& confirmed = trial_.spec.confirmed;
+    for (const auto& [type, rule] : rules_) {
+      if (!is_reply(type)) continue;
+      if (is_given(type, Role::success)) confirmed.stated.emplace(name_of(type));
+      for (const Seen& reply : seen({type}))
+        if (rule.success.holds(reply.body)) confirmed.remarks.merge(remarks_in(reply.body));
+    }
   }
 
   // A founder may lead term 0, which to the checks means "none".
@@ -145,9 +159,9 @@ class Examiner {
           campaigns, [&senders](const auto& one) { return senders.contains(one.first); });
       if (!is_candidates_term && !campaigns.empty() && campaigns.begin()->first > first_term &&
           senders.size() > 1)
-        doubt(type, "term", "No candidate had any of its values as its term.");
+        doubt(type, Role::term, "No candidate had any of its values as its term.");
       if (first.size() > 1 && !std::ranges::all_of(first, has_campaigned))
-        doubt(type, "term",
+        doubt(type, Role::term,
               "Several nodes sent this call in one term. If it is not a leader's, list it under "
               "`ignore`.");
     }
@@ -155,7 +169,7 @@ class Examiner {
 
   // A pre-vote that is taken for a vote makes every voter seem to vote twice.
   void test_kinds_of_votes() {
-    if (is_given(request_vote, "pre_vote")) return;
+    if (is_given(request_vote, Role::pre_vote)) return;
     std::map<std::tuple<raft::NodeId, raft::NodeId, std::int64_t>, const Tree*> firsts;
     for (const Seen& vote : seen({request_vote})) {
       if (!vote.sighting.is_sent || vote.rule.pre_vote.is_mapped()) continue;
@@ -165,7 +179,7 @@ class Examiner {
         const std::string flag = first == firsts.end() ? "" : difference(*first->second, vote.body);
         if (flag.empty()) continue;
         return trial_.questions.push_back(question_on(
-            request_vote, "pre_vote",
+            request_vote, Role::pre_vote,
             fmt::format("Does `{}` mark a pre-vote? It differs between two {} of one candidate. If "
                         "not, the answer is `none`.",
                         flag, vote.rule.call),
@@ -180,7 +194,7 @@ class Examiner {
     for (const auto& [first, second] : {std::pair(&one, &other), std::pair(&other, &one)}) {
       for (const auto& [path, value] : fields_of(*first)) {
         const bool may_be_flag = value->kind != Tree::Kind::number || value->number <= 2;
-        if (may_be_flag && !value->is_zero() && notions_of(path).empty() && !names_a_detail(path) &&
+        if (may_be_flag && !value->is_zero() && !raft_name_of(path) && !names_a_detail(path) &&
             second->text_at(path) != value->shown())
           return path;
       }
@@ -195,7 +209,7 @@ class Examiner {
     const bool is_rare = type == append_entries_reply && 2 * successes < std::ssize(replies);
     if (trial_.has_seen_leader && !replies.empty() && rules_.at(type).success.is_mapped() &&
         (successes == 0 || is_rare))
-      doubt(type, "success", contradiction);
+      doubt(type, Role::success, contradiction);
   }
 
   // A leader has had replies. Without them, each of its quorums would seem to be missing.
@@ -203,8 +217,8 @@ class Examiner {
     const WireType reply = reply_to(request);
     if (!trial_.has_seen_leader || !rules_.contains(request) || rules_.contains(reply)) return;
     const std::string& call = rules_.at(request).call;
-    trial_.questions.push_back(question_on(
-        reply, "call",
+    trial_.questions.push_back(question_on_call(
+        reply,
         fmt::format("Which call answers {}? No reply names a term or an outcome, so map its `term` "
                     "and `success` too. A position in a list is a number, as in `result.0`.",
                     call),
@@ -223,7 +237,7 @@ class Examiner {
     };
     if (trial_.questions.empty() && std::ranges::any_of(replies, answers_entries) &&
         std::ranges::none_of(replies, acknowledges))
-      doubt(append_entries_reply, "success",
+      doubt(append_entries_reply, Role::success,
             "No append with entries succeeded. Several values are listed as `A|B`.");
   }
 
@@ -238,19 +252,23 @@ class Examiner {
       trial_.notes.emplace_back("No entry was replicated, so only terms and votes are mapped.");
       return false;
     }
+    RAFT_ASSERT(rules_.contains(append_entries));
     Rule& rule = rules_.at(append_entries);
     if (!rule.log_index.is_mapped()) {
-      if (!is_given(append_entries, "log_index"))
+      if (!is_given(append_entries, Role::log_index))
         trial_.questions.push_back(question_on(
-            append_entries, "log_index",
+            append_entries, Role::log_index,
             fmt::format("Which field of {} is the index before its entries?", rule.call), "FIELD"));
       return false;
     }
-    const std::string notions = notions_of(rule.log_index.path);
+    const std::optional<FieldName> name = raft_name_of(rule.log_index.path);
     const bool is_start = lowest->first < 0 || lowest->second <= 0;
-    const bool names_first_entry = notions == "IN";
-    if (notions != "IP" && !names_first_entry && (!is_start || lowest->first > 0))
-      doubt(append_entries, "log_index", "It may be the index of the first or last entry instead.");
+    const bool names_first_entry = name == field::kNextIndex;
+    const bool is_clear_by_name = name == field::kPrevLogIndex || names_first_entry;
+    const bool is_clear_by_value = is_start && lowest->first <= 0;
+    if (!is_clear_by_name && !is_clear_by_value)
+      doubt(append_entries, Role::log_index,
+            "It may be the index of the first or last entry instead.");
     fit(rule.log_index, is_start ? -lowest->first : (names_first_entry ? -1 : 0));
     base_ = rule.log_index.offset + (names_first_entry ? 1 : 0);
     if (rules_.contains(heartbeat)) fit(rules_.at(heartbeat).log_index, base_);
@@ -265,27 +283,27 @@ class Examiner {
   // If the index is right, an index and a term always come with the same entry.
   void test_entries() {
     std::map<std::int64_t, std::map<std::uint64_t, std::string>> log;  // by index and term
-    std::map<std::string, std::string> problems;                       // by role
+    std::map<Role, std::string> problems;
     const std::vector<Seen> appends = seen({append_entries});
     for (const Seen& append : appends) {
       std::int64_t index = append.rule.log_index.number(append.body);
       for (const WireEntry& entry : append.rule.entries_in(append.body)) {
         highest_ = std::max(highest_, ++index);
         if (std::cmp_greater(entry.term, append.term))
-          problems["entry_term"] = "It exceeds the leader's term.";
+          problems[Role::entry_term] = "It exceeds the leader's term.";
         if (log[index].try_emplace(entry.term, entry.digest).first->second != entry.digest)
-          problems["log_index"] = "Entries that differ were sent with the same index and term.";
+          problems[Role::log_index] = "Entries that differ were sent with the same index and term.";
       }
     }
     if (log.empty()) return;
     if (log.rbegin()->first - log.begin()->first >= std::ssize(log))
-      problems["log_index"] = "It skips some indexes.";
+      problems[Role::log_index] = "It skips some indexes.";
     for (const Seen& append : seen({append_entries, heartbeat})) {
       const auto before = log.find(append.rule.log_index.number(append.body));
       const std::int64_t term = append.rule.log_term.number(append.body);
       if (term > 0 && before != log.end() &&
           !before->second.contains(static_cast<std::uint64_t>(term)))
-        problems["log_term"] = "The entry before had been sent with another term.";
+        problems[Role::log_term] = "The entry before had been sent with another term.";
     }
     for (const auto& [role, problem] : problems)
       doubt(append_entries, role, problem);
@@ -299,7 +317,7 @@ class Examiner {
     for (const Seen& one : seen({type}))
       most = std::max(most, one.rule.commit_index.raw(one.body));
     if (most + base_ > highest_ + 1)
-      doubt(type, "commit_index", fmt::format("It was {}, after {} entries.", most, highest_));
+      doubt(type, Role::commit_index, fmt::format("It was {}, after {} entries.", most, highest_));
     fit(rules_.at(type).commit_index, most + base_ == highest_ + 1 ? base_ - 1 : base_);
   }
 
@@ -334,10 +352,10 @@ class Examiner {
       fit(rules_.at(type).log_index, offset.value_or(base_));
       if (offset || rules_.at(type).log_index.has_offset) continue;
       if (!offsets.empty()) {
-        doubt(type, "log_index", "It is not the index of the candidate's last entry.");
-      } else if (!is_given(type, "log_index")) {
+        doubt(type, Role::log_index, "It is not the index of the candidate's last entry.");
+      } else if (!is_given(type, Role::log_index)) {
         trial_.notes.emplace_back("No candidate had an entry, so its last index is not mapped.");
-        leave_out(type, {"log_index", "log_term"});
+        leave_out(type, {Role::log_index, Role::log_term});
       }
     }
   }
@@ -350,10 +368,11 @@ class Examiner {
     for (const Seen& reply : seen({append_entries_reply}))
       if (reply.rule.success.holds(reply.body))
         most = std::max(most, reply.rule.log_index.raw(reply.body));
+    RAFT_ASSERT(most >= 0);
     const std::int64_t offset = highest_ - most;
     const bool fits = most > 0 && !group_ && (offset == base_ || offset == base_ - 1);
     fit(rule->second.log_index, fits ? offset : base_);
-    if (!fits) leave_out(append_entries_reply, {"log_index"});
+    if (!fits) leave_out(append_entries_reply, {Role::log_index});
   }
 
   Trial trial_;

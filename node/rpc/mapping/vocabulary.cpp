@@ -26,10 +26,6 @@ std::string spaced_words(std::string_view name) {
   return words + ' ';
 }
 
-std::string_view leaf_of(std::string_view path) {
-  return path.substr(path.rfind('.') + 1);
-}
-
 bool has_part(std::string_view text, WordList parts) {
   return std::ranges::any_of(parts, [text](auto part) { return text.find(part) != text.npos; });
 }
@@ -38,44 +34,20 @@ bool leaf_is(std::string_view path, WordList names) {
   return std::ranges::count(names, letters_of(leaf_of(path))) > 0;
 }
 
-// Appends the letter of each word. Returns false if the text is not made of these words.
-bool spell_notions(std::string_view text, std::string& notions) {
-  static const std::vector<std::pair<char, std::vector<std::string_view>>> kWords{
-      {'I', {"index", "indx", "idx", "ind", "position", "pos", "length", "len", "size"}},
-      {'T', {"term", "epoch"}},
-      {'P', {"previous", "preceding", "prefix", "prior", "prev", "pre"}},
-      {'L', {"latest", "last"}},
-      {'N', {"next", "start", "first"}},
-      {'C', {"committed", "commited", "commit"}},
-      {'M', {"matched", "match", "acked", "ack"}},
-      {'S', {"included", "include", "snapshot", "snap"}},
-      {'G', {"logs", "log", "entry"}},
-      {' ',
-       {"current", "curr", "cur", "leaders", "leader", "candidates", "candidate", "follower",
-        "voter", "sender", "peer", "node", "server", "my", "number", "num", "id", "c"}}};
-  if (text.empty()) return true;
-  for (const auto& [notion, words] : kWords) {
-    for (const std::string_view word : words) {
-      if (!text.starts_with(word) || !spell_notions(text.substr(word.size()), notions)) continue;
-      if (notion != ' ') notions += notion;
-      return true;
-    }
-  }
-  return false;
-}
-
 std::set<Family> signs_of_request(const std::vector<NamedValue>& fields, bool counts_zeros) {
   std::set<Family> signs;
   for (const auto& [path, value] : fields) {
     if (!counts_zeros && value->is_zero()) continue;
-    const std::string notions = notions_of(path);
-    const std::string name = letters_of(leaf_of(path));
-    if (notions.find('S') != std::string::npos) {
+    const FieldName name = raft_name_of(path).value_or(FieldName{});
+    const std::string letters = letters_of(leaf_of(path));
+    const bool is_of_append = names_entries(path) || name.entry == field::Entry::previous ||
+                              name.entry == field::Entry::committed ||
+                              (!counts_zeros && letters == "leaderid");
+    if (name.entry == field::Entry::snapshot) {
       signs.insert(Family::snapshot);
-    } else if (names_entries(path) || has_part(notions, {"P", "C"}) ||
-               (!counts_zeros && name == "leaderid")) {
+    } else if (is_of_append) {
       signs.insert(Family::append);
-    } else if (notions == "LT" || name.starts_with("candidate")) {
+    } else if (name == field::kLastLogTerm || letters.starts_with("candidate")) {
       signs.insert(Family::vote);
     }
   }
@@ -114,6 +86,10 @@ bool names_a_reply(std::string_view name) {
 
 bool names_a_log(std::string_view name) {
   return has_part(letters_of(name), {"entr", "log"});
+}
+
+std::string_view leaf_of(std::string_view path) {
+  return path.substr(path.rfind('.') + 1);
 }
 
 bool names_a_type(std::string_view path) {
@@ -159,6 +135,22 @@ bool names_a_detail(std::string_view path) {
                                        " recipient ", " signature ", " checksum ", " crc "});
 }
 
+bool names_a_status(std::string_view path) {
+  return has_part(spaced_words(leaf_of(path)), {" status ", " code ", " err", " rc ", " ret ",
+                                                " state ", " outcome ", " type ", " reason "});
+}
+
+bool names_a_quantity(std::string_view path) {
+  const bool is_of_raft =
+      raft_name_of(path).value_or(FieldName{}).quantity != FieldName::Quantity::unstated;
+  const bool is_other = has_part(
+      spaced_words(leaf_of(path)),
+      {" id ",   " uuid ", " seq",      " trace", " time ",    " timestamp ", " ts ",      " at ",
+       " ms ",   " us ",   " latency ", " took ", " elapsed ", " duration ",  " version ", " rev",
+       " etag ", " hash ", " leader ",  " node ", " server ",  " by "});
+  return (is_of_raft || is_other) && !names_a_status(path);
+}
+
 Polarity polarity_of(std::string_view name) {
   const std::string letters = letters_of(name);
   const std::string words = spaced_words(name);
@@ -168,23 +160,6 @@ Polarity polarity_of(std::string_view name) {
   const bool says_yes = has_part(letters, {"succ", "grant", "accept", "approve", "agree"}) ||
                         has_part(words, {" ok ", " ack ", " yes ", " voted "});
   return says_yes ? Polarity::yes : Polarity::none;
-}
-
-std::string notions_of(std::string_view path) {
-  constexpr std::size_t kMaxName = 40;
-  const std::string leaf = letters_of(leaf_of(path));
-  std::string notions;
-  if (leaf.size() > kMaxName || !spell_notions(leaf, notions) || notions.empty()) return {};
-  // As in prev_log.index. Any other outer name is that of an envelope.
-  const std::string outer = letters_of(
-      leaf_of(path.substr(0, path.size() - leaf_of(path).size()).substr(0, path.rfind('.'))));
-  if (std::string more;
-      outer.size() <= kMaxName && spell_notions(outer, more) && has_part(more, {"P", "L"}))
-    notions += more;
-  if (has_part(notions, {"P", "L", "N", "C", "M", "S"})) std::erase(notions, 'G');
-  std::ranges::sort(notions);
-  notions.erase(std::unique(notions.begin(), notions.end()), notions.end());
-  return notions;
 }
 
 std::vector<NamedValue> fields_of(const Tree& body) {

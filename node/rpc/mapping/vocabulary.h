@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/rpc/mapping/field_names.h"
 #include "node/rpc/tree.h"
 
 namespace node::rpc {
@@ -24,8 +25,9 @@ bool names_a_log(std::string_view name);
 
 // The rest take the path of a field.
 
-bool names_a_type(std::string_view path);     // its value says which message this is
-bool names_a_payload(std::string_view path);  // in an envelope, it holds the encoded message
+std::string_view leaf_of(std::string_view path);  // its last key
+bool names_a_type(std::string_view path);         // its value says which message this is
+bool names_a_payload(std::string_view path);      // in an envelope, it holds the encoded message
 bool names_entries(std::string_view path);
 bool names_content(std::string_view path);  // of an entry
 bool names_a_group(std::string_view path);
@@ -34,16 +36,14 @@ bool names_last_chunk(std::string_view path);
 bool names_a_chunk(std::string_view path);
 // It differs from one request to the next without changing their meaning, as an id or a time does.
 bool names_a_detail(std::string_view path);
+// In a reply to a client: a code, of which each value has a meaning of its own.
+bool names_a_status(std::string_view path);
+// In a reply to a client: a position, a time or an id, whose value does not decide the outcome.
+bool names_a_quantity(std::string_view path);
 
 // Whether a field, an enumerator or a call says yes, as `voteGranted` or `OK` do, or says no.
 enum class Polarity : std::uint8_t { none, yes, no };
 Polarity polarity_of(std::string_view name);
-
-// The notions of Raft in a field's name, as sorted letters: "IP" for prev_log_index. It is empty if
-// the name has any other word.
-//   I index   T term   P previous   L last   N next or first   C commit   M match   S snapshot
-//   G log, where no other letter says which entry is meant
-std::string notions_of(std::string_view path);
 
 struct NamedValue {
   std::string path;

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
-#include "proxy/wire/parameters.h"
 #include "raft/assert.h"
 
 namespace checks::from_wire {
@@ -13,36 +12,8 @@ namespace {
 constexpr std::string_view kHalfMaySuffice =
     "half of the voters may be a quorum of a configuration that no message has shown";
 
-// "In the server's words: Vote reply {term: 3, granted: true}, to Vote {term, last_idx + 1}."
-std::string in_own_words(const node::WireMessage& message, const replay::wire::WireState& wire) {
-  using Values = std::map<std::string, std::optional<std::string>>;
-  const auto call = [&wire](std::string type, const Values& values) -> std::string {
-    if (!wire.mapping().contains(type) && type.starts_with("heartbeat"))
-      type.replace(0, std::string_view("heartbeat").size(), "append_entries");
-    if (!wire.mapping().contains(type)) return {};
-    const auto& roles = wire.mapping().at(type);
-    std::vector<std::string> fields;
-    for (const char* role : {"term", "log_index", "log_term", "commit_index", "success"}) {
-      if (!roles.contains(role) || (values.contains(role) && !values.at(role))) continue;
-      fields.push_back(roles.at(role) + (values.contains(role) ? ": " + *values.at(role) : ""));
-    }
-    return fmt::format("{} {{{}}}", roles.contains("call") ? roles.at("call") : type,
-                       fmt::join(fields, ", "));
-  };
-  const auto text = [](const auto& value) {
-    return value ? std::optional(fmt::format("{}", *value)) : std::nullopt;
-  };
-  const std::string type(squall::json_value(message.type));
-  const std::string own = call(type, {{"term", std::to_string(message.term)},
-                                      {"log_index", text(message.log_index)},
-                                      {"log_term", text(message.log_term)},
-                                      {"commit_index", text(message.commit_index)},
-                                      {"success", text(message.success)}});
-  if (own.empty()) return {};
-  const std::size_t suffix = type.rfind("_reply");
-  const std::string request = suffix == std::string::npos ? "" : call(type.substr(0, suffix), {});
-  return fmt::format(" In the server's words: {}{}{}.", own, request.empty() ? "" : ", to ",
-                     request);
+std::string in_own_words(const node::WireMessage& message) {
+  return message.quote.empty() ? "" : fmt::format(" In the server's words: {}.", message.quote);
 }
 
 Violation violation_at(Offence offence, const Cited& message, const std::string& deed,
@@ -150,7 +121,7 @@ std::optional<Violation> WireCheck::first_violation(Offence offence, const Cited
   Violation violation = violation_at(std::move(offence), message, deed, std::move(more));
   if (const std::string& group = run().wire().step()->message.group; !group.empty())
     violation.account += fmt::format(" The group was {}.", evidence::in_quotes(group));
-  violation.account += in_own_words(run().wire().step()->message, run().wire());
+  violation.account += in_own_words(run().wire().step()->message);
   return violation;
 }
 
@@ -184,7 +155,7 @@ void WireCheck::broke_without_quorum(const Rule& rule, const Step& step, const N
   // A server may resize one of its groups at any time.
   if (!step.message.group.empty()) return suspend(rule, step.event.at, kHalfMaySuffice);
   Violation violation = violation_at(rule, Cited(step), whole, std::move(more));
-  violation.account += in_own_words(step.message, run().wire());
+  violation.account += in_own_words(step.message);
   with_half_.try_emplace({&step.cluster, rule.id}, std::move(violation));
 }
 

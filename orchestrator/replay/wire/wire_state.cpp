@@ -132,7 +132,6 @@ void WireState::on_totals(Server& server, const evidence::WireTotals& totals) {
   totals_.decoded += totals.decoded;
   totals_.undecoded += totals.undecoded;
   is_built_in_ = is_built_in_ && totals.is_built_in;
-  mapping_.insert(totals.mapping.begin(), totals.mapping.end());
   server.sees_syncs = server.sees_syncs && totals.sees_syncs;
   if (!totals.sees_syncs)
     note_problem(totals.why_no_syncs.empty() ? "fsyncs were not judged: no file in {state} matches "

@@ -91,8 +91,6 @@ class WireState {
   std::optional<raft::Time> lost_writes_at() const { return lost_writes_at_; }
   // An external decoder may leave out whole types of messages.
   bool is_built_in() const { return is_built_in_; }
-  // Where the server's calls have the fields of each type of message. Empty for other decoders.
-  const auto& mapping() const { return mapping_; }
   const Milestones& milestones() const { return milestones_; }
   const NodeSet& first_voters() const { return first_voters_; }
   const Totals& totals() const { return totals_; }
@@ -123,7 +121,6 @@ class WireState {
   bool has_driver_ = true;
   NodeSet speakers_;  // the nodes that have sent a message
   bool is_built_in_ = true;
-  decltype(evidence::WireTotals::mapping) mapping_;
   std::optional<raft::Time> lost_writes_at_;
   bool has_synced_ = false;
   std::uint64_t memories_ = 0;

@@ -212,6 +212,79 @@ TEST(Mapping, a_request_without_a_reply_shifts_no_other) {
             "request_vote_reply (term 3, granted)");
 }
 
+std::vector<WireMessage> messages_in(const RpcSpec& spec, const std::string& requests,
+                                     const std::string& replies = "") {
+  const decoders::Factory factory = rpc_decoders(spec);
+  const auto connection = factory({});
+  decoders::Decoded out;
+  connection->feed(kClient, requests, out);
+  connection->feed(kServer, replies, out);
+  return out.messages;
+}
+
+// What the reply to an append says: "yes", "no", "unclear", or "nothing" if it is no message.
+std::string said_by(const RpcSpec& spec, const std::string& reply) {
+  const std::vector<WireMessage> messages =
+      messages_in(spec, R"({"type":"append","term":3,"entries":[{"term":3}]})", reply);
+  if (messages.size() == 1) return "nothing";
+  EXPECT_EQ(messages.back().question.empty(), messages.back().success.has_value());
+  return !messages.back().success ? "unclear" : *messages.back().success ? "yes" : "no";
+}
+
+TEST(Mapping, a_reply_says_yes_only_in_a_shape_that_the_survey_has_confirmed) {
+  const RpcSpec rejects =
+      survey({}, quiet_traffic({.accepted = R"({"term":T,"reject":false,"by":"n2"})"})).spec;
+  EXPECT_EQ(said_by(rejects, R"({"term":3,"by":"n3","hint":4})"), "yes");
+  EXPECT_EQ(said_by(rejects, R"({"term":3,"reject":true,"why":"gap"})"), "no");
+  EXPECT_EQ(said_by(rejects, R"({"error":"starting"})"), "nothing");
+  EXPECT_EQ(said_by(rejects, R"({"id":null,"error":{"code":-32000}})"), "nothing");
+  EXPECT_EQ(said_by(rejects, R"({"term":3,"reject":false,"error":"disk full"})"), "unclear");
+
+  const Traffic worded = quiet_traffic({.accepted = R"({"term":T,"state":"OK"})"});
+  EXPECT_EQ(said_by(survey({}, worded).spec, R"({"term":3,"state":"DENIED"})"), "no");
+  EXPECT_EQ(said_by(survey({}, worded).spec, R"({"term":3,"state":"DUPLICATE"})"), "unclear");
+  const RpcSpec stated =
+      survey({.mapping = {{"append_entries_reply", {{"success", "state == OK"}}}}}, worded).spec;
+  EXPECT_EQ(said_by(stated, R"({"term":3,"state":"DUPLICATE"})"), "no");
+}
+
+TEST(Mapping, a_quote_has_the_values_that_were_sent) {
+  const RpcSpec spec = survey({}, quiet_traffic({.first_index = 0})).spec;
+  const std::vector<WireMessage> messages =
+      messages_in(spec, R"({"type":"vote","term":3,"lastLogIndex":7,"lastLogTerm":0})",
+                  R"({"voteGranted":true})");
+  EXPECT_EQ(messages.at(0).log_index, 8U);
+  EXPECT_EQ(messages.at(1).quote,
+            "vote reply {voteGranted: true}, to vote {term: 3, lastLogIndex: 7, lastLogTerm: 0}");
+}
+
+TEST(Mapping, the_survey_finds_an_id_of_any_name) {
+  Traffic traffic = quiet_traffic({});
+  for (int call = 0; call < 2; ++call) {
+    const Traffic idle = quiet_traffic({});
+    traffic.insert(traffic.end() - 4, idle.end() - 8, idle.end() - 4);
+  }
+  for (std::size_t i = 0; i < traffic.size(); ++i)
+    traffic[i].bytes.insert(1, fmt::format(R"("ticket":{},)", i / 4));
+  EXPECT_EQ(survey({}, traffic).spec.id_field, "ticket");
+  traffic.back().bytes = R"({"ticket":99,"term":2,"voteGranted":true})";
+  traffic.end()[-2].bytes = traffic.back().bytes;
+  EXPECT_EQ(survey({}, traffic).spec.id_field, "");
+}
+
+TEST(Mapping, a_name_has_a_quantity_and_an_entry) {
+  for (const auto& [path, name] : {std::pair("currentTerm", field::kTerm),
+                                   {"preLogIdx", field::kPrevLogIndex},
+                                   {"args.prev_log.term", field::kPrevLogTerm},
+                                   {"leader_commit", field::kCommitIndex},
+                                   {"lastIncludedIndex", field::kLastIncludedIndex},
+                                   {"log_length", field::kLogIndex}})
+    EXPECT_EQ(raft_name_of(path), name) << path;
+  EXPECT_NE(raft_name_of("prev_commit_index"), field::kCommitIndex);
+  EXPECT_FALSE(raft_name_of("retry_after"));
+  EXPECT_FALSE(raft_name_of("leader_id"));
+}
+
 TEST(Mapping, a_given_field_must_exist) {
   for (const auto& [type, role, path] : {std::tuple("append_entries", "entries", "batch"),
                                          {"append_entries", "entry_term", "epoch"},

@@ -63,7 +63,7 @@ TEST(Rpc, gob_as_go_writes_it) {
 
 TEST(Rpc, a_response_of_http_counts_from_the_end_of_its_value) {
   const RpcSpec spec{.framing = "http", .encoding = "json"};
-  const std::string post = "POST /n2/vote?x=1 HTTP/1.1\r\nContent-Length: 7\r\n\r\n{\"n\":1}";
+  const std::string post = "POST /n2/vote HTTP/1.1\r\nContent-Length: 7\r\n\r\n{\"n\":1}";
   EXPECT_THAT(calls_in(spec, {{kClient, post}, {kServer, "HTTP/1.0 200 OK\r\n\r\n{\"ok\":true}"}}),
               ElementsAre(R"(/*/vote {"n":1})", R"(/*/vote reply {"ok":true} to 1)"));
   const std::string error = "HTTP/1.1 503 Busy\r\nContent-Length: 4\r\n\r\nbusy";
@@ -113,6 +113,49 @@ TEST(Rpc, a_reply_with_an_id_finds_its_request_out_of_order) {
                        {{kClient, requests}, {kServer, R"({"id":2,"result":{}})"}, {kServer, ""}})
                   .back(),
               testing::EndsWith(" to 2"));
+}
+
+TEST(Rpc, zero_is_an_id_of_json_rpc_and_an_error_has_one_too) {
+  const std::string requests = R"({"method":"vote","id":0,"n":1}{"method":"vote","id":1,"n":2})";
+  EXPECT_THAT(
+      calls_in(
+          {.framing = "lines", .encoding = "json"},
+          {{kClient, requests}, {kServer, R"({"id":1,"error":{"code":-1}}{"id":0,"result":{}})"}}),
+      ElementsAre(testing::_, testing::_, testing::EndsWith(" to 2"), testing::EndsWith(" to 1")));
+}
+
+TEST(Rpc, a_line_counts_from_its_last_bracket) {
+  const RpcSpec spec{.framing = "lines", .encoding = "json"};
+  EXPECT_THAT(calls_in(spec, {{kClient, "hello\nvote: {\"n\":1}"}}),
+              ElementsAre(R"(vote {"n":1})"));
+  EXPECT_THAT(calls_in(spec, {{kClient, "vote {\"n\":\nvote {\"n\":2}\nVOTE 3 n1\n"}}),
+              ElementsAre(HasSubstr("ends within"), R"(vote {"n":2})", HasSubstr("no JSON")));
+}
+
+TEST(Rpc, a_query_has_fields_and_a_reply_may_be_a_scalar) {
+  const RpcSpec spec{.framing = "http", .encoding = "json"};
+  EXPECT_THAT(calls_in(spec, {{kClient, "GET /vote?n=1&by=a%26b+c&dry=False HTTP/1.1\r\n\r\n"},
+                              {kServer, "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ntrue"}}),
+              ElementsAre(R"(/vote {"n":1,"by":"a&b c","dry":false})",
+                          R"(/vote reply {"result":true} to 1)"));
+  EXPECT_THAT(calls_in(spec, {{kClient, "GET /vote HTTP/1.1\r\nX-Term: 3\r\n\r\n"}}),
+              ElementsAre(HasSubstr("neither a body nor a query")));
+}
+
+// message M { map<string, string> m = 1; }
+TEST(Rpc, the_order_of_a_protobuf_map_is_no_content) {
+  const auto part = [](char tag, const std::string& bytes) {
+    return std::string{static_cast<char>(tag << 3 | 2), static_cast<char>(bytes.size())} + bytes;
+  };
+  const std::string entry = part(1, "E") + part(2, part(1, "key") + "\x18\1\x28\x09") +
+                            part(2, part(1, "value") + "\x18\2\x28\x09") + part(7, "\x38\1");
+  const std::string field = part(1, "m") + "\x18\1\x20\3\x28\x0b" + part(6, ".M.E");
+  const Schema schema(part(1, part(4, part(1, "M") + part(2, field) + part(3, entry))));
+  const auto pair = [&](const char* key, const char* value) {
+    return part(1, part(1, key) + part(2, value));
+  };
+  EXPECT_EQ(json_of(schema.decode(".M", pair("b", "old") + pair("a", "1") + pair("b", "2"))),
+            R"({"m":[{"key":"a","value":"1"},{"key":"b","value":"2"}]})");
 }
 
 TEST(Rpc, an_envelope_is_opened) {

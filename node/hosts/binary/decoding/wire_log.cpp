@@ -51,7 +51,7 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
   // Before the decoder runs, which may take longer than the sync that an early reply has skipped.
   log_syncs();
   const std::string_view data = tcp_data(packet, bytes);
-  const WireTap::News news = tap_.on_packet(packet, data, now);
+  WireTap::News news = tap_.on_packet(packet, data, now);
   proxy::Carried carried{.seq = packet.tcp->seq, .size = static_cast<std::uint16_t>(data.size())};
   if (news.snapshot_term) carried.add(label_of({WireType::install_snapshot, *news.snapshot_term}));
   const bool is_sent = packet.src == self_;
@@ -61,7 +61,8 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
     log_totals();
   }
   std::uint64_t number = news.earlier_messages;
-  for (const WireMessage& message : news.messages) {
+  for (WireMessage& message : news.messages) {
+    if (!is_sent) message.quote.clear();  // only its sender answers for a message
     if (is_sent && (message.acknowledges() || message.grants_vote())) look_for_log();
     if (::fnmatch(spec_.main_group.c_str(), message.group.c_str(), 0) == 0) {
       carried.add(label_of(message));
