@@ -16,18 +16,23 @@ namespace {
 
 class ClientLoop {
  public:
-  explicit ClientLoop(const Description& client) : client_(client) {}
+  ClientLoop(const Description& client, const std::vector<std::string>& samples)
+      : client_(client), is_survey_(samples.size() == 1 && samples.front() == kSurveyArgument) {
+    if (!is_survey_) shapes_ = ReplyShapes(samples);
+  }
 
   void run() {
     for (std::string unread;;) {
       std::vector<pollfd> waits{{STDIN_FILENO, POLLIN, 0}};
       for (const Open& one : open_)
-        std::ranges::copy(one.attempt->waits(), std::back_inserter(waits));
+        std::ranges::copy(one.begins_at ? kNoWaits : one.attempt->waits(),
+                          std::back_inserter(waits));
       ::poll(waits.data(), waits.size(), milliseconds_to_deadline());
       const std::chrono::microseconds now = proxy::monotonic_now();
       auto wait = waits.begin() + 1;
       for (Open& one : open_) {
         if (wait[0].revents != 0 || wait[1].revents != 0) advance(one);
+        if (one.begins_at && now >= *one.begins_at) begin(one);
         if (one.operation.described() != nullptr && now >= one.deadline)
           one.operation.on_lost("no reply within the client's `timeout`");
         wait += 2;
@@ -42,12 +47,16 @@ class ClientLoop {
     Operation operation;
     std::chrono::microseconds deadline;
     std::unique_ptr<Attempt> attempt{};
+    std::optional<std::chrono::microseconds> begins_at{};  // its next request, after a pause
   };
+  static constexpr std::array<pollfd, 2> kNoWaits{{{-1, 0, 0}, {-1, 0, 0}}};
 
   int milliseconds_to_deadline() const {
     if (open_.empty()) return -1;
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(open_.front().deadline -
-                                                                   proxy::monotonic_now());
+    auto next = std::chrono::microseconds::max();
+    for (const Open& one : open_)
+      next = std::min({next, one.deadline, one.begins_at.value_or(next)});
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(next - proxy::monotonic_now());
     return static_cast<int>(std::max<std::int64_t>(left.count(), 0));
   }
 
@@ -61,18 +70,22 @@ class ClientLoop {
       unread.erase(0, end + 1);
       const std::chrono::microseconds now = proxy::monotonic_now();
       if (const Tree* addresses = line.find("body.addresses")) addresses_ = *addresses;
-      // The time tells this process from earlier ones, and the last digits from other nodes.
-      last_tick_ = std::max<std::int64_t>(last_tick_ + 1, now.count());
-      const std::int64_t id = 1000 * last_tick_ + std::stoi(line.text_at("dest").substr(1));
+      node_number_ = std::stoi(line.text_at("dest").substr(1));
       const bool may_cancel = line.find("body.cancel_after_us") != nullptr;
       const std::chrono::microseconds deadline =
           now + (may_cancel
                      ? std::chrono::microseconds(std::stoll(line.text_at("body.cancel_after_us")))
                      : client_.timeout());
-      const auto later = std::ranges::upper_bound(open_, deadline, {}, &Open::deadline);
-      begin(*open_.insert(later, Open{{client_, line, id, addresses_}, deadline}));
+      begin(open_.emplace_back(
+          Open{{client_, shapes_, is_survey_, line, next_id(), addresses_}, deadline}));
     }
     return true;
+  }
+
+  // The time tells this process from earlier ones, and the last digits from other nodes.
+  std::int64_t next_id() {
+    last_tick_ = std::max<std::int64_t>(last_tick_ + 1, proxy::monotonic_now().count());
+    return 1000 * last_tick_ + node_number_;
   }
 
   template <class Work>
@@ -93,7 +106,9 @@ class ClientLoop {
     constexpr std::uint16_t kFirstReplyPort = 20'000;
     constexpr std::uint16_t kReplyPorts = 10'000;
     const Tree* described = one.operation.described();
+    one.begins_at.reset();
     if (described == nullptr) return;
+    one.operation.values()["id"] = Tree::of_number(next_id());
     std::optional<std::uint16_t> reply_port;
     if (is_answered_by_call(*described)) {
       turn_ = std::max<std::int64_t>(turn_ + 1, proxy::monotonic_now() / kTimeOfPort);
@@ -119,12 +134,22 @@ class ClientLoop {
       if (!reply) return;
       if (one.operation.described()->find("grpc") != nullptr && idle_.size() < kMaxIdle)
         idle_.push_back(std::move(one.attempt));
+      const std::chrono::microseconds now = proxy::monotonic_now();
+      const bool was_probing = one.operation.is_probing();
       one.operation.on_reply(*reply);
-      begin(one);
+      const std::chrono::milliseconds pause = one.operation.pause();
+      if (was_probing) one.deadline = now + pause + client_.timeout();  // each request's own
+      if (pause.count() == 0 || one.operation.described() == nullptr) return begin(one);
+      one.attempt.reset();
+      one.begins_at = now + pause;
     });
   }
 
   void answer_finished() {
+    for (Open& one : open_) {
+      for (const ReplyShapes::Sample& sample : one.operation.take_samples())
+        std::fputs((std::string(kSampleMark) + sample.word() + '\n').c_str(), stderr);
+    }
     std::string lines;
     std::erase_if(open_, [&lines](const Open& one) {
       if (one.operation.described() == nullptr) lines += one.operation.answer();
@@ -135,17 +160,20 @@ class ClientLoop {
   }
 
   const Description& client_;
+  const bool is_survey_;
+  ReplyShapes shapes_;
   Tree addresses_;
+  std::int64_t node_number_ = 0;
   std::int64_t last_tick_ = 0;
-  std::list<Open> open_;  // by their deadlines
+  std::list<Open> open_;
   std::vector<std::unique_ptr<Attempt>> idle_;
   std::int64_t turn_ = 0;
 };
 
 }  // namespace
 
-void serve(const Description& client) {
-  ClientLoop(client).run();
+void serve(const Description& client, const std::vector<std::string>& samples) {
+  ClientLoop(client, samples).run();
 }
 
 }  // namespace node::client

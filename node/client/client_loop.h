@@ -7,6 +7,7 @@
 namespace node::client {
 
 // Serves the driver protocol on stdin and stdout, until stdin ends.
-void serve(const Description& client);
+// `samples` are those of the survey, or the one word that asks for a survey.
+void serve(const Description& client, const std::vector<std::string>& samples);
 
 }  // namespace node::client

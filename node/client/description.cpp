@@ -33,7 +33,7 @@ std::string within_line(const std::string& text) {
   throw rpc::Undecodable("a line break cannot be sent; set `value_encoding` or `key_encoding`");
 }
 
-std::string filled(std::string_view text, const Values& values, Escape escape = as_it_is) {
+std::string escaped(std::string_view text, const Values& values, Escape escape) {
   std::string result;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const std::size_t end = text[at] == '{' ? text.find('}', at) : std::string_view::npos;
@@ -89,7 +89,7 @@ std::string within_quotes(const std::string& text) {
 std::string text_of_body(const Tree& body, const Values& values, Escape escape) {
   const Tree tree = structured(body);
   if (is_json(body)) escape = within_quotes;
-  return tree.is_scalar() ? filled(tree.shown(), values, escape)
+  return tree.is_scalar() ? escaped(tree.shown(), values, escape)
                           : json_of(filled_tree(tree, values));
 }
 
@@ -117,7 +117,7 @@ std::chrono::microseconds Description::timeout() const {
 
 std::string Description::http_request(const Tree& described, const Values& values,
                                       std::uint16_t port) const {
-  std::string head = filled(described.text_at("http"), values, percent_encoded) + " HTTP/1.1\r\n";
+  std::string head = escaped(described.text_at("http"), values, percent_encoded) + " HTTP/1.1\r\n";
   // A server with one thread would serve nobody else while a connection stays open.
   std::map<std::string, std::string> headers{{"Host", fmt::format("{}:{}", host(), port)},
                                              {"Connection", "close"}};
@@ -136,7 +136,7 @@ std::string Description::http_request(const Tree& described, const Values& value
     std::erase_if(headers, [&header](const auto& usual) {
       return std::ranges::equal(usual.first, header.key, {}, ::tolower, ::tolower);
     });
-    headers[header.key] = filled(header.shown(), values, within_line);
+    headers[header.key] = escaped(header.shown(), values, within_line);
   }
   for (const auto& [name, value] : headers)
     head += fmt::format("{}: {}\r\n", name, value);
@@ -214,6 +214,10 @@ std::string Description::decoded_value(const std::string& text) const {
     bytes += static_cast<char>(byte);
   }
   return bytes;
+}
+
+std::string filled(std::string_view text, const Values& values) {
+  return escaped(text, values, as_it_is);
 }
 
 bool is_answered_by_call(const Tree& described) {

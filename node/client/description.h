@@ -53,6 +53,9 @@ class Description {
   rpc::Schema schema_;
 };
 
+// Replaces the placeholders that have a value.
+std::string filled(std::string_view text, const Values& values);
+
 // Whether the server answers on a connection of its own, to the port in {reply_port}.
 bool is_answered_by_call(const Tree& described);
 

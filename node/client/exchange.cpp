@@ -66,7 +66,7 @@ class LineExchange final : public Exchange {
   }
   std::optional<Reply> on_close() override {
     Reply reply(true, {}, read_);
-    return reply.fields.children.size() > 2 ? std::optional(std::move(reply)) : std::nullopt;
+    return reply.has_body_fields() ? std::optional(std::move(reply)) : std::nullopt;
   }
 
  private:

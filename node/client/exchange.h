@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "node/client/outcome.h"
+#include "node/client/reply.h"
 
 namespace node::client {
 

@@ -115,7 +115,7 @@ class GrpcExchange final : public Exchange {
                        std::uint8_t, void* its_call) {
     GrpcCall& call = *static_cast<GrpcCall*>(its_call);
     const std::string_view text = text_of_bytes(value, value_size);
-    if (text_of_bytes(name, name_size) == "grpc-message") call.error = text;
+    if (text_of_bytes(name, name_size) == "grpc-message") call.error = rpc::percent_decoded(text);
     if (text_of_bytes(name, name_size) == "grpc-status")
       call.code = static_cast<std::size_t>(Tree::of_text(text).integer().value_or(-1));
     return 0;

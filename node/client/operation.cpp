@@ -19,11 +19,14 @@ enum ErrorCode : std::uint8_t {
 
 }  // namespace
 
-Operation::Operation(const Description& client, const Tree& line, std::int64_t id,
-                     const Tree& addresses)
-    : client_(client), line_(line), type_(line.text_at("body.type")) {
-  Values values{{"id", Tree::of_number(id)},
-                {"key", Tree::of_text(client.encoded("key_encoding", line.text_at("body.key")))}};
+Operation::Operation(const Description& client, ReplyShapes& shapes, bool is_survey,
+                     const Tree& line, std::int64_t id, const Tree& addresses)
+    : client_(client),
+      shapes_(shapes),
+      is_survey_(is_survey),
+      line_(line),
+      type_(line.text_at("body.type")) {
+  Values values{{"key", Tree::of_text(client.encoded("key_encoding", line.text_at("body.key")))}};
   for (const std::string name : {"value", "from", "to"})
     values[name] = Tree::of_text(client.encoded("value_encoding", line.text_at("body." + name)));
   if (type_ == "cas") values["value"] = values["to"];
@@ -51,33 +54,100 @@ Operation::Operation(const Description& client, const Tree& line, std::int64_t i
     succeed(abilities);
   } else if (steps_.empty() || std::ranges::count(steps_, nullptr, &Step::described) > 0) {
     fail(kUnsupported, "the kind's `client` has no such request");
+  } else if (is_survey && type_ == "write" && shapes.first("write", Meaning::done) == nullptr) {
+    probe_.emplace(client, id);
   }
+}
+
+const Tree* Operation::described() const {
+  if (answer_) return nullptr;
+  if (probe_) return probe_->described();
+  return looks_at_members_ ? client_.find("status") : steps_.front().described;
 }
 
 void Operation::on_reply(const Reply& reply) {
   using enum Outcome::Kind;
   RAFT_ASSERT(!answer_);
-  if (type_ == "status" && reply.is_good) return succeed(status_in(*described(), reply));
-  const Outcome outcome = outcome_of(client_, *described(), reply);
-  if (outcome.kind == refused) return on_unsent(outcome.text);
-  if (outcome.kind == failed) return on_lost(outcome.text);
-  if (type_ == "read") {
-    Tree fields{Tree::Kind::map};
-    fields.add("value", outcome.kind == ok ? Tree::of_text(outcome.text) : Tree{});
-    return succeed(std::move(fields));
+  if (probe_) {
+    probe_->on_reply(reply);
+    if (probe_->described() == nullptr) end_probe();
+    return;
   }
+  if (looks_at_members_) return on_members(reply);
+  if (type_ == "status")
+    return reply.is_good ? succeed(status_in(*described(), reply)) : on_lost(reply.quoted());
+  const Asked asked{client_, *described(), values()};
+  const Outcome outcome = outcome_of(asked, reply, shapes_);
+  if (outcome.kind == refused) return on_unsent(reply.quoted());
+  const bool may_have_worked = outcome.kind == unclear && (reply.is_good || reply.says_not_found());
+  // The survey judges nothing. It reads only to learn that the nodes have started.
+  if (type_ == "read" && is_survey_ && may_have_worked) return on_read({missing});
+  // The survey changes no members, so only the status can confirm such a reply.
+  looks_at_members_ =
+      type_ == "change_members" && outcome.kind == unclear && may_be_success(asked, reply);
+  if (looks_at_members_) return;
+  if (outcome.kind == unclear) {
+    on_lost(reply.quoted());
+    return add_unclear(outcome.unclear.value());
+  }
+  if (type_ == "read") return on_read(outcome);
   if (outcome.kind == mismatch || outcome.kind == missing) return fail(kMismatch, "");
-  has_changed_members_ = has_changed_members_ || outcome.kind == ok;
+  on_step_done(outcome.kind == ok);
+}
+
+void Operation::on_read(const Outcome& outcome) {
+  Tree fields{Tree::Kind::map};
+  fields.add("value", outcome.kind == Outcome::Kind::ok ? Tree::of_text(outcome.value) : Tree{});
+  succeed(std::move(fields));
+  if (outcome.unclear && !is_survey_) add_unclear(*outcome.unclear);
+}
+
+void Operation::on_members(const Reply& status) {
+  const Tree members = status_in(*described(), status);
+  const auto lists_it = [&](const char* list) {
+    return std::ranges::count(members.find(list)->children, values().at("member").text,
+                              &Tree::text) > 0;
+  };
+  const bool is_listed = lists_it("voters") || lists_it("learners");
+  const bool has_members = status.is_good && !members.find("voters")->children.empty();
+  const bool adds = steps_.front().described->key != "remove_member";
+  if (has_members && is_listed == adds) return on_step_done(true);
+  if (!backoff_.wait_longer()) on_lost("the status does not show the change");
+}
+
+void Operation::on_step_done(bool has_changed) {
+  has_changed_members_ = has_changed_members_ || has_changed;
+  looks_at_members_ = false;
+  backoff_ = {};
   if (steps_.size() > 1) return steps_.pop_front();
-  outcome.kind == unchanged && !has_changed_members_ ? fail(kAlreadyDone, "") : succeed();
+  has_changed_members_ ? succeed() : fail(kAlreadyDone, "");
+}
+
+void Operation::end_probe() {
+  samples_ = probe_.value().samples();
+  probe_.reset();
+  for (const ReplyShapes::Sample& sample : samples_)
+    shapes_.add(sample);
+  if (shapes_.first("write", Meaning::done) == nullptr)
+    fail(kUnavailable, "no read has returned a write");
 }
 
 void Operation::on_unsent(const std::string& why) {
-  fail(kUnavailable, why);
+  if (probe_) end_probe();
+  fail(looks_at_members_ ? kIndeterminate : kUnavailable, why);
 }
 
 void Operation::on_lost(const std::string& why) {
+  if (probe_) end_probe();
   fail(type_ == "read" || type_ == "status" ? kUnavailable : kIndeterminate, why);
+}
+
+void Operation::add_unclear(const UnclearReply& unclear) {
+  Tree& fields = answer_.value().add("squall_unclear", {Tree::Kind::map});
+  fields.add("request", Tree::of_text(unclear.request));
+  fields.add("condition", Tree::of_text(unclear.condition));
+  fields.add("advice", Tree::of_text(unclear.advice));
+  fields.add("doubt", Tree::of_number(static_cast<int>(unclear.doubt)));
 }
 
 void Operation::succeed(Tree fields) {

@@ -4,19 +4,27 @@
 #pragma once
 
 #include <deque>
+#include <utility>
 
-#include "node/client/outcome.h"
+#include "node/client/probe.h"
 
 namespace node::client {
 
 class Operation {
  public:
-  // `line` is from the host, `id` is unique in the run, and `addresses` are those of `init`.
-  Operation(const Description& client, const Tree& line, std::int64_t id, const Tree& addresses);
+  // `line` is from the host, `id` makes the keys of a probe unique, and `addresses` are those of
+  // `init`. `is_survey` lets a write probe the node first, and add to `shapes`, until they know a
+  // success.
+  Operation(const Description& client, ReplyShapes& shapes, bool is_survey, const Tree& line,
+            std::int64_t id, const Tree& addresses);
 
-  // The request to make next. Null once there is an answer.
-  const Tree* described() const { return answer_ ? nullptr : steps_.front().described; }
-  Values& values() { return steps_.front().values; }
+  // The request to make next, after pause(). Null once there is an answer.
+  const Tree* described() const;
+  Values& values() { return probe_ ? probe_->values() : steps_.front().values; }
+  std::chrono::milliseconds pause() const { return probe_ ? probe_->pause() : backoff_.pause(); }
+  bool is_probing() const { return probe_.has_value(); }
+  // Those that it has added to the shapes since the last call.
+  std::vector<ReplyShapes::Sample> take_samples() { return std::exchange(samples_, {}); }
 
   void on_reply(const Reply& reply);
   // Nothing has reached the server.
@@ -32,13 +40,24 @@ class Operation {
     Values values;
   };
 
+  void on_read(const Outcome& outcome);
+  void on_members(const Reply& status);
+  void on_step_done(bool has_changed);
+  void end_probe();
+  void add_unclear(const UnclearReply& unclear);
   void succeed(Tree fields = {Tree::Kind::map});
   void fail(int code, const std::string& text);
 
   const Description& client_;
+  ReplyShapes& shapes_;
+  bool is_survey_;
   Tree line_;
   std::string type_;
   std::deque<Step> steps_;  // a change of several members takes one for each
+  std::optional<Probe> probe_;
+  std::vector<ReplyShapes::Sample> samples_;
+  bool looks_at_members_ = false;  // to see what the reply to the present step has meant
+  Backoff backoff_;
   bool has_changed_members_ = false;
   std::optional<Tree> answer_;
 };

@@ -1,41 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides what a server's reply says of an operation. A write is acknowledged only if nothing in
-// the reply speaks against it, and refused only if the kind says that this reply is a refusal. Any
-// other reply leaves it indeterminate.
+// Decides what a server's reply says of an operation. It has a meaning only if the kind file gives
+// it one, or if the survey has confirmed its shape. Any other reply is unclear: the operation is
+// indeterminate, and the user is shown the reply.
 //
 // With `missing: {found: false}` and `refused: {error: "not leader*"}`, a read's replies are:
 //   {found: true, value: "a"}                   the value "a"
+//   {found: true}                               missing: a success without its value has lost it
 //   {found: false}                              missing
 //   {found: false, error: "not leader: n2"}     refused
-//   {found: false, error: "timeout"}            failed: an error has `found: false` too
+//   {found: false, error: "timeout"}            unclear: an error has `found: false` too
 #pragma once
 
-#include "node/client/description.h"
+#include "node/client/reply_shapes.h"
+#include "node/protocol/unclear_reply.h"
 
 namespace node::client {
 
-// The fields of a reply, beside those of its body.
-inline constexpr std::string_view kStatusKey = "$status";
-inline constexpr std::string_view kTextKey = "$text";
-
-struct Reply {
-  // A body in JSON adds its fields.
-  Reply(bool has_good_status, Tree status, std::string_view text);
-
-  bool is_good = false;  // by its status alone
-  Tree fields{Tree::Kind::map};
-};
-
 struct Outcome {
-  enum class Kind : std::uint8_t { ok, missing, mismatch, unchanged, refused, failed };
+  enum class Kind : std::uint8_t { ok, missing, mismatch, unchanged, refused, unclear };
 
-  Kind kind = Kind::failed;
-  std::string text{};  // the value of a read, or else the reply, for the log
+  Kind kind = Kind::unclear;
+  std::string value{};  // of a read
+  // Also of a read that is `ok`, if its whole text is the value: that may be an error message.
+  std::optional<UnclearReply> unclear{};
 };
 
-Outcome outcome_of(const Description& client, const Tree& described, const Reply& reply);
+// One request, as it was sent.
+struct Asked {
+  const Description& client;
+  const Tree& described;
+  const Values& values;
+};
 
-// The fields of `status_ok`.
-Tree status_in(const Tree& described, const Reply& reply);
+Outcome outcome_of(const Asked& asked, const Reply& reply, const ReplyShapes& shapes);
+
+bool is_refusal(const Asked& asked, const Reply& reply);
+// By the kind's `ok`, or without that by its status alone.
+bool may_be_success(const Asked& asked, const Reply& reply);
 
 }  // namespace node::client

@@ -247,6 +247,11 @@ std::string encode_one(const Accepted& accepted) {
 std::string encode_one(const ClientReply& reply) {
   Writer writer("reply");
   writer.field("client", reply.client).field("request", reply.request);
+  if (const std::optional<UnclearReply>& unclear = reply.unclear) {
+    writer.field("unclear", unclear->request).field("condition", unclear->condition);
+    writer.field("advice", unclear->advice)
+        .field("doubt", static_cast<std::uint64_t>(unclear->doubt));
+  }
   if (const auto* error = std::get_if<ClientError>(&reply.outcome)) {
     writer.field("outcome", "error").field("error", name_of(*error));
     if (*error == ClientError::not_leader || reply.leader != raft::NodeId{}) {
@@ -422,6 +427,11 @@ ClientReply read_reply(Reader& in) {
   ClientReply reply;
   reply.client = in.text("client");
   reply.request = in.number("request");
+  if (in.has("unclear")) {
+    constexpr auto kGravest = static_cast<std::uint64_t>(UnclearReply::Doubt::may_be_wrong_value);
+    reply.unclear = {in.text("unclear"), in.text("condition"), in.text("advice"),
+                     static_cast<UnclearReply::Doubt>(std::min(in.number("doubt"), kGravest))};
+  }
   const std::string outcome = in.text("outcome");
   if (outcome == "ok") {
     reply.log_index = in.index("log_index");

@@ -56,6 +56,7 @@
 
 #include "node/protocol/machine_faults.h"
 #include "node/protocol/test_case.h"
+#include "node/protocol/unclear_reply.h"
 #include "proxy/wire/envelope.h"
 #include "proxy/wire/outlined.h"
 #include "proxy/wire/result.h"
@@ -155,6 +156,8 @@ struct ClientReply {
                           // expired: the index at which the store refused the command
   raft::Term term;        // ok: the term of that entry, or the term of the read
   raft::NodeId leader;    // error: the leader, or 0 if unknown
+  // With a value, it applies only if nobody has written that.
+  std::optional<UnclearReply> unclear{};
 };
 
 struct Sizes {

@@ -24,9 +24,11 @@ const Rule kNodeBehind{"convergence.node_behind", Rule::safety, "Section 2",
 const Rule kNodesDiffer{"convergence.nodes_differ", Rule::safety, "Section 2",
                         "in the end all nodes have the same log and state."};
 const Rule kNoFinalLeader{"convergence.no_leader", Rule::timing, "Section 2",
-                          "the nodes elect a leader after the faults have ended."};
+                          "the nodes elect a leader after the faults have ended.",
+                          by::kWipe | by::kUnclearReply};
 const Rule kTimedOut{"convergence.timed_out", Rule::timing, "Section 2",
-                     "the nodes agree in time after the faults have ended."};
+                     "the nodes agree in time after the faults have ended.",
+                     by::kWipe | by::kUnclearReply};
 
 constexpr const char* kConvergenceRule =
     "Convergence (section 5.3): the leader retries AppendEntries indefinitely until all followers "

@@ -53,13 +53,15 @@ const Rule kNoElection{"liveness.no_election", Rule::timing, "Figure 2",
 const Rule kLeaderResigns{"liveness.leader_resigns", Rule::timing, "Section 5.6",
                           "a leader stays while a quorum is connected to it."};
 const Rule kSlowRecovery{"liveness.slow_recovery", Rule::timing, "Section 2",
-                         "throughput recovers after the faults have ended."};
+                         "throughput recovers after the faults have ended.",
+                         by::kWipe | by::kUnclearReply};
 const Rule kLeaderBlocked{"liveness.leader_blocked", Rule::timing, "Figure 2",
                           "a leader applies an entry that the others have committed."};
 const Rule kNoLeader{"liveness.no_leader", Rule::timing, "Section 5.6",
                      "a connected quorum elects a leader."};
 const Rule kNoAnswer{"liveness.no_answer", Rule::timing, "Section 2",
-                     "a client gets a response while all nodes are connected."};
+                     "a client gets a response while all nodes are connected.",
+                     by::kWipe | by::kUnclearReply};
 const Rule kNoCommit{"liveness.no_commit", Rule::timing, "Section 2",
                      "a leader with a connected quorum commits its entries."};
 

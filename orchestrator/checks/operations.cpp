@@ -62,6 +62,15 @@ void count_actions(const replay::Incidents& incidents, Operations& operations) {
   }
 }
 
+void list_indeterminate(const replay::UnclearReplies& replies, Operations& operations) {
+  std::vector<Indeterminate>& all = operations.indeterminate;
+  for (const replay::UnclearReplies::Shape& shape : replies.to_clients())
+    all.push_back({shape.reply.request, shape.reply.condition, shape.count, shape.reply.advice});
+  if (replies.between_peers() > 0)
+    all.push_back({{}, {}, replies.between_peers(), replies.first_question()});
+  std::ranges::stable_sort(all, std::greater(), &Indeterminate::count);
+}
+
 // Empty if the longest outage has said it all.
 std::string outages_by_class(std::vector<Outage> outages) {
   constexpr double kNotableDifference = 0.5;
@@ -110,6 +119,12 @@ std::string WireCoverage::text() const {
                      problem.empty() ? "" : "; " + problem);
 }
 
+std::string Indeterminate::text() const {
+  return fmt::format("{} {}. {}",
+                     evidence::count(count, "indeterminate reply", "indeterminate replies"),
+                     request.empty() ? "between the peers" : "to `" + request + '`', advice);
+}
+
 std::vector<std::string> Operations::notes() const {
   std::vector<std::string> all;
   if (longest_outage) all.push_back("longest outage: " + longest_outage->text());
@@ -118,6 +133,9 @@ std::vector<std::string> Operations::notes() const {
   for (const auto& [name, count] : actions)
     if (count.worked < count.tried) all.push_back(count.text(name));
   if (!wire.is_absent()) all.push_back(wire.text());
+  constexpr std::size_t kMaxShapes = 3;
+  for (std::size_t i = 0; i < std::min(indeterminate.size(), kMaxShapes); ++i)
+    all.push_back(indeterminate[i].text());
   if (lacks_assertions) all.emplace_back("no server wrote an assertion, so none was judged");
   return all;
 }
@@ -126,6 +144,7 @@ Operations operations_of(const replay::Replay& run) {
   Operations operations;
   if (run.service().has_clients()) measure_outages(run, operations);
   count_actions(run.incidents(), operations);
+  list_indeterminate(run.unclear_replies(), operations);
   const auto has = [&run](node::Notice what) {
     return std::ranges::any_of(run.incidents().notices(),
                                [what](const auto& one) { return one.detail == what; });

@@ -48,6 +48,16 @@ struct WireCoverage {
   std::string text() const;
 };
 
+// Replies of one shape, whose meaning squall does not know.
+struct Indeterminate {
+  std::string request;  // its key under `client`; empty for replies between the peers
+  std::string reply;    // as a condition of a kind file
+  std::uint64_t count = 0;
+  std::string advice;
+
+  std::string text() const;
+};
+
 struct Operations {
   std::optional<Outage> longest_outage{};  // nothing without a workload
   std::vector<Outage> outages{};           // the longest one of each class
@@ -56,6 +66,7 @@ struct Operations {
   std::map<std::string, ActionCount> actions{};
   bool lacks_assertions = false;  // the kind forbids some, and the servers wrote none
   WireCoverage wire{};
+  std::vector<Indeterminate> indeterminate{};  // the most frequent first
 
   std::vector<std::string> notes() const;
 };

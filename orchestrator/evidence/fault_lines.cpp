@@ -435,6 +435,18 @@ void read(Fields& f, AnsweredLate& e) {
   if (f.has("class")) e.queue_class = f.text("class");
 }
 
+void write(JsonLine& line, const RepliedUnclearly& e) {
+  line.field("request", e.reply.request).field("condition", e.reply.condition);
+  line.field("advice", e.reply.advice).field("doubt", squall::json_value(e.reply.doubt));
+  line.field("count", e.count).field("last_us", e.last_at.count());
+}
+void read(Fields& f, RepliedUnclearly& e) {
+  e = {{f.text("request"), f.text("condition"), f.text("advice")},
+       f.number("count"),
+       f.time("last_us")};
+  squall::read_value(f, "doubt", e.reply.doubt);
+}
+
 void write(JsonLine& line, const ServiceProbed& e) {
   line.field("reads", e.reads).field("asked_us", e.asked_at.count()).field("served", e.served);
 }

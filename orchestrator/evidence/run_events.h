@@ -212,6 +212,16 @@ struct AnsweredLate {
   std::string queue_class{};    // "fetches of q1"; empty for other requests, and in older runs
 };
 
+// Replies to a described client were indeterminate. There is at most one such line a second for
+// each shape of reply, and one more at the end of the run.
+struct RepliedUnclearly {
+  static constexpr std::string_view kName = "unclear_reply";
+  static constexpr std::chrono::seconds kInterval{1};
+  node::UnclearReply reply;
+  std::uint64_t count = 0;  // in the run so far
+  raft::Time last_at{};     // of the latest one
+};
+
 // All running nodes were asked for a read or a write, by the workload or by a probe.
 struct ServiceProbed {
   static constexpr std::string_view kName = "service_probed";
@@ -258,7 +268,7 @@ struct FaultEvent {
       std::variant<RunStarted, NodeStarted, NodeReady, NodeKilled, NodeExited, StepFired, Decided,
                    TargetResolved, FaultStarted, FaultEnded, Expectation, Finishing, ProbeCommitted,
                    Converged, NotConverged, Stalled, AnsweredLate, RunEnded, LogsClosed, DiskEvent,
-                   TestEvent, ServiceProbed, LimitExtended>>;
+                   TestEvent, ServiceProbed, LimitExtended, RepliedUnclearly>>;
   Where where;
   raft::Time at{};
   std::string name;

@@ -57,6 +57,20 @@ std::optional<Excuse> stall_for(const Violation& violation, const replay::Latene
   return Excuse{.id = "stall", .doubt = "The machine stalled: " + stall};
 }
 
+// The cluster may have served, in words that squall does not know.
+std::optional<Excuse> unclear_reply_for(const Violation& violation, const replay::Replay& run) {
+  const Rule& rule = *violation.broken.rule;
+  const bool is_of_time = violation.late || rule.rule_class == Rule::timing;
+  if (!rule.permits(by::kUnclearReply) || !is_of_time) return std::nullopt;
+  const raft::Time since = violation.late ? violation.late->since : raft::Time{};
+  const auto* shape = run.unclear_replies().possible_success(since, violation.seen);
+  if (shape == nullptr) return std::nullopt;
+  return Excuse{.id = "unclear_reply",
+                .where = shape->where,
+                .doubt = fmt::format("The reply {} to `{}` may be a success",
+                                     shape->reply.condition, shape->reply.request)};
+}
+
 bool still_acts(const Incidents::Fault& fault, const Violation& violation,
                 const Incidents& incidents) {
   const raft::NodeId node = violation.nodes.at(0).node;
@@ -241,6 +255,7 @@ std::optional<Excuse> Policy::excuse_for(const Violation& violation) const {
   if (auto excuse = hindrance_of(violation, run_.incidents())) return excuse;
   if (auto excuse = unsound_evidence(violation)) return excuse;
   if (auto excuse = stall_for(violation, run_.lateness())) return excuse;
+  if (auto excuse = unclear_reply_for(violation, run_)) return excuse;
   if (auto excuse = lost_storage(violation)) return excuse;
   if (auto excuse = harness_problem(violation)) return excuse;
   if (!run_.incidents().promises().writes_once &&

@@ -26,11 +26,12 @@ inline constexpr unsigned kMergedEvents = 1U << 8;
 inline constexpr unsigned kUnseenWrite = 1U << 9;  // a refused one, which no client can observe
 inline constexpr unsigned kFastClock = 1U << 10;
 inline constexpr unsigned kDiskFault = 1U << 11;
-inline constexpr unsigned kListedFault = 1U << 12;  // in a kind's `explained_by`
-inline constexpr unsigned kSlowNode = 1U << 13;     // a fault has held up the late node
-inline constexpr unsigned kOwnDamage = 1U << 14;    // to the files of the late node
-inline constexpr unsigned kAbsentPeer = 1U << 15;   // for which the late node may wait
-inline constexpr unsigned kDeparture = 1U << 16;    // that a kind states under `wire`
+inline constexpr unsigned kListedFault = 1U << 12;   // in a kind's `explained_by`
+inline constexpr unsigned kSlowNode = 1U << 13;      // a fault has held up the late node
+inline constexpr unsigned kOwnDamage = 1U << 14;     // to the files of the late node
+inline constexpr unsigned kAbsentPeer = 1U << 15;    // for which the late node may wait
+inline constexpr unsigned kDeparture = 1U << 16;     // that a kind states under `wire`
+inline constexpr unsigned kUnclearReply = 1U << 17;  // which may have been a success
 
 // A system that forgets writes does not invent or repeat any, so these never explain garbage.
 inline constexpr unsigned kLossOnNode = kWipe | kLostWrite | kDeposedLeader;

@@ -10,7 +10,7 @@ inline const Rule kCrashed{"no_crash.crashed", Rule::safety, "Robustness",
                            "no node crashes, fails an assertion, or exits on its own.",
                            by::kWipe | by::kDiskFault};
 inline const Rule kUnmet{"expectations.unmet", Rule::safety, "The scenario",
-                         "each step meets its expectation."};
+                         "each step meets its expectation.", by::kWipe | by::kUnclearReply};
 inline const Rule kClerksFailed{
     "expectations.clerks_failed", Rule::safety, "The kind",
     "its clerks do not crash, and the service keeps its contract with them."};
@@ -78,10 +78,10 @@ inline const Rule kHung{"no_crash.hung", Rule::timing, "Robustness",
                         by::kWipe | by::kDiskFault | by::kSlowNode};
 inline const Rule kMemberDown{"convergence.member_down", Rule::timing, "Recovery (section 2)",
                               "a member that served clients before the faults does so after them.",
-                              by::kWipe | by::kOwnDamage};
+                              by::kWipe | by::kOwnDamage | by::kUnclearReply};
 inline const Rule kMemberBehind{"convergence.member_behind", Rule::timing, "Recovery (section 2)",
                                 "a member that is healthy again catches up.",
-                                by::kWipe | by::kOwnDamage};
+                                by::kWipe | by::kOwnDamage | by::kUnclearReply};
 
 inline const Rule kForbiddenText{
     "forbidden_output.printed", Rule::safety, "The kind",

@@ -7,7 +7,10 @@
 namespace replay {
 
 void Replay::on_node(const evidence::NodeEvent& event) {
-  if (offers(evidence::offer::kWire)) wire_.on_node(event);
+  if (offers(evidence::offer::kWire)) {
+    wire_.on_node(event);
+    unclear_replies_.on_node(event);
+  }
   Node& node = nodes_.get(event.node, tree_);
   if (const auto* started = std::get_if<evidence::Started>(&event.detail);
       started && started->wiped) {
@@ -48,6 +51,7 @@ void Replay::on_fault(const evidence::FaultEvent& event) {
   lateness_.on_fault(event);
   disks_.on_fault(event);
   wire_.on_fault(event);
+  unclear_replies_.on_fault(event);
   end_.on_fault(event);
   now_ = std::max(now_, event.at);
 }

@@ -31,6 +31,7 @@
 #include "orchestrator/replay/requests.h"
 #include "orchestrator/replay/run_end.h"
 #include "orchestrator/replay/service.h"
+#include "orchestrator/replay/unclear_replies.h"
 #include "orchestrator/replay/wire/wire_state.h"
 
 namespace replay {
@@ -78,6 +79,7 @@ class Replay final : public evidence::Observer {
   const Lateness& lateness() const { return lateness_; }
   const DiskHistory& disks() const { return disks_; }
   const wire::WireState& wire() const { return wire_; }
+  const UnclearReplies& unclear_replies() const { return unclear_replies_; }
   const RunEnd& end() const { return end_; }
   // The latest time of any event so far.
   raft::Time now() const { return now_; }
@@ -111,6 +113,7 @@ class Replay final : public evidence::Observer {
   Lateness lateness_;
   DiskHistory disks_;
   wire::WireState wire_{incidents_, disks_};
+  UnclearReplies unclear_replies_;
   RunEnd end_;
   raft::Time now_{};
   std::size_t remembered_;

@@ -108,6 +108,7 @@ class ConsoleLog {
   Line line_for(const run::NotConverged& not_converged);
   Line line_for(const run::Stalled& stalled);
   Line line_for(const evidence::AnsweredLate&) { return {}; }
+  Line line_for(const evidence::RepliedUnclearly&) { return {}; }
   Line line_for(const evidence::ServiceProbed&) { return {}; }
   Line line_for(const evidence::LimitExtended&) { return {}; }
   Line line_for(const evidence::TestEvent& test);

@@ -116,6 +116,17 @@ void add_outages(proxy::JsonLine& line, const checks::Operations& operations) {
   line.end_array();
 }
 
+void add_indeterminate(proxy::JsonLine& line, const std::vector<checks::Indeterminate>& all) {
+  if (all.empty()) return;
+  line.begin_array("indeterminate");
+  for (const checks::Indeterminate& one : all) {
+    line.begin_object();
+    if (!one.request.empty()) line.field("request", one.request).field("reply", one.reply);
+    line.field("count", one.count).field("text", one.advice).end_object();
+  }
+  line.end_array();
+}
+
 void add_clues(proxy::JsonLine& line, const std::vector<checks::Clue>& clues) {
   if (clues.empty()) return;
   line.begin_array("why");
@@ -293,6 +304,7 @@ std::string result_json(const checks::Result& result) {
   add_test_cases(line, result.tests);
   add_clues(line, result.why);
   add_outages(line, result.operations);
+  add_indeterminate(line, result.operations.indeterminate);
   if (const checks::WireCoverage& wire = result.operations.wire; !wire.is_absent()) {
     line.begin_object("wire").field("messages", wire.messages).field("decoded", wire.decoded);
     line.field("undecoded", wire.undecoded).field("problem", wire.problem).end_object();

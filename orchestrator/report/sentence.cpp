@@ -307,6 +307,10 @@ struct FaultSentence {
   std::string operator()(const evidence::AnsweredLate& e) const {
     return fmt::format("{} served {} after its timeout", node::node_name(e.node), e.client);
   }
+  std::string operator()(const evidence::RepliedUnclearly& e) const {
+    return fmt::format("the reply {} to `{}` is indeterminate ({} so far)", e.reply.condition,
+                       e.reply.request, e.count);
+  }
   std::string operator()(const evidence::ServiceProbed& e) const {
     return fmt::format("{} node serves a {}", e.served ? "a" : "no", e.reads ? "read" : "write");
   }

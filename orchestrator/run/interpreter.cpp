@@ -175,7 +175,10 @@ void Interpreter::on_node_message(const cluster::NodeMessage& event) {
     context_.submissions().on_accepted(*accepted);
     context_.clerks().on_accepted(*accepted);
   } else if (const auto* reply = std::get_if<node::ClientReply>(&event.message)) {
-    on_client_reply(event.node, *reply);
+    UnclearReplies* const unclear = context_.unclear_replies();
+    if (unclear == nullptr) return on_client_reply(event.node, *reply);
+    on_client_reply(event.node, unclear->settled(*reply, context_.now()));
+    record_unclear_replies(false);
   } else if (const auto* status = std::get_if<node::Status>(&event.message)) {
     polled_roles_ ? on_polled_status(*status) : on_status(*status);
   } else if (const auto* seen = std::get_if<node::WireSeen>(&event.message)) {
@@ -245,6 +248,12 @@ void Interpreter::on_ready(raft::NodeId node, const node::Ready& ready) {
   for (const raft::NodeId each : view.all()) {
     if (going_ && view.at(each).ready) context_.send(each, node::Go{});
   }
+}
+
+void Interpreter::record_unclear_replies(bool is_end) {
+  if (context_.unclear_replies() == nullptr || phase_ == Phase::over) return;
+  for (const auto& line : context_.unclear_replies()->take_lines(context_.now(), is_end))
+    context_.record(line);
 }
 
 void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& reply) {
@@ -500,6 +509,7 @@ void Interpreter::conclude(const StepResult& outcome) {
 
 void Interpreter::end(RunEnded::Reason reason) {
   if (phase_ == Phase::over) return;
+  record_unclear_replies(true);
   phase_ = Phase::over;
   if (context_.probe()) context_.probe()->set_active(false);
   if (running_) running_->give_up(context_);

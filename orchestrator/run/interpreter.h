@@ -84,6 +84,7 @@ class Interpreter {
   void on_network_report(const cluster::NetworkReport& event);
   void on_ready(raft::NodeId node, const node::Ready& ready);
   void on_client_reply(raft::NodeId node, const node::ClientReply& reply);
+  void record_unclear_replies(bool is_end);
 
   void advance();
   // These return false if they wait for an event.

@@ -38,6 +38,8 @@ RunContext::RunContext(const scenario::Scenario& scenario)
   if (watch_ && watch_->wire) wire_.emplace(scenario::offers(scenario, scenario::can::kTerms));
   if (scenario.tests) tests_.emplace(*this, *scenario.tests, scenario.seed);
   if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
+  for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
+    if (kind->server().has_client) unclear_replies_.emplace();
   const bool checks_agreement =
       scenario.checks.empty() || std::ranges::count(scenario.checks, "state_machine_safety") > 0;
   if (checks_agreement && scenario::offers(scenario, scenario::can::kReplicas))
@@ -85,6 +87,8 @@ void RunContext::record_overdue(const checks::Rule& rule, raft::NodeId node, raf
 }
 
 void RunContext::send(raft::NodeId node, node::ToNode message) {
+  const auto* request = std::get_if<node::ClientRequest>(&message);
+  if (request != nullptr && unclear_replies_) unclear_replies_->on_request(*request);
   out_.actions.push_back(SendToNode{node, std::move(message)});
 }
 
@@ -99,6 +103,7 @@ void RunContext::append(ClientOutput out) {
   std::move(out.history.begin(), out.history.end(), std::back_inserter(out_.history));
   for (Request& request : out.requests) {
     if (probe_) probe_->on_request(request.to, request.request);
+    if (unclear_replies_) unclear_replies_->on_request(request.request);
     if (has_clerks_) {
       out_.actions.push_back(AskClerk{std::move(request.request), std::move(request.only)});
       continue;

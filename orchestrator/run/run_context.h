@@ -14,6 +14,7 @@
 #include "orchestrator/run/clients/clerks.h"
 #include "orchestrator/run/clients/known_writes.h"
 #include "orchestrator/run/clients/submissions.h"
+#include "orchestrator/run/clients/unclear_replies.h"
 #include "orchestrator/run/clients/workload.h"
 #include "orchestrator/run/conditions/measurements.h"
 #include "orchestrator/run/faults/addresses.h"
@@ -63,6 +64,8 @@ class RunContext {
   // Null if the scenario has no workload.
   Workload* workload() { return workload_ ? &*workload_ : nullptr; }
   // Null unless the reads of the kinds may be stale.
+  // Null unless a kind describes its client.
+  UnclearReplies* unclear_replies() { return unclear_replies_ ? &*unclear_replies_ : nullptr; }
   const KnownWrites* known_writes() const { return known_writes_ ? &*known_writes_ : nullptr; }
   Maintenance& maintenance() { return maintenance_; }
   // Null if the nodes log every step, so that their answers are not the only evidence.
@@ -217,6 +220,7 @@ class RunContext {
   Submissions submissions_;
   std::optional<Workload> workload_;
   std::optional<KnownWrites> known_writes_;
+  std::optional<UnclearReplies> unclear_replies_;
   Remembered remembered_;
   Clerks clerks_{scenario_};
   Measurements measurements_{scenario_};

@@ -16,9 +16,11 @@ namespace checks::from_clients {
 namespace {
 
 const Rule kUnavailable{"liveness.unavailable", Rule::timing, "Availability (section 2)",
-                        "a cluster works as long as a majority of its servers can communicate."};
+                        "a cluster works as long as a majority of its servers can communicate.",
+                        by::kWipe | by::kUnclearReply};
 const Rule kMostlyFails{"liveness.mostly_fails", Rule::timing, "Availability (section 2)",
-                        "a healthy cluster serves most of the time."};
+                        "a healthy cluster serves most of the time.",
+                        by::kWipe | by::kUnclearReply};
 const Rule kEndlessElections{"liveness.endless_elections", Rule::timing, "Timing (section 5.6)",
                              "a healthy cluster keeps a steady leader."};
 

@@ -34,7 +34,8 @@ const Rule kAnswersDiffer{"convergence.answers_differ", Rule::safety, "Section 2
                           "in the end all nodes return the same value for a register.",
                           by::kLossOnNode};
 const Rule kNoService{"convergence.no_service", Rule::timing, "Section 2",
-                      "the cluster serves clients after the faults have ended."};
+                      "the cluster serves clients after the faults have ended.",
+                      by::kWipe | by::kUnclearReply};
 
 // The client that reads every key after the last step.
 constexpr std::string_view kFinalReader = "final";

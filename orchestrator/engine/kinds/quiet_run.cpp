@@ -2,12 +2,17 @@
 #include "orchestrator/engine/kinds/quiet_run.h"
 
 #include <cstdlib>
+#include <set>
 #include <system_error>
 
+#include <fmt/format.h>
+
+#include "node/client/probe.h"
 #include "node/hosts/binary/decoding/wire_tap.h"
 #include "node/hosts/binary/packets/capture.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/evidence/look_up.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/time_scale.h"
 
@@ -29,6 +34,9 @@ constexpr std::string_view kQuietWrites = R"(
   - put: {key: k2, value: two, may_fail: true, timeout: 2s}
   - put: {key: k1, value: three, may_fail: true, timeout: 2s}
 )";
+// A follower's replies may differ from the leader's, whether it refuses a request or passes it on.
+constexpr std::string_view kWriteAtNode =
+    "  - put: {{key: k3, value: four, at: n{}, retry: false, may_fail: true, timeout: 2s}}\n";
 constexpr std::string_view kQuietEnd = R"(
   - sleep: 600ms
   - {fault: partition, isolate: leader, may_not_match: true}
@@ -80,6 +88,26 @@ void read_traffic(const evidence::RunFolder& folder, unsigned nodes, int first_b
   std::erase_if(run.traffic, [](const auto& entry) { return entry.second.empty(); });
 }
 
+void read_samples(const evidence::RunFolder& folder, QuietRun& run) {
+  constexpr std::size_t kMaxSamples = 200;
+  const std::string mark = "driver: " + std::string(node::client::kSampleMark);
+  std::set<std::string> shapes;
+  for (const raft::NodeId node : folder.logged_nodes()) {
+    evidence::each_event<evidence::NodeEvent>(
+        folder.root, evidence::file_of(node), [&](const evidence::NodeEvent& event) {
+          const auto* printed = std::get_if<evidence::Printed>(&event.detail);
+          if (printed == nullptr || printed->facts.type != node::LineType::driver_output)
+            return true;
+          const std::string& line = printed->full_text.empty() ? printed->text : printed->full_text;
+          if (!line.starts_with(mark)) return true;
+          const std::string word = line.substr(mark.size());
+          if (node::client::ReplyShapes::Sample::is_whole(word) && shapes.insert(word).second)
+            run.samples.push_back(word);
+          return run.samples.size() < kMaxSamples;
+        });
+  }
+}
+
 }  // namespace
 
 QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate) {
@@ -87,9 +115,14 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
   // Without the wire, a follower that refuses clients is awaited for a third of this.
   if (!kind.server().serves_within)
     kind.as_server().serves_within = time_scale * std::chrono::seconds(4);
-  const std::string text = std::string(kQuietHead) +
-                           std::string(kind.takes_requests() ? kQuietWrites : "") +
-                           std::string(kQuietEnd);
+  std::string text =
+      std::string(kQuietHead) + std::string(kind.takes_requests() ? kQuietWrites : "");
+  if (kind.server().has_client) {
+    kind.as_server().spec.driver.emplace_back(node::client::kSurveyArgument);
+    for (const unsigned node : {1U, 2U})
+      text += fmt::format(fmt::runtime(kWriteAtNode), node);
+  }
+  text += kQuietEnd;
   auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(text, "survey"));
   scenario = scenario::fitted_to_time_scale(scenario, time_scale);
   scenario.cluster.settings.kind = std::move(kind);
@@ -104,8 +137,10 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
   const FinishedRun finished =
       run_scenario(scenario, {.simulate = simulate, .out = out, .run_again = ""}, silent);
   QuietRun run{finished.exit_code};
-  if (run.exit_code < kSignalled && !finished.folder.empty())
+  if (run.exit_code < kSignalled && !finished.folder.empty()) {
     read_traffic({finished.folder}, nodes, first_byte, run);
+    read_samples({finished.folder}, run);
+  }
   std::error_code ignored;
   std::filesystem::remove_all(out, ignored);
   return run;

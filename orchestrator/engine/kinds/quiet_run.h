@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The run whose traffic shows a server's protocol (node/rpc/survey.h): a few writes without any
+// The run whose traffic shows a server's protocol (node/rpc/survey.h), and whose probes show what
+// its replies to a client mean (node/client/probe.h): a few writes without any
 // fault, a pause, and then a cut that makes the others elect a new leader. Nothing is judged.
 #pragma once
 
@@ -14,6 +15,7 @@ struct QuietRun {
   int exit_code = 0;
   std::map<std::uint16_t, node::rpc::Traffic> traffic{};  // by port; none is empty
   std::map<std::uint16_t, std::string> problems{};        // such as TLS
+  std::vector<std::string> samples{};  // of replies to the client, as its arguments
 };
 
 // It is stretched by `time_scale`.

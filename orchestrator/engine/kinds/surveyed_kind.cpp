@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "node/client/description.h"
+#include "node/client/probe.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/kinds/proto_files.h"
 #include "orchestrator/engine/kinds/quiet_run.h"
@@ -61,6 +61,10 @@ std::string why_no_traffic(const QuietRun& run, std::uint16_t port) {
                      fmt::join(used, " and "));
 }
 
+bool has_confirmed_write(const std::vector<std::string>& samples) {
+  return node::client::ReplyShapes(samples).first("write", node::client::Meaning::done) != nullptr;
+}
+
 WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
   WireSurvey found{kind.server().spec.wire};
   node::RpcSpec given = found.wire.rpc;
@@ -69,8 +73,13 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
   given.schema = *schema;
   for (const unsigned scale : scales_to_try(kind)) {
     const QuietRun run = run_quietly(kind, nodes, scale, simulate);
-    if (passes_on_signal(run)) return {.questions = {"The survey of the wire was interrupted."}};
+    if (passes_on_signal(run)) return {.questions = {"The survey was interrupted."}};
     const bool has_broken_off = run.exit_code == kFail || run.exit_code == kHarnessError;
+    if (!has_confirmed_write(found.samples)) found.samples = run.samples;
+    if (!found.wire.uses_rpc()) {
+      if (has_broken_off || has_confirmed_write(found.samples)) break;
+      continue;
+    }
     const auto traffic = run.traffic.find(found.wire.port);
     if (traffic == run.traffic.end()) {
       // If the nodes did not talk at all, the run itself will say why.
@@ -92,7 +101,8 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
 
 // The same file with another binary may speak another protocol. A soak's thresholds do not.
 NodeKind::Words identity_of(const NodeKind& kind) {
-  return {kind.file, kind.command.front(),
+  const NodeKind::Words& driver = kind.server().spec.driver;
+  return {kind.file, kind.command.front(), kind.server().has_client ? driver.at(1) : "",
           node::encode_server_spec({.wire = kind.server().spec.wire})};
 }
 
@@ -123,12 +133,19 @@ squall::Result<void> complete(scenario::NodeSettings& settings, unsigned nodes, 
     if (!clients.at(key)) return refuse(clients.at(key).error());
     kind.as_server().spec.driver = *clients.at(key);
   }
-  if (server.spec.wire.uses_rpc()) {
-    const WireSurvey& survey = survey_of(kind, nodes, simulate);
-    if (!survey.questions.empty())
-      return refuse(fmt::format("{}", fmt::join(survey.questions, " ")));
-    kind.as_server().spec.wire = survey.wire;
+  node::ServerSpec& spec = kind.as_server().spec;
+  const bool is_quiet_run =
+      server.has_client && server.spec.driver.back() == node::client::kSurveyArgument;
+  if (is_quiet_run) {
+    spec.driver.emplace_back(node::client::kSurveyArgument);
+    settings.kind = std::move(kind);
+    return {};
   }
+  const WireSurvey& survey = survey_of(kind, nodes, simulate);
+  if (!survey.questions.empty()) return refuse(fmt::format("{}", fmt::join(survey.questions, " ")));
+  spec.wire = survey.wire;
+  if (server.has_client)
+    spec.driver.insert(spec.driver.end(), survey.samples.begin(), survey.samples.end());
   settings.kind = std::move(kind);
   return {};
 }

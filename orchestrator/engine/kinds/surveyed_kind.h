@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Completes a kind whose `wire` or `client` leaves something to squall: it compiles the .proto
-// files, and finds the framing, the encoding and the mapping in a quiet run. A command does that
-// once for each kind, and forked workers keep the result of their parent.
+// files, and finds the framing, the encoding, the mapping and the shapes of the replies in a quiet
+// run. A command does that once for each kind, and forked workers keep the result of their parent.
 #pragma once
 
 #include "orchestrator/scenario/kinds/kind.h"
@@ -14,9 +14,10 @@ struct WireSurvey {
   node::WireSpec wire{};  // its port is 0 if the nodes did not talk
   std::vector<std::string> questions{};
   std::vector<std::string> notes{};
+  std::vector<std::string> samples{};  // of the replies to its `client`
 };
 
-// Null unless with_surveyed_kinds() has surveyed its wire.
+// Null unless with_surveyed_kinds() has surveyed it.
 const WireSurvey* known_survey_of(const scenario::NodeKind& kind);
 // For a kind without `wire`.
 WireSurvey propose_wire(const scenario::NodeKind& kind, unsigned nodes, bool simulate);

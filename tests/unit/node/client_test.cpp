@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The requests that a kind describes, and what their replies mean.
+#include <functional>
+
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -37,56 +40,202 @@ TEST(DescribedClient, keys_and_values_stay_data) {
                rpc::Undecodable);
 }
 
-// The code of the driver's error, or else the value or the type of its answer.
-std::string answer_to(const std::string& type, const std::string& keys, int status,
-                      const std::string& body) {
-  const Description client(R"({")" + type + R"(":{"http":"GET /")" + keys + "}}", "");
-  Operation operation(client, rpc::parse_json(R"({"body":{"from":"a","type":")" + type + "\"}}"), 1,
-                      {});
-  operation.on_reply({status < 300, Tree::of_number(status), body});
-  const Tree answer = rpc::parse_json(operation.answer());
-  for (const char* path : {"body.code", "body.value"})
-    if (answer.find(path) != nullptr) return answer.find(path)->shown();
-  return answer.text_at("body.type");
-}
+// How a store answers over HTTP while all is well. In a body, <key>, <value>, <old> and <n> are
+// the key, its value after and before the request, and the number of the request.
+struct Style {
+  using Answer = std::pair<int, std::string>;
+  Answer written{200, R"({"committed":true,"index":<n>,"by":"n1"})"};
+  Answer found{200, R"({"value":"<value>"})"};
+  Answer missing{404, R"({"error":"no key <key>"})"};
+  Answer mismatch{200, R"({"success":false})"};
+  std::optional<Answer> of_follower{};
+};
+
+// A client whose survey has seen such a store. `keys` are further ones of each request.
+class SurveyedClient {
+ public:
+  explicit SurveyedClient(Style style = {}, std::map<std::string, std::string> keys = {})
+      : style_(std::move(style)),
+        client_(fmt::format(R"({{"read":{{"http":"GET /"{}}},"write":{{"http":"PUT /"{}}},)"
+                            R"("cas":{{"http":"PUT /","mismatch":{{"success":false}}}},)"
+                            R"("add_member":{{"http":"PUT /"}},)"
+                            R"("status":{{"http":"GET /","leader":"leader","voters":"voters"}}}})",
+                            keys["read"], keys["write"]),
+                "") {
+    if (style_.of_follower) survey([this](Operation&) { return *style_.of_follower; });
+    survey([this](Operation& operation) { return serve(operation); });
+  }
+
+  // The whole answer of the driver, after these replies.
+  Tree answer(const std::string& type, const std::vector<Style::Answer>& replies) {
+    Operation operation(client_, shapes_, false, line_of(type), 1, {});
+    for (const auto& [status, body] : replies)
+      operation.on_reply({status < 300, Tree::of_number(status), body});
+    return operation.described() != nullptr ? Tree{}
+                                            : *rpc::parse_json(operation.answer()).find("body");
+  }
+  // The code of its error, or else its value or its type.
+  std::string operator()(const std::string& type, int status, const std::string& body) {
+    const Tree all = answer(type, {{status, body}});
+    for (const char* path : {"code", "value"})
+      if (all.find(path) != nullptr) return all.find(path)->shown();
+    return all.text_at("type");
+  }
+  UnclearReply::Doubt doubt_on(const std::string& type, int status, const std::string& body) {
+    return static_cast<UnclearReply::Doubt>(
+        std::stoi(answer(type, {{status, body}}).text_at("squall_unclear.doubt")));
+  }
+
+ private:
+  static Tree line_of(const std::string& type) {
+    return rpc::parse_json(
+        R"({"body":{"key":"x","value":"new","from":"a","voters":["n4"],"type":")" + type + "\"}}");
+  }
+
+  // The samples pass through their words, as they do between the survey and a run.
+  void survey(const std::function<Style::Answer(Operation&)>& server) {
+    ReplyShapes own;
+    Operation operation(client_, own, true, line_of("write"), 1001, {});
+    while (operation.is_probing()) {
+      const auto [status, body] = server(operation);
+      operation.on_reply({status < 300, Tree::of_number(status), body});
+    }
+    for (const ReplyShapes::Sample& sample : operation.take_samples())
+      shapes_.add(ReplyShapes::Sample(sample.word()));
+  }
+
+  Style::Answer serve(Operation& operation) {
+    const Values& values = operation.values();
+    const std::string& request = operation.described()->key;
+    std::string& value = store_[values.at("key").text];
+    const std::string old = value;
+    const bool writes = request == "write" || (request == "cas" && old == values.at("from").text);
+    if (writes) value = values.at("value").text;
+    auto [status, body] = writes             ? style_.written
+                          : request == "cas" ? style_.mismatch
+                          : value.empty()    ? style_.missing
+                                             : style_.found;
+    const std::map<std::string, std::string> parts{{"<key>", values.at("key").text},
+                                                   {"<value>", value},
+                                                   {"<old>", old},
+                                                   {"<n>", std::to_string(++requests_)}};
+    for (const auto& [name, text] : parts)
+      if (const std::size_t at = body.find(name); at != std::string::npos)
+        body.replace(at, name.size(), text);
+    return {status, body};
+  }
+
+  Style style_;
+  Description client_;
+  ReplyShapes shapes_;
+  std::map<std::string, std::string> store_;
+  int requests_ = 0;
+};
+
+using enum UnclearReply::Doubt;
 
 TEST(DescribedClient, only_a_listed_reply_is_a_certain_refusal) {
-  const std::string keys = R"(,"refused":{"$status":503,"error":"not leader*"})";
-  EXPECT_EQ(answer_to("write", keys, 503, R"({"error":"not leader: n2"})"), "11");
-  EXPECT_EQ(answer_to("write", "", 307, ""), "11");
-  EXPECT_EQ(answer_to("write", keys, 307, ""), "13");
-  const std::string flag = R"(,"refused":{"is_leader":false})";
-  EXPECT_EQ(answer_to("write", flag, 200, R"({"is_leader":false})"), "11");
-  EXPECT_EQ(answer_to("write", flag, 504, "timed out"), "13");
-  EXPECT_EQ(answer_to("write", keys, 503, R"({"error":"timeout"})"), "13");
-  EXPECT_EQ(answer_to("write", keys, 303, ""), "13");
+  SurveyedClient listed({}, {{"write", R"(,"refused":{"$status":503,"error":"not leader*"})"}});
+  EXPECT_EQ(listed("write", 503, R"({"error":"not leader: n2"})"), "11");
+  EXPECT_EQ(listed("write", 307, ""), "13");
+  EXPECT_EQ(listed("write", 503, R"({"error":"timeout"})"), "13");
+  EXPECT_EQ(SurveyedClient()("write", 307, ""), "11");
+  SurveyedClient flag({}, {{"write", R"(,"refused":{"is_leader":false})"}});
+  EXPECT_EQ(flag("write", 200, R"({"is_leader":false})"), "11");
+  EXPECT_EQ(flag("write", 504, "timed out"), "13");
 }
 
-TEST(DescribedClient, an_error_in_a_good_status_is_no_acknowledgement) {
+TEST(DescribedClient, a_write_is_done_only_in_the_shape_that_a_read_has_confirmed) {
+  SurveyedClient client;
+  EXPECT_EQ(client("write", 200, R"({"committed":true,"index":93,"by":"n2"})"), "write_ok");
+  EXPECT_EQ(client("cas", 200, R"({"by":"n3","committed":true})"), "cas_ok");
+  EXPECT_EQ(client("write", 202, R"({"committed":true,"index":93,"by":"n2"})"), "13");
   for (const char* body :
-       {R"({"error":"timeout"})", R"({"success":false})", R"({"redirect":{}})",
-        R"({"status":"pending"})", R"({"code":7})", "ERR busy", R"({"error":"no quorum ack"})",
-        R"({"error":"only the leader accepts"})", R"({"status":false})", R"({"success":0})",
-        R"({"result":{"success":false}})", R"({"message":"not the leader"})", "false",
-        "Error: timeout"})
-    EXPECT_EQ(answer_to("write", "", 200, body), "13") << body;
-  for (const char* body : {"", R"({"error":""})", R"({"Err":"OK"})", R"({"status":"ok","code":0})"})
-    EXPECT_EQ(answer_to("write", "", 200, body), "write_ok") << body;
-  EXPECT_EQ(answer_to("write", R"(,"ok":{"state":1})", 200, R"({"state":3})"), "13");
+       {"", "failed to reach a majority", R"({"committed":false,"index":93,"by":"n2"})",
+        R"({"index":93,"by":"n2"})", R"({"committed":true,"index":-1,"by":"n2"})",
+        R"({"committed":true,"index":93,"by":"n2","note":"late"})"})
+    EXPECT_EQ(client("write", 200, body), "13") << body;
+  SurveyedClient coded({.written = {200, R"({"code":200,"said":"set <key> at <n>"})"}});
+  EXPECT_EQ(coded("write", 200, R"({"code":200,"said":"set x at 77"})"), "write_ok");
+  EXPECT_EQ(coded("write", 200, R"({"code":503,"said":"set x at 77"})"), "13");
+  EXPECT_EQ(coded("write", 200, R"({"code":200,"said":"queued x at 77"})"), "13");
+}
+
+TEST(DescribedClient, no_word_marks_an_error) {
+  SurveyedClient client({.written = {200, R"({"error":"timeout not reached","was":"<old>"})"}});
+  EXPECT_EQ(client("write", 200, R"({"error":"timeout not reached","was":"any"})"), "write_ok");
+  SurveyedClient stated({}, {{"write", R"(,"ok":{"$status":202})"}});
+  EXPECT_EQ(stated("write", 202, "error"), "write_ok");
+  EXPECT_EQ(stated("write", 200, R"({"committed":true})"), "13");
+}
+
+TEST(DescribedClient, a_reply_like_a_followers_is_no_success) {
+  SurveyedClient client(
+      {.written = {200, R"({"leader_id":0})"}, .of_follower = {{200, R"({"leader_id":2})"}}});
+  EXPECT_EQ(client("write", 200, R"({"leader_id":0})"), "write_ok");
+  EXPECT_EQ(client("write", 200, R"({"leader_id":3})"), "13");
+  EXPECT_EQ(client.doubt_on("write", 200, R"({"leader_id":3})"), none);
+  EXPECT_EQ(client.doubt_on("write", 200, R"({"queued":true})"), may_be_success);
+  EXPECT_EQ(client.doubt_on("write", 504, ""), none);
+  const Style::Answer failed{200, R"({"success":false})"};
+  SurveyedClient vague({.missing = failed, .of_follower = failed});
+  EXPECT_EQ(vague("read", failed.first, failed.second), "11");
 }
 
 TEST(DescribedClient, an_error_is_no_missing_key_and_no_mismatch) {
-  const std::string missing = R"(,"missing":{"found":false})";
-  EXPECT_EQ(answer_to("read", missing, 200, R"({"found":true,"value":"a"})"), "a");
-  EXPECT_EQ(answer_to("read", missing, 200, R"({"found":false})"), "null");
-  EXPECT_EQ(answer_to("read", missing, 200, R"({"found":false,"error":"timeout"})"), "11");
-  EXPECT_EQ(answer_to("read", missing, 500, ""), "11");
-  EXPECT_EQ(answer_to("read", "", 404, R"({"error":"no such key"})"), "null");
-  EXPECT_EQ(answer_to("read", "", 200, R"({"leader":"n2"})"), "11");
-  EXPECT_EQ(answer_to("read", R"(,"value":{"$text":"OK *"})", 200, "OK a b "), "a b ");
-  const std::string mismatch = R"(,"mismatch":{"success":false})";
-  EXPECT_EQ(answer_to("cas", mismatch, 200, R"({"success":false})"), "22");
-  EXPECT_EQ(answer_to("cas", mismatch, 200, R"({"success":false,"error":"timeout"})"), "13");
+  SurveyedClient client;
+  EXPECT_EQ(client("read", 404, R"({"error":"no key x"})"), "null");
+  EXPECT_EQ(client("read", 404, R"({"error":"no leader"})"), "11");
+  EXPECT_EQ(client("read", 200, R"({"leader":"n2"})"), "11");
+  EXPECT_EQ(client("cas", 200, R"({"success":false})"), "22");
+  EXPECT_EQ(client("cas", 200, R"({"success":false,"error":"timeout"})"), "13");
+  SurveyedClient flagged({.found = {200, R"({"found":true,"value":"<value>"})"},
+                          .missing = {200, R"({"found":false})"}},
+                         {{"read", R"(,"missing":{"found":false})"}});
+  EXPECT_EQ(flagged("read", 200, R"({"found":true,"value":"a"})"), "a");
+  EXPECT_EQ(flagged("read", 200, R"({"found":false})"), "null");
+  EXPECT_EQ(flagged("read", 200, R"({"found":false,"error":"timeout"})"), "11");
+  EXPECT_EQ(flagged("read", 500, ""), "11");
+}
+
+TEST(DescribedClient, a_successful_read_without_its_value_has_lost_it) {
+  for (const char* keys : {"", R"(,"missing":{"$status":404})", R"(,"ok":{"$status":200})"})
+    for (const char* body : {R"({"value":""})", R"({"value":null})", "{}"})
+      EXPECT_EQ(SurveyedClient({}, {{"read", keys}})("read", 200, body), "null") << keys << body;
+  // The kind looks in the wrong place, so the absence of a value proves nothing.
+  SurveyedClient astray({}, {{"read", R"(,"ok":{"$status":200},"value":"data")"}});
+  EXPECT_EQ(astray("read", 200, R"({"value":"a"})"), "11");
+}
+
+TEST(DescribedClient, the_survey_finds_the_form_of_a_value) {
+  SurveyedClient json({.found = {200, R"("<value>")"}, .missing = {200, "null"}});
+  EXPECT_EQ(json("read", 200, R"("a \"b\"")"), R"(a "b")");
+  EXPECT_EQ(json("read", 200, "null"), "null");
+  EXPECT_EQ(json("read", 200, R"({"error":"busy"})"), "11");
+  SurveyedClient plain({.found = {200, "<value>"}});
+  for (const char* value : {"timeout", "error 5", R"({"value":"z"})", R"("a")"})
+    EXPECT_EQ(plain("read", 200, value), value);
+  EXPECT_EQ(plain.doubt_on("read", 200, "busy"), may_be_wrong_value);
+  SurveyedClient starred({.found = {200, "OK <value>"}},
+                         {{"read", R"(,"value":{"$text":"OK *"})"}});
+  EXPECT_EQ(starred("read", 200, "OK a b "), "a b ");
+  EXPECT_EQ(starred("read", 200, "busy"), "11");
+}
+
+TEST(DescribedClient, the_condition_of_an_unclear_reply_can_be_pasted) {
+  const std::string body = R"({"error":"not leader, try 10.0.0.2:80","retry":true,"term":4})";
+  EXPECT_EQ(SurveyedClient().answer("write", {{503, body}}).text_at("squall_unclear.condition"),
+            R"({$status: 503, error: "not leader, try *", retry: true})");
+}
+
+TEST(DescribedClient, only_the_status_confirms_a_change_of_members) {
+  SurveyedClient client;
+  const Style::Answer before{200, R"({"voters":["n1"]})"};
+  EXPECT_EQ(client.answer("change_members", {{200, ""}, before}).kind, Tree::Kind::null);
+  EXPECT_EQ(client.answer("change_members", {{200, ""}, before, {200, R"({"voters":["n1","n4"]})"}})
+                .text_at("type"),
+            "change_members_ok");
+  EXPECT_EQ(client("change_members", 500, ""), "13");
 }
 
 }  // namespace

@@ -71,6 +71,14 @@ std::variant<OpResult, ClientError> outcome_of_driver_error(int code, OpKind op)
   return outcome_of_error(code, op);
 }
 
+// Only squall-client has this field.
+std::optional<UnclearReply> read_unclear(const DriverJson& body) {
+  const DriverJson fields = optional_field(body, "squall_unclear");
+  if (!fields.is_object()) return std::nullopt;
+  return UnclearReply{fields.at("request"), fields.at("condition"), fields.at("advice"),
+                      fields.at("doubt").get<UnclearReply::Doubt>()};
+}
+
 DriverSample read_sample(std::uint64_t id, const DriverJson& body) {
   const DriverJson& position = body.at("position");
   const DriverJson& digest = body.at("digest");
@@ -200,7 +208,8 @@ DriverReply DriverProtocol::read_body(const DriverJson& body) {
   if (!is_of_register(pending.op)) result.value = checked_fields(pending.op, pending.fields, body);
   if (pending.op == OpKind::get && !body.at("value").is_null())
     result.value = body.at("value").get<std::string>();
-  return {ClientReply{pending.client, pending.id, std::move(result), {}, {}, {}}};
+  return {
+      ClientReply{pending.client, pending.id, std::move(result), {}, {}, {}, read_unclear(body)}};
 }
 
 DriverReply DriverProtocol::read_error(const Pending& pending, const DriverJson& body) {
@@ -230,7 +239,9 @@ DriverReply DriverProtocol::read_error(const Pending& pending, const DriverJson&
   auto outcome = outcome_of_driver_error(code, pending.op);
   const auto* failure = std::get_if<ClientError>(&outcome);
   if (failure == nullptr || *failure == ClientError::mismatch) error.clear();
-  return {ClientReply{pending.client, pending.id, std::move(outcome), {}, {}, {}}, error, facts};
+  return {
+      ClientReply{pending.client, pending.id, std::move(outcome), {}, {}, {}, read_unclear(body)},
+      error, facts};
 }
 
 DriverStatus DriverProtocol::read_status(const DriverJson& body) const {

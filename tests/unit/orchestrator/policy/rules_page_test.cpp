@@ -26,6 +26,7 @@ std::string excuses_of(const Rule& rule) {
                                                           {by::kFastClock, "fast clock"},
                                                           {by::kSlowNode, "slow node"},
                                                           {by::kOwnDamage, "own damage"},
+                                                          {by::kUnclearReply, "unclear reply"},
                                                           {by::kAbsentPeer, "absent peer"},
                                                           {by::kDeparture, "`departs_from`"},
                                                           {by::kDiskFault, "disk fault"},

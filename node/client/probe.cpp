@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/client/probe.h"
+
+#include <fmt/format.h>
+
+#include "raft/assert.h"
+
+namespace node::client {
+
+bool Backoff::wait_longer() {
+  constexpr std::chrono::milliseconds kFirstPause(10);
+  constexpr std::chrono::milliseconds kLastPause(640);
+  if (pause_ >= kLastPause) return false;
+  pause_ = std::max(kFirstPause, 2 * pause_);
+  return true;
+}
+
+Probe::Probe(const Description& client, std::int64_t id) : client_(client), id_(id) {
+  constexpr int kNone = 0;
+  constexpr int kNeverWritten = 9;
+  plan("write", Meaning::done, 'a', kNone, 1);
+  plan("read", Meaning::missing, 'b', kNone, kNone);
+  plan("write", Meaning::done, 'b', kNone, 2);
+  plan("write", Meaning::done, 'b', kNone, 3);
+  if (client.find("cas") == nullptr) return;
+  const char* const create = client.find("create") != nullptr ? "create" : "cas";
+  plan("cas", Meaning::done, 'b', 3, 4);
+  plan("cas", Meaning::unmatched, 'b', kNeverWritten, 5);
+  plan("cas", Meaning::unmatched, 'c', kNeverWritten, 6);
+  plan(create, Meaning::done, 'd', kNone, 7);
+  plan(create, Meaning::unmatched, 'd', kNone, 8);
+}
+
+// The keys and values are alphanumeric, so that any protocol carries them.
+void Probe::plan(const char* request, Meaning meaning, char key, int from, int to) {
+  const auto value = [this](int number) {
+    const std::string text = number == 0 ? "" : fmt::format("v{}x{}", id_, number);
+    return Tree::of_text(client_.encoded("value_encoding", text));
+  };
+  const std::string name = client_.encoded("key_encoding", fmt::format("k{}{}", id_, key));
+  steps_.push_back({client_.find(request),
+                    {{"key", Tree::of_text(name)},
+                     {"value", value(to)},
+                     {"from", value(from)},
+                     {"to", value(to)}},
+                    meaning});
+  if (to != 0) written_.push_back(value(to).text);
+}
+
+const Tree* Probe::described() const {
+  if (steps_.empty()) return nullptr;
+  return to_confirm_ ? client_.find("read") : steps_.front().described;
+}
+
+void Probe::on_reply(const Reply& reply) {
+  RAFT_ASSERT(!steps_.empty());
+  if (to_confirm_) return on_read_back(reply);
+  const Step& step = steps_.front();
+  const Asked asked{client_, *step.described, step.values};
+  if (step.meaning == Meaning::done && may_be_success(asked, reply)) {
+    to_confirm_ = reply;
+    return;
+  }
+  if (!serves_) {
+    samples_.push_back(sample_of(*step.described, Meaning::refuted, reply));
+    return give_up();
+  }
+  // A bare error, such as an exit code without a text, may be that of any failure.
+  const bool is_distinct = reply.is_good || reply.says_not_found() || !reply.text().empty();
+  if (step.meaning == Meaning::missing && is_distinct && !is_refusal(asked, reply))
+    missing_ = sample_of(*step.described, Meaning::missing, reply);
+  if (step.meaning == Meaning::unmatched)
+    samples_.push_back(sample_of(*step.described, Meaning::unmatched, reply));
+  next_step();
+}
+
+void Probe::on_read_back(const Reply& reply) {
+  const Tree& write = *steps_.front().described;
+  const Tree& read = *client_.find("read");
+  const std::optional<Tree> place = place_of_value(reply);
+  if (!place && backoff_.wait_longer()) return;
+  if (!place && !serves_) {
+    samples_.push_back(sample_of(write, Meaning::refuted, to_confirm_.value()));
+    samples_.push_back(sample_of(read, Meaning::refuted, reply));
+    return give_up();
+  }
+  // The first write may have timed out during an election, and have been committed all the same.
+  if (place && std::exchange(serves_, true)) {
+    samples_.push_back(sample_of(write, Meaning::done, to_confirm_.value()));
+    samples_.push_back(sample_of(read, Meaning::done, reply));
+    samples_.back().place = *place;
+    if (missing_) samples_.push_back(*std::exchange(missing_, std::nullopt));
+  }
+  next_step();
+}
+
+std::optional<Tree> Probe::place_of_value(const Reply& reply) const {
+  const Tree& read = *client_.find("read");
+  const Values& values = steps_.front().values;
+  if (!may_be_success({client_, read, values}, reply)) return std::nullopt;
+  std::vector places{Tree::of_text("value"), Tree::of_text(kTextKey), Tree::of_text(kJsonString)};
+  if (const Tree* stated = read.find("value")) places = {*stated};
+  const std::string written = client_.decoded_value(values.at("value").text);
+  for (const Tree& place : places)
+    if (client_.decoded_value(value_at(place, reply).value_or("")) == written) return place;
+  return std::nullopt;
+}
+
+ReplyShapes::Sample Probe::sample_of(const Tree& described, Meaning meaning,
+                                     const Reply& reply) const {
+  Values values = steps_.front().values;
+  // A later read does not know the value that it will get.
+  if (described.key == "read")
+    std::erase_if(values, [](const auto& one) { return one.first != "key"; });
+  return {described.key, meaning, reply, values, written_};
+}
+
+void Probe::next_step() {
+  steps_.pop_front();
+  to_confirm_.reset();
+  backoff_ = {};
+}
+
+}  // namespace node::client

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds out what one node's replies mean, by asking for what it knows the answer to. It runs in the
+// survey, on keys of its own:
+//
+//   write a, and read until that returns it   the node serves. This reply may still be an error
+//   read b                                    nobody has written it: the shape of "missing"
+//   write b twice, and read it back           the shapes of "done"
+//   compare-and-set, if the kind has it       the shapes of "done" and "unmatched"
+//
+// A node that does not serve shows the shape of a refusal instead.
+#pragma once
+
+#include <deque>
+
+#include "node/client/outcome.h"
+
+namespace node::client {
+
+// Begins each line on stderr with which squall-client reports a sample to the survey.
+inline constexpr std::string_view kSampleMark = "sample=";
+// Its argument in the survey, in place of the samples.
+inline constexpr std::string_view kSurveyArgument = "--survey";
+
+// A read may lag behind its write, so it is repeated after these pauses.
+class Backoff {
+ public:
+  // Returns false once it has waited long enough.
+  bool wait_longer();
+  std::chrono::milliseconds pause() const { return pause_; }
+
+ private:
+  std::chrono::milliseconds pause_{};
+};
+
+class Probe {
+ public:
+  // `id` is unique in the run.
+  Probe(const Description& client, std::int64_t id);
+
+  // The request to make next, after pause(). Null once it is over.
+  const Tree* described() const;
+  Values& values() { return steps_.front().values; }
+  std::chrono::milliseconds pause() const { return backoff_.pause(); }
+
+  void on_reply(const Reply& reply);
+
+  const std::vector<ReplyShapes::Sample>& samples() const { return samples_; }
+
+ private:
+  struct Step {
+    const Tree* described = nullptr;
+    Values values;
+    Meaning meaning = Meaning::done;  // of its reply, if all goes well
+  };
+
+  void plan(const char* request, Meaning meaning, char key, int from, int to);
+  void on_read_back(const Reply& reply);
+  std::optional<Tree> place_of_value(const Reply& reply) const;
+  ReplyShapes::Sample sample_of(const Tree& described, Meaning meaning, const Reply& reply) const;
+  void next_step();
+  void give_up() { steps_.clear(); }
+
+  const Description& client_;
+  std::int64_t id_;
+  std::deque<Step> steps_;
+  std::vector<std::string> written_;
+  std::optional<Reply> to_confirm_;  // of the write that is being read back
+  Backoff backoff_;
+  bool serves_ = false;
+  std::optional<ReplyShapes::Sample> missing_;  // counts once the node has served after it
+  std::vector<ReplyShapes::Sample> samples_;
+};
+
+}  // namespace node::client

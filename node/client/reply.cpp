@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/client/reply.h"
+
+#include <algorithm>
+#include <span>
+
+#include "node/protocol/protocol.h"
+#include "proxy/wire/utf8.h"
+
+namespace node::client {
+namespace {
+
+// null stands for a field that is not set. false and 0 may have been omitted, too.
+bool has_value(const Tree* field, const Tree& wanted) {
+  if (wanted.kind == Tree::Kind::list)
+    return std::ranges::any_of(wanted.children,
+                               [&](const Tree& one) { return has_value(field, one); });
+  const bool is_unset = field == nullptr || (field->is_scalar() && field->is_zero());
+  if (wanted.is_zero()) return is_unset;
+  if (is_unset) return false;
+  // A kind may spell the message of a gRPC status as it is on the wire.
+  return rpc::matches(wanted.shown(), field->shown()) ||
+         (field->key == kTextKey && rpc::matches(rpc::percent_decoded(wanted.text), field->text));
+}
+
+// By its name, its address or its number.
+std::optional<raft::NodeId> node_in(const Tree& value) {
+  if (const auto number = value.integer())
+    return number > 0 ? std::optional(raft::NodeId{static_cast<std::uint64_t>(*number)})
+                      : std::nullopt;
+  if (const auto named = decoders::node_at(value.text)) return named;
+  if (const auto keyed = decoders::node_at(value.key)) return keyed;
+  for (const Tree& part : value.children)
+    if (const auto named = decoders::node_at(part.text)) return named;
+  return value.children.empty() ? std::nullopt : node_in(value.children.front());
+}
+
+}  // namespace
+
+Reply::Reply(bool has_good_status, Tree status, std::string_view text) : is_good(has_good_status) {
+  fields.add(kStatusKey, std::move(status));
+  fields.add(kTextKey, Tree::of_text(text));
+  if (!text.starts_with('{') && !text.starts_with('[')) return;
+  try {
+    const Tree body = rpc::parse_json(text);
+    for (std::size_t i = 0; i < body.children.size(); ++i)
+      fields.add(text.starts_with('[') ? std::to_string(i) : body.children[i].key,
+                 body.children[i]);
+  } catch (const rpc::Undecodable&) {
+    return;  // it is a plain text
+  }
+}
+
+std::string Reply::quoted() const {
+  constexpr std::size_t kMaxBytes = 300;
+  const std::string whole = text();
+  return status() + (status().empty() || whole.empty() ? "" : " ") +
+         std::string(squall::first_bytes(whole, kMaxBytes));
+}
+
+const Tree* holding(const Tree* condition, const Reply& reply) {
+  if (condition == nullptr) return nullptr;
+  const auto holds = [&reply](const Tree& part) {
+    return has_value(reply.fields.find(part.key), part);
+  };
+  const bool is_list = condition->kind == Tree::Kind::list;
+  for (const Tree& one : is_list ? std::span(condition->children) : std::span(condition, 1))
+    if (std::ranges::all_of(one.children, holds)) return &one;
+  return nullptr;
+}
+
+std::optional<std::string> value_at(const Tree& place, const Reply& reply) {
+  if (place.kind == Tree::Kind::map) {
+    const Tree& pattern = place.children.at(0);
+    const std::string text = reply.fields.text_at(pattern.key);
+    if (!rpc::matches(pattern.text, text)) return std::nullopt;
+    return text.substr(pattern.text.find('*'), text.size() + 1 - pattern.text.size());
+  }
+  if (place.text != kJsonString) return reply.fields.text_at(place.shown());
+  try {
+    const Tree body = rpc::parse_json(reply.text());
+    const bool is_string = body.kind == Tree::Kind::text || body.kind == Tree::Kind::null;
+    return is_string ? std::optional(body.text) : std::nullopt;
+  } catch (const rpc::Undecodable&) {
+    return std::nullopt;
+  }
+}
+
+Tree status_in(const Tree& described, const Reply& reply) {
+  Tree status{Tree::Kind::map};
+  const Tree* paths = described.find("leader");
+  for (const Tree& path : paths->is_scalar() ? std::vector{*paths} : paths->children) {
+    const Tree* field = reply.fields.find(path.text);
+    const auto leader = field != nullptr ? node_in(*field) : std::nullopt;
+    if (leader && status.children.empty()) status.add("leader", Tree::of_text(node_name(*leader)));
+  }
+  const Tree* members = reply.fields.find(described.text_at("voters"));
+  Tree voters{Tree::Kind::list};
+  Tree learners{Tree::Kind::list};
+  for (const Tree& member : members != nullptr ? members->children : std::vector<Tree>()) {
+    const bool is_learner =
+        member.text_at("voter") == "false" || member.text_at("learner") == "true";
+    if (const auto node = node_in(member))
+      (is_learner ? learners : voters).add("", Tree::of_text(node_name(*node)));
+  }
+  status.add("voters", std::move(voters));
+  status.add("learners", std::move(learners));
+  return status;
+}
+
+}  // namespace node::client

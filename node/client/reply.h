@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// A server's reply to a client, and the conditions and paths of a kind file that read it.
+#pragma once
+
+#include "node/client/description.h"
+
+namespace node::client {
+
+// The fields of a reply, beside those of its body.
+inline constexpr std::string_view kStatusKey = "$status";
+inline constexpr std::string_view kTextKey = "$text";
+
+struct Reply {
+  // A body in JSON adds its fields.
+  Reply(bool has_good_status, Tree status, std::string_view text);
+
+  std::string status() const { return fields.text_at(kStatusKey); }
+  std::string text() const { return fields.text_at(kTextKey); }
+  bool has_body_fields() const { return fields.children.size() > 2; }
+  bool says_not_found() const { return status() == "404" || status() == "NOT_FOUND"; }
+  // Its status and the start of its text, for a log.
+  std::string quoted() const;
+
+  bool is_good = false;  // by its status alone
+  Tree fields{Tree::Kind::map};
+};
+
+// A condition is a map of which all must hold, or a list of such maps. Returns the map that holds.
+const Tree* holding(const Tree* condition, const Reply& reply);
+
+// The place of a value that is the whole body, as a JSON string. A kind file has no word for it.
+inline constexpr std::string_view kJsonString = "$json";
+
+// `place` is a path, or a map from a path to a pattern whose star is the value. The value is empty
+// if the reply lacks that field. Nothing if the field has another form.
+std::optional<std::string> value_at(const Tree& place, const Reply& reply);
+
+// The fields of `status_ok`.
+Tree status_in(const Tree& described, const Reply& reply);
+
+}  // namespace node::client

@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/client/reply_shapes.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include <fmt/format.h>
+
+#include "node/rpc/mapping/vocabulary.h"
+#include "proxy/wire/utf8.h"
+#include "raft/assert.h"
+
+namespace node::client {
+namespace {
+
+// In a sample, a text that has held data of another request.
+constexpr std::string_view kAnyData = "{data}";
+
+// The first element of a list stands for the others.
+void add_leaves(const Tree& tree, const std::string& path, Tree& leaves) {
+  constexpr std::size_t kMaxLeaves = 100;
+  if (leaves.children.size() == kMaxLeaves) return;
+  if (tree.children.empty()) {
+    leaves.add(path, tree);
+  } else if (tree.kind == Tree::Kind::list) {
+    add_leaves(tree.children.front(), path + ".0", leaves);
+  } else {
+    for (const Tree& child : tree.children)
+      add_leaves(child, path + '.' + child.key, leaves);
+  }
+}
+
+// The text counts only if the body has no fields.
+Tree leaves_of(const Reply& reply) {
+  Tree leaves{Tree::Kind::map};
+  for (const Tree& field : reply.fields.children)
+    if (field.key != kTextKey || !reply.has_body_fields()) add_leaves(field, field.key, leaves);
+  return leaves;
+}
+
+// "leader is n2 at 10.0.0.2:80" gives "leader is * at *", and "ERR_503" gives "ERR_*".
+std::string without_numbers(std::string_view text) {
+  const auto is_letter = [](char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0; };
+  std::string masked;
+  for (std::size_t digit = 0; (digit = text.find_first_of("0123456789")) != text.npos;) {
+    std::size_t begin = digit;
+    while (begin > 0 && is_letter(text[begin - 1]))
+      --begin;
+    masked.append(text.substr(0, begin)).append("*");
+    text.remove_prefix(std::min(text.find(' ', digit), text.size()));
+  }
+  return masked.append(text);
+}
+
+void replace_all(std::string& text, const std::string& part, const std::string& replacement) {
+  for (std::size_t at = 0; !part.empty() && (at = text.find(part, at)) != text.npos;
+       at += replacement.size())
+    text.replace(at, part.size(), replacement);
+}
+
+std::string with_placeholders(std::string text, const Values& values) {
+  for (const std::string name : {"key", "value", "from"})
+    if (values.contains(name)) replace_all(text, values.at(name).text, '{' + name + '}');
+  return text;
+}
+
+int sign_of(std::int64_t number) {
+  return (number > 0 ? 1 : 0) - (number < 0 ? 1 : 0);
+}
+
+// A counter may be 0 in one reply and not in the next, and an encoding may then omit it.
+bool is_counter(const Tree& field) {
+  return field.integer() >= 0 && rpc::names_a_quantity(field.key);
+}
+
+bool is_alike(const Tree& sample, const Tree& field, const Values& values, bool is_loose) {
+  const bool is_status = field.key == kStatusKey || rpc::names_a_status(field.key);
+  if (sample.text == kAnyData) return is_loose && field.is_scalar() && !field.is_zero();
+  Tree expected = sample;
+  expected.text = filled(sample.text, values);
+  if (expected.integer() && field.integer()) {
+    return is_status ? expected.integer() == field.integer()
+                     : sign_of(*expected.integer()) == sign_of(*field.integer());
+  }
+  if (expected.kind != field.kind || expected.number != field.number) return false;
+  const bool is_opaque =
+      is_loose && rpc::names_a_quantity(field.key) && !rpc::raft_name_of(field.key);
+  if (is_opaque && !expected.text.empty() && !field.text.empty()) return true;
+  const bool is_code = is_status && field.text.find(' ') == std::string::npos;
+  return is_code ? expected.text == field.text
+                 : without_numbers(expected.text) == without_numbers(field.text);
+}
+
+}  // namespace
+
+ReplyShapes::Sample::Sample(std::string its_request, Meaning its_meaning, const Reply& reply,
+                            const Values& values, const std::vector<std::string>& others)
+    : request(std::move(its_request)),
+      meaning(its_meaning),
+      fields(leaves_of(reply)),
+      has_good_status(reply.is_good),
+      condition(condition_for(reply)) {
+  for (Tree& field : fields.children) {
+    field.key = with_placeholders(field.key, values);
+    field.text = with_placeholders(field.text, values);
+    const auto is_repeated = [&field](const std::string& other) {
+      return field.text.find(other) != std::string::npos;
+    };
+    if (std::ranges::any_of(others, is_repeated)) field.text = kAnyData;
+  }
+}
+
+ReplyShapes::Sample::Sample(std::string_view word) {
+  const Tree all = rpc::parse_json(rpc::from_base64(word).value_or(""));
+  constexpr std::size_t kParts = 6;
+  if (all.children.size() != kParts) throw rpc::Undecodable("a sample of a reply is damaged");
+  request = all.children[0].text;
+  meaning = static_cast<Meaning>(all.children[1].number);
+  fields = all.children[2];
+  has_good_status = !all.children[3].is_zero();
+  condition = all.children[4].text;
+  place = all.children[5];
+}
+
+std::string ReplyShapes::Sample::word() const {
+  return rpc::base64_of(rpc::json_of(
+      {.kind = Tree::Kind::list,
+       .children = {Tree::of_text(request), Tree::of_number(static_cast<int>(meaning)), fields,
+                    Tree::of_flag(has_good_status), Tree::of_text(condition), place}}));
+}
+
+bool ReplyShapes::Sample::is_whole(std::string_view word) try {
+  return !Sample(word).request.empty();
+} catch (const rpc::Undecodable&) {
+  return false;
+}
+
+ReplyShapes::ReplyShapes(const std::vector<std::string>& words)
+    : samples_(words.begin(), words.end()) {}
+
+const ReplyShapes::Sample* ReplyShapes::first(std::string_view request, Meaning meaning) const {
+  const auto found = std::ranges::find_if(samples_, [&](const Sample& one) {
+    return one.request == request && one.meaning == meaning;
+  });
+  return found == samples_.end() ? nullptr : &*found;
+}
+
+// A reply that is just like a refusal is one, even if a looser look would take it for a success.
+bool ReplyShapes::is_confirmed(std::string_view request, Meaning meaning, const Reply& reply,
+                               const Values& values) const {
+  if (fits(request, meaning, reply, values, Match::strict)) return true;
+  const bool is_like_refusal = fits(request, Meaning::refuted, reply, values, Match::strict);
+  return !is_like_refusal && fits(request, meaning, reply, values, Match::loose);
+}
+
+bool ReplyShapes::has_errors_in_good_status() const {
+  return std::ranges::any_of(samples_, [](const Sample& one) {
+    return one.request == "write" && one.meaning == Meaning::refuted && one.has_good_status;
+  });
+}
+
+// Each field of the reply must be like that of some sample, and it must have those that all have.
+bool ReplyShapes::fits(std::string_view request, Meaning meaning, const Reply& reply,
+                       const Values& values, Match match) const {
+  const Sample* any = first(request, meaning);
+  if (any == nullptr) return false;
+  const bool is_loose = match == Match::loose;
+  const Tree& place = any->place;
+  const std::string value_path = place.is_scalar() ? place.text : place.children.at(0).key;
+  const bool is_all_value = value_path == kTextKey || value_path == kJsonString;
+  const auto is_of_shape = [&](const Tree& field) {
+    const bool is_value = is_all_value ? field.key != kStatusKey : field.key == value_path;
+    return !is_value && !(is_loose && is_counter(field));
+  };
+  const auto counterpart = [&values](const Tree& fields, const Tree& field) -> const Tree* {
+    const auto path_of = [&](const Tree& one) { return without_numbers(filled(one.key, values)); };
+    const auto same = std::ranges::find(fields.children, field.key, &Tree::key);
+    if (same != fields.children.end()) return &*same;
+    const auto alike = std::ranges::find(fields.children, path_of(field), path_of);
+    return alike == fields.children.end() ? nullptr : &*alike;
+  };
+  std::vector<const Sample*> samples;
+  for (const Sample& one : samples_)
+    if (one.request == request && one.meaning == meaning) samples.push_back(&one);
+  RAFT_ASSERT(!samples.empty());
+
+  const Tree leaves = leaves_of(reply);
+  const auto is_known = [&](const Tree& field) {
+    return !is_of_shape(field) || std::ranges::any_of(samples, [&](const Sample* sample) {
+      const Tree* seen = counterpart(sample->fields, field);
+      return seen != nullptr && is_alike(*seen, field, values, is_loose);
+    });
+  };
+  const auto is_lacking = [&](const Tree& field) {
+    const auto has_it = [&](const Sample* one) {
+      return counterpart(one->fields, field) != nullptr;
+    };
+    return is_of_shape(field) && counterpart(leaves, field) == nullptr &&
+           std::ranges::all_of(samples, has_it);
+  };
+  return std::ranges::all_of(leaves.children, is_known) &&
+         std::ranges::none_of(any->fields.children, is_lacking);
+}
+
+std::string condition_for(const Reply& reply) {
+  constexpr std::size_t kMaxText = 60;
+  constexpr std::size_t kMaxParts = 6;
+  std::vector<std::string> parts;
+  Tree leaves = leaves_of(reply);
+  for (Tree& field : leaves.children) {
+    const bool is_status = field.key == kStatusKey || rpc::names_a_status(field.key);
+    const bool is_remark = field.kind == Tree::Kind::flag || field.kind == Tree::Kind::text;
+    const bool is_empty_body = field.key == kTextKey && field.text.empty();
+    if (!is_status || field.text.find(' ') != std::string::npos)
+      field.text = without_numbers(field.text);
+    if (field.text.size() > kMaxText)
+      field.text = std::string(squall::first_bytes(field.text, kMaxText)) + '*';
+    const bool tells = (is_remark || (is_status && field.integer())) && field.text != "*" &&
+                       !is_empty_body &&
+                       (field.kind == Tree::Kind::flag || !rpc::names_a_quantity(field.key));
+    if (!tells || parts.size() == kMaxParts) continue;
+    const bool is_plain_key = std::ranges::all_of(field.key, [](unsigned char c) {
+      return std::isalnum(c) != 0 || c == '$' || c == '_' || c == '.';
+    });
+    parts.push_back((is_plain_key ? field.key : json_of(Tree::of_text(field.key))) + ": " +
+                    json_of(field));
+  }
+  if (parts.empty())
+    parts.push_back("$text: " + json_of(Tree::of_text(reply.text().substr(0, kMaxText))));
+  return fmt::format("{{{}}}", fmt::join(parts, ", "));
+}
+
+}  // namespace node::client

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// The shapes of the replies whose meaning the survey has confirmed (probe.h). A shape is a reply
+// without what changes from one request to the next: keys, values, counters, names of nodes.
+//
+// If reads have returned the writes that got 200 {committed: true, index: 7, by: "n1"}:
+//
+//   200 {committed: true, index: 93, by: "n2"}               has that shape
+//   202 {committed: true, index: 93, by: "n2"}               another status
+//   200 {committed: false, index: 93, by: "n2"}              another flag
+//   200 {committed: true, index: -1, by: "n2"}               another sign
+//   200 {committed: true, index: 93, by: "n2", note: "late"} another field
+#pragma once
+
+#include "node/client/reply.h"
+
+namespace node::client {
+
+// What the survey has seen to follow a reply.
+enum class Meaning : std::uint8_t {
+  done,       // a read returned the write, or the read returned what was written
+  missing,    // nobody had written the key
+  unmatched,  // a compare-and-set did not expect the key's value
+  refuted,    // no read returned the write
+};
+
+class ReplyShapes {
+ public:
+  struct Sample {
+    // `request` is its key under `client`, and `values` are what it has sent. `others` are values
+    // of other requests, which the reply may repeat.
+    Sample(std::string its_request, Meaning its_meaning, const Reply& reply, const Values& values,
+           const std::vector<std::string>& others = {});
+    explicit Sample(std::string_view word);
+    // Has no character that a command line or a log would change.
+    std::string word() const;
+    static bool is_whole(std::string_view word);  // a log cuts a very long line
+
+    std::string request;
+    Meaning meaning = Meaning::refuted;
+    Tree fields{Tree::Kind::map};  // by their paths, with placeholders in the texts
+    bool has_good_status = false;
+    std::string condition;  // as a kind file would state it
+    Tree place{};           // of the value, in a read that is done
+  };
+
+  ReplyShapes() = default;
+  explicit ReplyShapes(const std::vector<std::string>& words);
+
+  void add(Sample sample) { samples_.push_back(std::move(sample)); }
+  // Null if there is none.
+  const Sample* first(std::string_view request, Meaning meaning) const;
+  bool is_confirmed(std::string_view request, Meaning meaning, const Reply& reply,
+                    const Values& values) const;
+  // Whether the server has refused a write with a good status, so that any text may be an error.
+  bool has_errors_in_good_status() const;
+
+ private:
+  enum class Match : std::uint8_t { strict, loose };
+
+  bool fits(std::string_view request, Meaning meaning, const Reply& reply, const Values& values,
+            Match match) const;
+
+  std::vector<Sample> samples_;
+};
+
+// A condition for a kind file that holds for the reply: {$status: 503, error: "no leader"}.
+std::string condition_for(const Reply& reply);
+
+}  // namespace node::client
