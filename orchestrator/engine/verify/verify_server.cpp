@@ -2,10 +2,12 @@
 #include <algorithm>
 #include <cstdlib>
 #include <map>
+#include <sstream>
 #include <system_error>
 
 #include <fmt/format.h>
 
+#include "node/client/reply_shapes.h"
 #include "node/rpc/survey.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/kinds/surveyed_kind.h"
@@ -43,10 +45,18 @@ struct VerifyStep {
   bool needs_supervisor = false;
   bool wipes_all = false;
   bool runs_action = false;
+
+  bool needs_disk() const { return needs_supervisor || ((needs | shows) & kRestarts) != 0; }
 };
 
 // Verification looks for a busy thread between these two.
 constexpr const char* kIdleSteps = "- sleep: 600ms\n- sleep: 200ms";
+
+// The second election shows a candidate that has entries.
+constexpr const char* kWireSteps =
+    "- sleep: 500ms\n- {fault: kill, target: all}\n- restart: all\n- sleep: 2s";
+constexpr const char* kWireStepsWithoutDisk =
+    "- sleep: 500ms\n- {fault: partition, isolate: leader, duration: 1s}\n- sleep: 2s";
 
 // A protocol of words or lines may drop a space, or cut a value.
 std::string steps_with_values_of_soak() {
@@ -115,7 +125,7 @@ std::vector<VerifyStep> steps_with_driver() {
 }
 
 // They follow those above.
-std::vector<VerifyStep> steps_of_optional_keys() {
+std::vector<VerifyStep> steps_of_optional_keys(const scenario::NodeKind& kind) {
   return {
       {"the leadership moves to a follower", "transfer", R"(
 - wait_for: {leader: stable, timeout: 1m}
@@ -137,11 +147,8 @@ std::vector<VerifyStep> steps_of_optional_keys() {
       {"replicas at the same position report the same digest", "replicas", "- sleep: 1s",
        "Check the driver's answer to `replica`. It must read the local copy, and its position and "
        "digest must belong to one moment."},
-      {"the Raft messages are decoded, and obey Figure 2", "wire", R"(
-- sleep: 500ms
-- {fault: kill, target: all}
-- restart: all
-- sleep: 2s)",
+      {"the Raft messages are decoded, and obey Figure 2", "wire",
+       kind.persists ? kWireSteps : kWireStepsWithoutDisk,
        "Check `wire`: its `port`, and the fields that a `decoder` reports. `logs --messages` shows "
        "them.",
        kForms},
@@ -160,7 +167,22 @@ bool can_read(const scenario::NodeKind& kind) {
   return has(kind, scenario::can::kRead);
 }
 
-std::string_view client_advice_for(const VerifyStep& step) {
+// The reply to a write that a read has returned in the survey, as a condition.
+std::optional<std::string> confirmed_write_of(const scenario::NodeKind& kind) {
+  const WireSurvey* survey = known_survey_of(kind);
+  if (survey == nullptr) return std::nullopt;
+  const node::client::ReplyShapes shapes(survey->samples);
+  const auto* done = shapes.first("write", node::client::Meaning::done);
+  return done == nullptr ? std::nullopt : std::optional(done->condition);
+}
+
+std::string_view client_advice_for(const VerifyStep& step, const scenario::NodeKind& kind,
+                                   const FinishedRun& run) {
+  const bool has_misread = run.exit_code == kFail && confirmed_write_of(kind);
+  if (step.shows == kServes && has_misread)
+    return "The server is at fault: reads do return its writes, but only after a while. It may "
+           "reply before the write is committed and applied, or serve stale reads. If it does that "
+           "on purpose, say `promises: {stale: [read]}`.";
   if (step.shows == kServes) return "Check `value` and `missing` under `read`.";
   if (step.word == "cas")
     return "Check `mismatch` under `cas`. If the server has another request for a key that must be "
@@ -169,7 +191,8 @@ std::string_view client_advice_for(const VerifyStep& step) {
   if (step.word == "members") return "Check `join`, `add_member`, `remove_member` and `voters`.";
   if (step.word == "read")
     return "If the server cannot store spaces or long values as they are, add `value_encoding: "
-           "hex`.";
+           "hex`. If a read has returned the previous value, the server replies before the write "
+           "is committed.";
   if (step.needs == (kForms | kServes) && step.shows == 0 && step.word.empty() &&
       !step.needs_supervisor)
     return "The server is at fault, unless it has a fixed primary: the same requests succeeded "
@@ -182,7 +205,7 @@ std::vector<VerifyStep> verify_steps(const scenario::NodeKind& kind) {
   const auto can_run = [&kind](const VerifyStep& one) {
     return kind.takes_requests() || one.word == "wire";
   };
-  std::ranges::copy_if(steps_of_optional_keys(), std::back_inserter(steps), can_run);
+  std::ranges::copy_if(steps_of_optional_keys(kind), std::back_inserter(steps), can_run);
   for (const workloads::Descriptor* workload : workloads::all()) {
     const auto& own = workload->verification;
     steps.push_back({std::string(own.title), workload->name, std::string(own.steps), own.advice});
@@ -204,6 +227,7 @@ std::vector<VerifyStep> verify_steps(const scenario::NodeKind& kind) {
 }
 
 bool applies(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
+  if (verify_step.needs_disk() && kind.takes_requests() && !kind.persists) return false;
   if (verify_step.wipes_all && scenario::is_bootstrapped_once(kind)) return false;
   if (verify_step.wipes_all && !can_read(kind)) return false;
   if (verify_step.word == "wire") return kind.has_wire();
@@ -244,6 +268,18 @@ scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
   return scenario::fitted_to_time_scale(scenario, kind.time_scale.value_or(5));
 }
 
+// A read that may be stale owes its value only in the end, and only while all nodes are connected.
+std::string with_patient_reads(const std::string& steps) {
+  std::string patient;
+  std::istringstream lines(steps);
+  for (std::string line; std::getline(lines, line); patient += line + '\n') {
+    if (line.starts_with("- get: "))
+      line =
+          fmt::format("- {{attempts: 20, steps: [heal: all, sleep: 500ms, {}]}}", line.substr(2));
+  }
+  return patient;
+}
+
 scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
   if (std::ranges::count(kind.server().workloads, verify_step.word) > 0 ||
       verify_step.word == "replicas" || verify_step.word == "wire")
@@ -251,7 +287,8 @@ scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::N
   const std::string text = fmt::format(
       "version: 1\nname: verify\ntime_limit: 10m\nchecks: [no_crash]\nfinish: {{converge: false}}\n"
       "steps:\n{}\n",
-      verify_step.steps);
+      kind.server().promises.fresh_reads ? verify_step.steps
+                                         : with_patient_reads(verify_step.steps));
   auto scenario = verify_step.runs_action
                       ? read_for(kind, text)
                       : std::get<scenario::Scenario>(scenario::read_scenario(text, "verify"));
@@ -288,11 +325,13 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
     return "Check `command`, `setup` and `ready`, and that a `driver` answers `init`.";
   if (!witness.has_begun_steps()) {
     return "Do the nodes find each other at their addresses? Do `initiate`, `after_start` and "
-           "`formed` succeed? Does the `client` or `driver` get a write and a read through? "
+           "`formed` succeed? Does the `client` or `driver` get a write through, and does a read "
+           "return it at `value`? "
            "--nodes starts more nodes.";
   }
   if (run.exit_code == kHarnessError) return {};
-  const std::string_view on_client = kind.server().has_client ? client_advice_for(verify_step) : "";
+  const std::string_view on_client =
+      kind.server().has_client ? client_advice_for(verify_step, kind, run) : "";
   return std::string(on_client.empty() ? verify_step.advice : on_client);
 }
 
@@ -302,6 +341,8 @@ void explain_failure(std::string_view advice, const FinishedRun& run, const Witn
   if (run.folder.empty()) return;
   const bool is_on_wire = std::ranges::count(kChecksOfWire, run.reason.check) > 0;
   page.print((is_on_wire ? "" : witness.quotes(kIndent)) + run.stuck);
+  if (const auto& replies = run.result.operations.indeterminate; !replies.empty())
+    page.print(report::indented(replies.front().text(), kIndent));
   if (!advice.empty()) page.print(report::indented(std::string(advice), kIndent));
   page.print(fmt::format("the logs of servers and drivers: {} logs {}\n", program(),
                          shell_quoted_path(run.folder)));
@@ -402,7 +443,8 @@ class Verification {
     plain.cluster.nodes = nodes_;
     const auto surveyed = quietly([&] { return with_surveyed_kinds(plain, false); });
     if (verified_.exit_code > kSignalled) return;
-    const WireSurvey* found = known_survey_of(kind_);
+    const WireSurvey* found =
+        kind_.server().spec.wire.uses_rpc() ? known_survey_of(kind_) : nullptr;
     const bool is_mapped = found != nullptr && !found->wire.rpc.mapping.empty();
     if (surveyed && !is_mapped) return;  // the next step says why the nodes did not talk
     announce(surveyed ? "ok" : "FAILED", found != nullptr
@@ -469,6 +511,9 @@ class Verification {
     if (!busy_thread.empty()) page_.print(report::indented(busy_thread, kIndent));
     if (is_ok && (verify_step.shows & (can_read(kind_) ? kServes : kForms)) != 0)
       verified_.serves = true;
+    if (const auto write = confirmed_write_of(kind_);
+        write && is_ok && verify_step.shows == kServes)
+      page_.print(report::indented("The reply to such a write is " + *write + '.', kIndent));
     if (is_ok && verify_step.word == "wire") list_unjudged(run, page_);
     if (is_ok) return;
     explain_failure(advice_for(verify_step, scenario, run, witness), run, witness, page_);
