@@ -17,6 +17,30 @@
 #include "raft/assert.h"
 
 namespace checks {
+namespace {
+
+// A read's text that nobody wrote is an error message or a corrupt value. Only the kind can tell.
+std::optional<CheckResult> doubt_on_replies(const replay::Replay& run) {
+  for (const replay::UnclearReplies::Shape& shape : run.unclear_replies().to_clients()) {
+    if (shape.reply.doubt != node::UnclearReply::Doubt::may_be_wrong_value) continue;
+    return CheckResult{"replies",
+                       Verdict::unknown,
+                       {},
+                       fmt::format("A read got {}, which no client wrote. {}",
+                                   shape.reply.condition, shape.reply.advice),
+                       {shape.where}};
+  }
+  return std::nullopt;
+}
+
+// A missed premise ends the run, so other checks may have had nothing to see. That is no doubt.
+bool has_doubt_of_its_own(const CheckResult& check) {
+  const bool is_about_evidence =
+      check.name == "evidence" || check.name == "checks" || check.name == "replies";
+  return check.verdict == Verdict::unknown && (is_about_evidence || !check.excused.empty());
+}
+
+}  // namespace
 
 // Passes each event to every check. The run_started line, which comes first, names the checks.
 class Judge::Impl final : public evidence::Observer {
@@ -131,11 +155,15 @@ class Judge::Impl final : public evidence::Observer {
     }
     const std::string saw = fmt::format("{} read", evidence::count(damage.lines, "line"));
     if (!problem.empty()) add(result, {"evidence", Verdict::unknown, saw, problem, {}});
+    if (auto replies = doubt_on_replies(replay_)) add(result, *std::move(replies));
+    result.is_not_reached = result.verdict == Verdict::unknown && facts_.has_missed_premise() &&
+                            std::ranges::none_of(result.checks, has_doubt_of_its_own);
     result.points = points_.finish();
     // After any other verdict, the points that the run has missed would only distract.
     if (result.verdict == Verdict::pass && facts_.started()) {
       if (auto points = points_.result_for(facts_.started()->points))
         add(result, *std::move(points));
+      result.is_not_reached = result.verdict == Verdict::unknown;
     }
     facts_.fill(result);
     result.operations = operations_of(replay_);

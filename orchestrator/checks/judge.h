@@ -63,8 +63,9 @@ struct Result {
   Operations operations{};
   std::vector<node::TestCase> tests{};  // of the user's suites, by name
   PointCounts points{};
-  std::string system{};     // for people: "etcd 3.4.23"; empty for squall-node
-  std::vector<Clue> why{};  // in the order of time
+  std::string system{};         // for people: "etcd 3.4.23"; empty for squall-node
+  std::vector<Clue> why{};      // in the order of time
+  bool is_not_reached = false;  // it is unknown only because it has missed a premise or a point
 };
 
 enum class Depth : std::uint8_t {

@@ -30,6 +30,7 @@ class RunFacts final : public evidence::Observer {
 
   const std::optional<evidence::RunStarted>& started() const { return started_; }
   // Sets all fields of the result but the verdict and the checks.
+  bool has_missed_premise() const { return has_missed_premise_; }
   void fill(Result& result) const;
 
  private:
@@ -39,6 +40,7 @@ class RunFacts final : public evidence::Observer {
   std::optional<evidence::RunEnded> ended_;
   bool closed_ = false;
   bool expectation_failed_ = false;
+  bool has_missed_premise_ = false;
   bool exited_unexpectedly_ = false;
   // A node and its incarnation.
   using Process = std::pair<raft::NodeId, std::uint32_t>;

@@ -162,14 +162,11 @@ void print_summary(const engine::SuiteSummary& summary, const engine::RunOptions
 int report_suite(engine::SuiteResult result, const std::vector<engine::SkippedScenario>& skipped,
                  const std::vector<std::string>& notes, bool is_suite,
                  const engine::RunOptions& options, report::ConsoleLog& console) {
-  // If the nodes have refused every premise, nothing was tested.
-  if (result.exit_code == engine::kPass && !result.runs.empty() &&
-      std::ranges::all_of(result.runs, [](const auto& one) { return one.figures.is_skipped; }))
-    result.exit_code = engine::kUnknown;
   engine::SuiteSummary summary(result.runs, skipped, result.exit_code);
-  summary.notes = notes;
+  result.exit_code = summary.exit_code;
+  summary.notes.insert(summary.notes.end(), notes.begin(), notes.end());
   if (is_suite) print_summary(summary, options, console);
-  for (const std::string& note : notes)
+  for (const std::string& note : summary.notes)
     console.prose(report::indented(note, 0));
   if (const fs::path page = options.out / "suite.html";
       is_suite && options.keep != engine::Keep::never) {

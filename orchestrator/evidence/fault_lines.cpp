@@ -365,8 +365,10 @@ void write(JsonLine& line, const Expectation& e) {
   if (!e.identity.empty()) line.field("identity", e.identity);
   if (!e.rule.empty()) line.field("rule", e.rule).field("node", node::node_name(e.node));
   if (e.span_us != 0) line.field("span_us", e.span_us);
+  if (e.is_premise) line.field("premise", true);
 }
 void read(Fields& f, Expectation& e) {
+  e.is_premise = f.has("premise") && f.flag("premise");
   if (f.has("number")) e.number = static_cast<int>(f.integer("number"));
   e.text = f.text("text");
   e.met = f.flag("met");

@@ -178,6 +178,7 @@ struct Expectation {
   raft::NodeId node{};
   // The nodes cannot do what this premise asks. Like `line`, it is not part of the evidence.
   bool is_beyond_kind = false;
+  bool is_premise = false;  // it is unmet, and a legal design may avoid it
 
   // Before the finish, it says that a cluster of servers serves its first clients.
   bool ends_forming() const { return number == 0 && met && about == About::scenario; }

@@ -298,6 +298,7 @@ std::string result_json(const checks::Result& result) {
       .field("cluster", result.cluster)
       .field("run_again", result.run_again)
       .field("commit", result.commit);
+  if (result.is_not_reached) line.field("not_reached", true);
   add_ledger(line, checks::ledger_of(result.checks));
   add_points(line, result.points);
   add_growth(line, result.growth);

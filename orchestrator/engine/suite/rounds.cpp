@@ -91,7 +91,7 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
       .field("scenario", scenario.name)
       .field("seed", scenario.seed)
       .field("cluster", options.simulate ? "simulated" : "processes")
-      .field("exit_code", record.exit_code())
+      .field("exit_code", record.figures.is_not_reached ? run.exit_code : record.exit_code())
       .field("folder", run.folder.string());
   if (run.error.empty()) {
     json.field("verdict", checks::name_of(run.result.verdict));
@@ -99,6 +99,7 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
     json.field("error", run.error);
   }
   if (record.figures.is_skipped) json.field("skipped", true);
+  if (run.result.is_not_reached) json.field("not_reached", true);
   add_rules(json, record.broken, record.figures.is_known);
   report::add_documented(json, report::documented_in(run.result));
   report::add_points(json, run.result.points);
@@ -236,6 +237,10 @@ class Rounds {
     record.figures = {run.exit_code, run.unmet_line, wall.count(), run.result.numbers};
     record.figures.is_skipped =
         run.exit_code == kUnknown && run.is_beyond_kind && files_.size() > 1;
+    record.figures.is_not_reached = run.exit_code == kUnknown && run.result.is_not_reached &&
+                                    !record.figures.is_skipped && files_.size() > 1;
+    if (const auto& replies = run.result.operations.indeterminate; !replies.empty())
+      record.indeterminate = replies.front().advice;
     record.broken = rules_broken_in(run.result, run.reason.check);
     record.proofs = proofs_of(record.broken, run.result);
     record.system = run.result.system;

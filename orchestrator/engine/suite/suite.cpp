@@ -59,9 +59,9 @@ struct WorkerReport {
   std::string errors{};
 
   auto texts() {
-    std::vector<std::string*> all{&run.run_again,  &run.check,   &run.message, &run.folder,
-                                  &run.documented, &run.caveats, &run.system,  &out,
-                                  &errors};
+    std::vector<std::string*> all{&run.run_again,  &run.check,        &run.message, &run.folder,
+                                  &run.documented, &run.caveats,      &run.system,  &out,
+                                  &errors,         &run.indeterminate};
     for (checks::BrokenRule& broken : run.broken)
       all.insert(all.end(), {&broken.rule, &broken.detail});
     for (RunRecord::Proof& proof : run.proofs)
@@ -139,7 +139,8 @@ class RunningSuite {
 
   SuiteResult run_all() {
     if (!options_.quiet && !options_.is_brief) print(Colour::faint, report::numbers_legend());
-    if (shows_marks()) print(Colour::faint, "(. passed, F failed, ? unknown, s skipped)");
+    if (shows_marks())
+      print(Colour::faint, "(. passed, F failed, ? unknown, n not reached, s skipped)");
     for (start_runs(); workers_.busy() > 0; start_runs()) {
       if (is_live_) table_.draw(fmt::format("{}, {} running", score(), workers_.busy()));
       if (const auto done = workers_.wait_for(kRedrawInterval)) on_done(*done);

@@ -105,6 +105,7 @@ std::string_view junit_element(const RunRecord& run) {
 
 const char* word_of_run(const RunRecord& run) {
   if (run.figures.is_skipped) return "SKIPPED";
+  if (run.figures.is_not_reached) return "NOT REACHED";
   return run.figures.is_known ? "KNOWN" : word_for(run.figures.exit_code);
 }
 
@@ -189,10 +190,11 @@ std::string lab_line(const RunRecord& run, bool with_seed) {
   const checks::Numbers& n = run.figures.numbers;
   const std::string head = fmt::format(
       "{:>7} -- {:5.1f} {:2} {:7} {:9} {:>6}  ",
-      run.figures.is_skipped ? "Skipped"
-      : run.figures.is_known ? "Known"
-                             : by_exit_code(run.figures.exit_code,
-                                            {"Passed", "FAILED", "Unknown", "Error", "Stopped"}),
+      run.figures.is_skipped       ? "Skipped"
+      : run.figures.is_not_reached ? "Missed"
+      : run.figures.is_known       ? "Known"
+                                   : by_exit_code(run.figures.exit_code,
+                                                  {"Passed", "FAILED", "Unknown", "Error", "Stopped"}),
       n.seconds, n.peers, n.messages, n.bytes,
       run.figures.shows_commits ? std::to_string(n.committed) : "-");
   const std::string seed = with_seed ? fmt::format(", seed {}", run.seed) : "";
@@ -209,6 +211,7 @@ std::string lab_line(const RunRecord& run, bool with_seed) {
 
 char mark_of(const RunRecord& run) {
   if (run.figures.is_skipped) return 's';
+  if (run.figures.is_not_reached) return 'n';
   return run.figures.is_known ? 'k'
                               : *by_exit_code(run.figures.exit_code, {".", "F", "?", "E", "E"});
 }

@@ -27,6 +27,7 @@ struct RunRecord {
     bool is_known = false;  // it failed, and the user has listed all that it broke
     bool has_endless_step = false;
     bool is_skipped = false;  // the nodes have refused a premise as something that they cannot do
+    bool is_not_reached = false;  // among several scenarios, which are judged as a whole
     bool shows_commits = true;
     checks::PointCounts reached{};
     checks::PointCounts named{};     // 1 for each point of its scenario
@@ -48,12 +49,14 @@ struct RunRecord {
     std::string clue{};  // of an unmet expectation: the id of its cause
   };
   std::vector<Proof> proofs{};
-  std::string system{};  // "etcd 3.4.23"
+  std::string system{};         // "etcd 3.4.23"
+  std::string indeterminate{};  // the advice on its most frequent such reply
 
   bool passed() const { return figures.exit_code == kPass; }
   // What the run adds to the exit code of the command.
   int exit_code() const {
-    return figures.is_known || figures.is_skipped ? kPass : figures.exit_code;
+    return figures.is_known || figures.is_skipped || figures.is_not_reached ? kPass
+                                                                            : figures.exit_code;
   }
 };
 using RunRecords = std::vector<RunRecord>;
@@ -73,7 +76,7 @@ const char* word_for(int exit_code);
 // "Passed --  12.4  5   10234   1893321    812  figure 8", as the MIT labs end a test.
 // The amounts of documented behaviour follow in lines of their own.
 std::string lab_line(const RunRecord& run, bool with_seed);
-// One character: ".", "F", "?", "k" for a known failure, "s" or "E".
+// One character: ".", "F", "?", "k" for a known failure, "n" if not reached, "s" or "E".
 char mark_of(const RunRecord& run);
 // Mean and sample standard deviation over the passed runs of each scenario. Empty if no scenario
 // ran twice.

@@ -23,6 +23,7 @@ Case case_of(const RunRecord& run) {
   Case one{run.path, run.scenario, run.topic, SuiteSummary::kPassed, run.documented, run.folder};
   if (run.passed()) return one;
   one.outcome = run.figures.is_skipped ? SuiteSummary::kSkipped : SuiteSummary::kUndecided;
+  if (run.figures.is_not_reached) one.outcome = SuiteSummary::kNotReached;
   if (run.figures.exit_code == kFail) one.outcome = SuiteSummary::kFailed;
   one.reason = fmt::format("seed {}: {}", run.seed, run.message);
   for (const checks::BrokenRule& broken : run.broken)
@@ -95,9 +96,22 @@ SuiteSummary::RuleRow row_of(const checks::RaftRule& rule, const RunRecords& run
     for (const checks::Situation& situation : rule.situations)
       row.unjudged += run.figures.unjudged[situation.point];
     row.violations += violates(run, rule) ? 1U : 0U;
+    row.missed_attempts += aims_at_it && run.figures.is_not_reached ? 1U : 0U;
     row.failed_attempts += aims_at_it && has_unexplained_failure(run) ? 1U : 0U;
   }
   return row;
+}
+
+// The runs of a suite print no notes of their own.
+void add_note_on_replies(const RunRecords& runs, std::vector<std::string>& notes) {
+  std::map<std::string, std::size_t> by_advice;
+  for (const RunRecord& run : runs)
+    if (!run.indeterminate.empty()) ++by_advice[run.indeterminate];
+  if (by_advice.empty()) return;
+  const auto& [advice, count] =
+      *std::ranges::max_element(by_advice, {}, [](const auto& one) { return one.second; });
+  notes.push_back(
+      fmt::format("A reply was indeterminate in {}. {}", evidence::count(count, "run"), advice));
 }
 
 std::vector<SuiteSummary::Skips> skips_among(const std::vector<SkippedScenario>& skipped,
@@ -196,14 +210,28 @@ SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScen
     if (topic.counts != Counts{}) topics.push_back(std::move(topic));
   }
   skips = skips_among(skipped, std::max(totals[kSkipped], skipped.size()));
+
+  for (const checks::RaftRule& rule : checks::raft_rules()) {
+    if (!row_of(rule, runs, reached).is_untested()) continue;
+    if (exit_code == kPass) exit_code = kUnknown;
+    notes.push_back(
+        fmt::format("No run has exercised \"{}\", although a scenario aims at it.", rule.title));
+  }
+  const auto has_verdict = [](const RunRecord& run) {
+    return !run.figures.is_skipped && !run.figures.is_not_reached;
+  };
+  if (exit_code == kPass && !runs.empty() && std::ranges::none_of(runs, has_verdict))
+    exit_code = kUnknown;
+  if (runs.size() > 1) add_note_on_replies(runs, notes);
 }
 
 std::string SuiteSummary::score() const {
-  std::string text = fmt::format("{} of {} passed", totals[kPassed],
-                                 totals[kPassed] + totals[kFailed] + totals[kUndecided]);
+  std::string text =
+      fmt::format("{} of {} passed", totals[kPassed], cases.size() - totals[kSkipped]);
   if (totals[kFailed] > 0) text += fmt::format(", {} failed", totals[kFailed]);
   if (totals[kFailed] > 0 && std::ranges::all_of(causes, &Group::is_known)) text += " as known";
   if (totals[kUndecided] > 0) text += fmt::format(", {} unknown", totals[kUndecided]);
+  if (totals[kNotReached] > 0) text += fmt::format(", {} not reached", totals[kNotReached]);
   if (totals[kSkipped] > 0) text += fmt::format("; {} skipped", totals[kSkipped]);
   return text;
 }

@@ -20,12 +20,12 @@ std::string topic_of(const std::vector<std::string>& tags);
 std::vector<Group> causes_of(const RunRecord& run);
 
 struct SuiteSummary {
-  enum Outcome : std::uint8_t { kFailed, kUndecided, kPassed, kSkipped };
-  static constexpr std::array<std::string_view, 4> kOutcomeNames{"failed", "unknown", "passed",
-                                                                 "skipped"};
+  enum Outcome : std::uint8_t { kFailed, kUndecided, kNotReached, kPassed, kSkipped };
+  static constexpr std::array<std::string_view, 5> kOutcomeNames{"failed", "unknown", "not reached",
+                                                                 "passed", "skipped"};
   static constexpr std::string_view kDoubt =
       "* A scenario that aims at this rule failed, for a reason outside this table.";
-  using Counts = std::array<std::size_t, 4>;  // by Outcome
+  using Counts = std::array<std::size_t, 5>;  // by Outcome
 
   // A scenario counts once, with the worst outcome of its runs.
   struct Case {
@@ -43,8 +43,11 @@ struct SuiteSummary {
     std::uint64_t violations = 0;  // runs
     // Runs that aimed at the rule, and broke one that is not in the table.
     std::uint64_t failed_attempts = 0;
-    std::uint64_t unjudged = 0;  // times that it was exercised, but waived or suspended
+    std::uint64_t unjudged = 0;         // times that it was exercised, but waived or suspended
+    std::uint64_t missed_attempts = 0;  // runs that aimed at the rule, and were not reached
 
+    // Its scenarios apply to the kind, and yet no run has shown that it holds.
+    bool is_untested() const { return missed_attempts > 0 && held + violations + unjudged == 0; }
     bool is_in_doubt() const { return violations == 0 && failed_attempts > 0; }
     std::string status() const;
   };
@@ -57,10 +60,12 @@ struct SuiteSummary {
     std::size_t count = 0;
   };
 
+  // A run that was not reached adds nothing to `its_exit_code`. Such runs make the suite unknown
+  // only if a rule that they aim at was exercised in no run, or if no run has a verdict.
   SuiteSummary(const RunRecords& runs, const std::vector<SkippedScenario>& skipped,
                int its_exit_code);
 
-  // "130 of 133 passed, 1 failed, 2 unknown; 90 skipped"
+  // "130 of 133 passed, 1 failed, 1 unknown, 1 not reached; 90 skipped"
   std::string score() const;
 
   int exit_code = kPass;

@@ -39,7 +39,7 @@ pre {{ white-space: pre-wrap; overflow-wrap: anywhere }}
 <header><h1>squall</h1><span class="soft">the Raft suite</span></header>
 <main>
 )html";
-constexpr std::array<std::string_view, 4> kBadges{"fail", "unknown", "pass", ""};  // by Outcome
+constexpr std::array<std::string_view, 5> kBadges{"fail", "unknown", "", "pass", ""};  // by Outcome
 
 std::string badge(std::string_view style, std::string_view text) {
   return fmt::format(R"(<span class="badge {}">{}</span>)", style, text);

@@ -30,15 +30,16 @@ std::string first_lines(const std::string& message, std::size_t most) {
   return text;
 }
 
-// `layout` gets the topic, and then the scenarios that passed, failed, were unknown and were
-// skipped.
+// `layout` gets the topic, and then the scenarios that passed, failed, were unknown or not
+// reached, and were skipped.
 std::string topic_rows(const SuiteSummary& summary, fmt::string_view layout) {
   std::string text;
   std::vector<SuiteSummary::Topic> rows = summary.topics;
   rows.push_back({"all", summary.totals});
   for (const auto& [name, counts] : rows) {
     text += fmt::format(fmt::runtime(layout), name, counts[SuiteSummary::kPassed],
-                        counts[SuiteSummary::kFailed], counts[SuiteSummary::kUndecided],
+                        counts[SuiteSummary::kFailed],
+                        counts[SuiteSummary::kUndecided] + counts[SuiteSummary::kNotReached],
                         counts[SuiteSummary::kSkipped]);
   }
   return text;
@@ -55,6 +56,15 @@ std::string unknown_lines(const SuiteSummary& summary) {
   }
   return count > kShown ? text + fmt::format("and {} more that are unknown\n", count - kShown)
                         : text;
+}
+
+std::string not_reached_line(const SuiteSummary& summary) {
+  std::vector<std::string> names;
+  for (const SuiteSummary::Case& one : summary.cases)
+    if (one.outcome == SuiteSummary::kNotReached) names.push_back(report::printable(one.name));
+  if (names.empty()) return {};
+  return "not reached, which a legal design may cause:\n" +
+         first_lines(fmt::format("{}", fmt::join(names, ", ")), 2);
 }
 
 std::string footnote_of(const std::vector<SuiteSummary::RuleRow>& rules) {
@@ -134,6 +144,7 @@ std::string summary_text(const SuiteSummary& summary, bool is_brief) {
     parts.push_back(fmt::format(kRow, "topic", "passed", "failed", "unknown", "skipped") +
                     topic_rows(summary, kRow));
   }
+  parts.push_back(not_reached_line(summary));
   parts.push_back(rules_in_two_columns(summary.rules));
   parts.push_back(skip_lines(summary.skips));
   std::string text;

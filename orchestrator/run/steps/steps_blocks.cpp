@@ -9,6 +9,7 @@
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/raft_words.h"
 #include "raft/assert.h"
 
 namespace run {
@@ -213,9 +214,11 @@ class Repetition final : public Chain {
   // The steps go on: they, or the finish, may still show a violation.
   Running end_unmet(const StepResult& look, RunContext& context) const {
     const std::string waited = measured_text(context.now() - began_);
-    context.record(Expectation{number_, 0, look.text, false,
-                               fmt::format("{}, after {}", look.observed, waited),
-                               Expectation::About::scenario});
+    context.record(Expectation{.number = number_,
+                               .text = look.text,
+                               .observed = fmt::format("{}, after {}", look.observed, waited),
+                               .about = Expectation::About::scenario,
+                               .is_premise = true});
     return nullptr;
   }
 
@@ -388,11 +391,16 @@ Running begin_choice(const std::vector<scenario::Step>& steps, int number, RunCo
 
 void record_outcome(const StepResult& result, RunContext& context) {
   StepResult outcome = result;
+  // squall steers a server only by its clock and its connections, so any step may prove impossible.
+  bool is_premise = !outcome.met && outcome.about == Expectation::About::scenario &&
+                    outcome.step != nullptr &&
+                    (outcome.is_premise || scenario::is_steered_by_wire(context.scenario()));
   // A leader whose messages were not decoded looks like none.
   if (!outcome.met && scenario::finds_leader_on_wire(context.scenario()) &&
       !context.wire()->is_complete()) {
     outcome.about = Expectation::About::scenario;
     outcome.observed += "; but only the wire shows the leader, and it was not decoded in full";
+    is_premise = false;
   }
   context.record(Expectation{context.number_of(outcome.step),
                              outcome.step ? outcome.step->line : 0,
@@ -404,7 +412,8 @@ void record_outcome(const StepResult& result, RunContext& context) {
                              outcome.identity,
                              {},
                              {},
-                             outcome.is_premise && outcome.is_unsupported});
+                             outcome.is_premise && outcome.is_unsupported,
+                             is_premise});
 }
 
 Running begin_steps(std::span<const scenario::Step> steps) {

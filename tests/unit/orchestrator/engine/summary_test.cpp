@@ -52,6 +52,22 @@ TEST(SuiteSummary, only_a_rule_of_the_checks_violates_one_of_raft) {
   EXPECT_TRUE(row_with(summary, Point::commit_old_term).is_in_doubt());
 }
 
+TEST(SuiteSummary, a_missed_point_matters_only_if_no_run_exercises_its_rule) {
+  RunRecord missed = run_that_breaks("a", {});
+  missed.figures.exit_code = kUnknown;
+  missed.figures.is_not_reached = true;
+  EXPECT_EQ(SuiteSummary({missed, missed}, {}, kPass).exit_code, kUnknown);
+  missed.figures.named[Point::term_leader_yields] = 1;
+  RunRecord other = run_that_breaks("b", {});
+  other.figures.reached[Point::election_won] = 1;
+  EXPECT_EQ(SuiteSummary({missed, other}, {}, kPass).exit_code, kUnknown);
+  other.figures.reached[Point::term_candidate_yields] = 1;
+  const SuiteSummary whole({missed, other}, {}, kPass);
+  EXPECT_EQ(whole.exit_code, kPass);
+  EXPECT_EQ(whole.totals[SuiteSummary::kNotReached], 1U);
+  EXPECT_EQ(whole.totals[SuiteSummary::kPassed], 1U);
+}
+
 TEST(SuiteSummary, skips_are_folded_by_key_and_those_without_one_come_last) {
   std::vector<SkippedScenario> skipped;
   for (const char* keys : {"", "", "", "`wire`", "`fixed`", "`fixed`"})
