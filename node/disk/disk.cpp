@@ -91,6 +91,8 @@ void Disk::lose_power(Medium& medium, PowerLoss how) {
 }
 
 bool Disk::process_ended(Medium& medium) {
+  find_all_mapped_writes(medium);
+  undo_.mappings_ended();
   const std::optional<PowerLoss> loss = std::exchange(power_loss_, std::nullopt);
   if (loss) lose_power(medium, *loss);
   if (const auto corruption = std::exchange(corruption_, std::nullopt)) {
@@ -106,8 +108,9 @@ void Disk::process_started() {
   stopping_ = disturbed_ = false;
 }
 
-void Disk::write_back() {
+void Disk::write_back(Medium& medium) {
   if (is_halted()) return;
+  find_all_mapped_writes(medium);
   undo_.all_synced();
   owes_sync_ = true;
   if (changed_ == Changed::lately) changed_ = Changed::before_write_back;
@@ -203,8 +206,28 @@ void Disk::note_synced(std::string_view path) {
   if (path == "." || is_watched(path)) ++watched_syncs_;
 }
 
-void Disk::note_renamed(FileId file, std::string_view from, std::string_view to) {
-  if (!is_watched(from) && !undo_.has_unsynced_data(file)) note_synced(to);
+void Disk::note_named(Medium& medium, FileId file, std::optional<std::string_view> from,
+                      std::string_view to) {
+  const bool has_counted_before = from && is_watched(*from);
+  if (has_counted_before || !is_watched(to)) return;
+  find_mapped_writes(medium, file);
+  if (!undo_.has_unsynced_data(file)) ++watched_syncs_;
+}
+
+void Disk::folder_synced(FileId folder) {
+  const auto completes_watched_file = [this](const NameChange& change) {
+    return change.to && is_watched(change.path) && !undo_.has_unsynced_data(change.file);
+  };
+  if (std::ranges::any_of(undo_.folder_synced(folder), completes_watched_file)) ++watched_syncs_;
+}
+
+void Disk::find_mapped_writes(Medium& medium, FileId file, FileRange range) {
+  if (undo_.find_mapped_writes(medium, file, range)) changed_ = Changed::lately;
+}
+
+void Disk::find_all_mapped_writes(Medium& medium) {
+  for (const FileId file : undo_.mapped_files())
+    find_mapped_writes(medium, file);
 }
 
 // Reports the 1st, 2nd, 4th, ... effect, so that a node that retries for ever fills no log.

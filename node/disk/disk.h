@@ -41,7 +41,7 @@ class Disk {
   bool process_ended(Medium& medium);
   void process_started();
   // All changes so far become durable, as when the kernel writes its cache back.
-  void write_back();
+  void write_back(Medium& medium);
   // All files are gone. The faults stay.
   void wiped();
   void reseed(std::uint64_t seed) { random_ = raft::Random(seed); }
@@ -59,13 +59,22 @@ class Disk {
 
   // Counts the successful syncs of the files that match one of these patterns.
   void watch_syncs(std::vector<std::string> files) { watched_files_ = std::move(files); }
+  bool watches_syncs() const { return !watched_files_.empty(); }
+  bool is_watched(std::string_view path) const;
   // The path "." stands for all files.
   void note_synced(std::string_view path);
-  // A file that was synced under another name counts when it gets a watched one.
-  void note_renamed(FileId file, std::string_view from, std::string_view to);
+  // A file that was synced under another name, or under none, counts when it gets a watched one.
+  void note_named(Medium& medium, FileId file, std::optional<std::string_view> from,
+                  std::string_view to);
+  // A name can hold data too, such as a vote. So the sync of a folder counts if it makes a watched
+  // name durable, unless the content of that file is not.
+  void folder_synced(FileId folder);
   std::uint64_t watched_syncs() const { return watched_syncs_; }
 
   UndoLog& undo() { return undo_; }
+  // Call one of these before a sync: see UndoLog::file_mapped().
+  void find_mapped_writes(Medium& medium, FileId file, FileRange range = {});
+  void find_all_mapped_writes(Medium& medium);
 
   // For the exit of the current process. If `copes_with_failed_syncs`, data that a failed sync has
   // lost is no damage.
@@ -79,7 +88,6 @@ class Disk {
  private:
   enum class Changed : std::uint8_t { never, before_write_back, lately };
 
-  bool is_watched(std::string_view path) const;
   void lose_power(Medium& medium, PowerLoss how);
   bool is_at_point(DiskCall call, std::string_view path) const;
   void halt(DiskCall call, std::string_view path);

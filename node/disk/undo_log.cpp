@@ -2,6 +2,7 @@
 #include "node/disk/undo_log.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "raft/assert.h"
@@ -14,6 +15,10 @@ namespace {
 constexpr std::uint64_t kMaxUndoBytes = 256 << 20;
 constexpr std::size_t kMaxUndoFiles = 128;
 constexpr std::size_t kMaxUndoNames = 128;
+// An fsync compares the whole of a mapped file with its copy, and other calls wait meanwhile.
+constexpr std::uint64_t kMaxMappedBytes = 16 << 20;  // of one file
+constexpr std::size_t kMaxMappedFiles = 16;
+constexpr std::string_view kThroughMapping = "through a shared mapping";
 
 std::uint64_t memory_of(const FileChange& change) {
   return sizeof change + change.old_bytes.size();
@@ -56,6 +61,25 @@ void undo_in_page(const FileChange& write, std::uint64_t start, std::string& pag
     const std::uint64_t within = at - write.offset;
     page[at - start] = within < write.old_bytes.size() ? write.old_bytes[within] : '\0';
   }
+}
+
+// The runs of sectors in which two contents of one length differ.
+std::vector<FileRange> differing_sectors(std::string_view before, std::string_view after) {
+  RAFT_ASSERT(before.size() == after.size());
+  std::vector<FileRange> runs;
+  for (std::uint64_t at = 0; at < after.size(); at += kSectorBytes) {
+    if (before.substr(at, kSectorBytes) == after.substr(at, kSectorBytes)) continue;
+    if (runs.empty() || runs.back().to != at) runs.push_back({.from = at});
+    runs.back().to = std::min<std::uint64_t>(at + kSectorBytes, after.size());
+  }
+  return runs;
+}
+
+// Whole sectors, since a disk writes no less.
+FileRange sectors_around(FileRange range, std::uint64_t size) {
+  const std::uint64_t end = std::min(range.to, size) + kSectorBytes - 1;
+  return {range.from / kSectorBytes * kSectorBytes,
+          std::min(end / kSectorBytes * kSectorBytes, size)};
 }
 
 }  // namespace
@@ -104,27 +128,36 @@ void UndoLog::revive_stale_pages(UnsyncedFile& file, std::uint64_t from, std::ui
   }
 }
 
-void UndoLog::before_write(Medium& medium, FileId file, std::string_view path, std::uint64_t offset,
-                           std::uint64_t length) {
-  if (length == 0) return;
+UnsyncedFile* UndoLog::writing(FileId file, std::string_view path, FileRange range,
+                               std::uint64_t size) {
   constexpr std::ptrdiff_t kKeptStarts = 256;
   Tail& tail = tails_[file];
-  if (!tail.synced) tail.from = offset;
+  if (!tail.synced) tail.from = range.from;
   std::vector<std::uint64_t>& starts = tail.write_starts;
   if (std::ssize(starts) == 2 * kKeptStarts)
     starts.erase(starts.begin(), starts.begin() + kKeptStarts);
-  starts.push_back(offset);
+  starts.push_back(range.from);
   UnsyncedFile* unsynced = changing(file, path);
-  if (unsynced == nullptr) return;
+  if (unsynced == nullptr) return nullptr;
+  revive_stale_pages(*unsynced, range.from, range.to, size);
+  if (range.to > size) unsynced->resized_after = name_changes_;
+  return unsynced;
+}
+
+void UndoLog::before_write(Medium& medium, FileId file, std::string_view path, std::uint64_t offset,
+                           std::uint64_t length) {
+  if (length == 0) return;
+  find_mapped_writes(medium, file, {offset, offset + length});
   const std::uint64_t size = medium.size(file);
-  revive_stale_pages(*unsynced, offset, offset + length, size);
-  if (offset + length > size) unsynced->resized_after = name_changes_;
+  UnsyncedFile* unsynced = writing(file, path, {offset, offset + length}, size);
+  if (unsynced == nullptr) return;
   if (offset < size && std::min(length, size - offset) > kMaxUndoBytes) return overflow();
   add(*unsynced, {offset, length, size, offset < size ? medium.read(file, offset, length) : ""});
 }
 
 void UndoLog::before_resize(Medium& medium, FileId file, std::string_view path,
                             std::uint64_t size) {
+  find_mapped_writes(medium, file, {.from = size});
   const std::uint64_t old_size = medium.size(file);
   UnsyncedFile* unsynced = size == old_size ? nullptr : changing(file, path);
   if (unsynced == nullptr) return;
@@ -140,6 +173,77 @@ void UndoLog::before_resize(Medium& medium, FileId file, std::string_view path,
   add(*unsynced, {size, 0, old_size, std::move(cut_off)});
 }
 
+void UndoLog::after_change(Medium& medium, FileId file, FileRange written) {
+  Mapped* mapped = fitted_copy(medium, file);
+  if (mapped == nullptr) return;
+  const std::uint64_t end = std::min<std::uint64_t>(written.to, mapped->copy.size());
+  if (written.from >= end) return;
+  const std::string bytes = medium.read(file, written.from, end - written.from);
+  mapped->copy.replace(written.from, bytes.size(), bytes);
+}
+
+UndoLog::Mapped* UndoLog::fitted_copy(Medium& medium, FileId file) {
+  const auto found = mapped_.find(file);
+  if (found == mapped_.end()) return nullptr;
+  Mapped& mapped = found->second;
+  const std::uint64_t size = medium.size(file);
+  if (size > kMaxMappedBytes) {
+    stop_tracking(file, mapped.path, kThroughMapping);
+    return nullptr;
+  }
+  mapped.copy.resize(size);
+  return &mapped;
+}
+
+void UndoLog::file_mapped(Medium& medium, FileId file, std::string_view path) {
+  if (tracking_stopped_ || unseen_.contains(file) || mapped_.contains(file)) return;
+  // A server may map a new log after each snapshot. A power loss can still bring the old one back.
+  for (const FileId other : mapped_files()) {
+    if (mapped_.at(other).names > 0) continue;
+    find_mapped_writes(medium, other);
+    mapped_.erase(other);
+  }
+  if (mapped_.size() == kMaxMappedFiles) return stop_tracking(file, path, kThroughMapping);
+  // As in file_sync_failed(), no page of a mapped file may stay stale.
+  if (files_.contains(file)) revive_stale_pages(files_.at(file), 0, UINT64_MAX, medium.size(file));
+  mapped_.emplace(file, Mapped{std::string(path), ++mappings_});
+  after_change(medium, file, {});
+}
+
+bool UndoLog::find_mapped_writes(Medium& medium, FileId file, FileRange range) {
+  constexpr std::uint64_t kPart = 1 << 18;
+  Mapped* mapped = fitted_copy(medium, file);
+  if (mapped == nullptr) return false;
+  std::string& copy = mapped->copy;
+  const FileRange sectors = sectors_around(range, copy.size());
+  bool has_found = false;
+  for (std::uint64_t at = sectors.from; at < sectors.to; at += kPart) {
+    const std::string now = medium.read(file, at, std::min(kPart, sectors.to - at));
+    const std::string_view before = std::string_view(copy).substr(at, now.size());
+    if (before == now) continue;
+    for (const FileRange& run : differing_sectors(before, now)) {
+      const std::uint64_t length = run.to - run.from;
+      UnsyncedFile* unsynced =
+          writing(file, mapped->path, {at + run.from, at + run.to}, copy.size());
+      RAFT_ASSERT(unsynced != nullptr);  // a file that is not tracked has no copy
+      add(*unsynced,
+          {at + run.from, length, copy.size(), std::string(before.substr(run.from, length))});
+    }
+    copy.replace(at, now.size(), now);
+    has_found = true;
+  }
+  return has_found;
+}
+
+std::vector<FileId> UndoLog::mapped_files() const {
+  std::vector<FileId> files;
+  for (const auto& [file, mapped] : mapped_)
+    files.push_back(file);
+  // The ids of real files differ from run to run, so they must not decide the order of changes.
+  std::ranges::sort(files, {}, [this](FileId file) { return mapped_.at(file).number; });
+  return files;
+}
+
 void UndoLog::name_changed(NameChange change) {
   RAFT_ASSERT(change.from || change.to);
   RAFT_ASSERT(!change.replaced || (change.from && change.to));
@@ -150,6 +254,11 @@ void UndoLog::name_changed(NameChange change) {
   if (change.replaced) tails_.erase(*change.replaced);
   if (!change.to) moved_in_.erase(change.file);
   if (change.replaced) moved_in_.erase(*change.replaced);
+  if (const auto mapped = mapped_.find(change.file); mapped != mapped_.end()) {
+    mapped->second.names += (change.to ? 1 : 0) - (change.from ? 1 : 0);
+    if (change.to) mapped->second.path = change.path;
+  }
+  if (change.replaced && mapped_.contains(*change.replaced)) --mapped_.at(*change.replaced).names;
   if (tracking_stopped_) return;
   change.number = ++name_changes_;
   if (names_.size() == kMaxUndoNames) names_.erase(names_.begin());
@@ -190,7 +299,9 @@ void UndoLog::file_synced(FileId file) {
 // Sizes are in the file system's journal, and stay. The writes since the last truncation are lost.
 void UndoLog::file_sync_failed(Medium& medium, FileId file) {
   const auto found = files_.find(file);
-  if (found == files_.end()) return;
+  // A node may dirty a mapped page again by storing the same bytes, which no comparison shows. So
+  // the changes of such a file just stay unsynced.
+  if (found == files_.end() || mapped_.contains(file)) return;
   UnsyncedFile& unsynced = found->second;
   for (auto change = unsynced.changes.rbegin(); change != unsynced.changes.rend(); ++change) {
     if (change->shortens()) break;
@@ -205,7 +316,7 @@ void UndoLog::file_sync_failed(Medium& medium, FileId file) {
   forget_changes(file);
 }
 
-void UndoLog::folder_synced(FileId folder) {
+std::vector<NameChange> UndoLog::folder_synced(FileId folder) {
   commit_up_to_last(names_, [folder](const NameChange& change) {
     return is_in_folder(change, folder) || change.file == folder;
   });
@@ -214,7 +325,10 @@ void UndoLog::folder_synced(FileId folder) {
     if (!kept[i] && is_in_folder(names_[i], folder)) keep_with_earlier(names_, i, kept);
     if (kept[i]) names_[i].durable_in_posix = true;
   }
+  std::vector<NameChange> durable;
+  std::ranges::copy_if(names_, std::back_inserter(durable), &NameChange::durable_in_posix);
   std::erase_if(names_, [](const NameChange& change) { return change.durable_in_posix; });
+  return durable;
 }
 
 void UndoLog::all_synced() {
@@ -239,11 +353,13 @@ void UndoLog::stop_tracking(FileId file, std::string_view path, std::string_view
   forget_changes(file);
   files_.erase(file);
   unseen_.try_emplace(file, Unseen{std::string(path), std::string(how)});
+  mapped_.erase(file);  // last, since `path` may be that of the copy
 }
 
 void UndoLog::stop_tracking_all(std::string_view how) {
   all_synced();
   files_.clear();
+  mapped_.clear();
   if (!tracking_stopped_) tracking_stopped_ = Unseen{{}, std::string(how)};
 }
 
@@ -255,7 +371,8 @@ bool UndoLog::mentions(FileId file) const {
   const auto has_it = [file](const NameChange& change) {
     return change.file == file || change.replaced == file || is_in_folder(change, file);
   };
-  return files_.contains(file) || unseen_.contains(file) || std::ranges::any_of(names_, has_it);
+  return files_.contains(file) || mapped_.contains(file) || unseen_.contains(file) ||
+         std::ranges::any_of(names_, has_it);
 }
 
 std::optional<std::uint64_t> UndoLog::tail_of(FileId file) const {
@@ -282,6 +399,7 @@ void UndoLog::check_invariants() const {
   }
   RAFT_ASSERT(bytes == bytes_);
   RAFT_ASSERT(!tracking_stopped_ || (files_.empty() && names_.empty()));
+  RAFT_ASSERT(mapped_.empty());  // the processes have ended, and their writes were found
   RAFT_ASSERT(names_.size() <= kMaxUndoNames);
   for (std::size_t i = 0; i < names_.size(); ++i) {
     RAFT_ASSERT(!names_[i].durable_in_posix);  // it would have left the log

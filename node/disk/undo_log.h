@@ -20,6 +20,12 @@ namespace node {
 inline constexpr std::uint64_t kSectorBytes = 512;  // the unit that a disk writes atomically
 inline constexpr std::uint64_t kPageBytes = 4096;   // the unit of the page cache
 
+// A part of a file; by default all of it.
+struct FileRange {
+  std::uint64_t from = 0;
+  std::uint64_t to = UINT64_MAX;
+};
+
 // A write, or a resize, which replaces everything from the new size on.
 struct FileChange {
   bool is_resize() const { return length == 0; }
@@ -59,19 +65,35 @@ class UndoLog {
   void before_write(Medium& medium, FileId file, std::string_view path, std::uint64_t offset,
                     std::uint64_t length);
   void before_resize(Medium& medium, FileId file, std::string_view path, std::uint64_t size);
+  // Call it after either of them, with the bytes that may have been written.
+  void after_change(Medium& medium, FileId file, FileRange written);
   // Call it after a creation, link, rename or removal has succeeded.
   void name_changed(NameChange change);
 
+  // The node can now write to the file through a shared mapping, without a call. The log keeps a
+  // copy of the file, and finds those writes by comparing the two:
+  //
+  //   file    copy    changes
+  //   "old"   "old"   none       file_mapped()
+  //   "new"   "old"   none       the node stores to its mapping
+  //   "new"   "new"   "old"      find_mapped_writes(), which a sync or a power loss needs first
+  void file_mapped(Medium& medium, FileId file, std::string_view path);
+  // Returns whether there were any.
+  bool find_mapped_writes(Medium& medium, FileId file, FileRange range = {});
+  std::vector<FileId> mapped_files() const;
+  void mappings_ended() { mapped_.clear(); }
+
   void file_synced(FileId file);
   void file_sync_failed(Medium& medium, FileId file);
-  void folder_synced(FileId folder);
+  // Returns the changes that have become durable.
+  std::vector<NameChange> folder_synced(FileId folder);
   // All changes of names so far are durable. Call it in place of name_changed() for a change that
   // cannot be undone within the state folder.
   void names_synced() { names_.clear(); }
   void all_synced();
 
-  // The node can change this file unseen, for example through a mapping. Its content is never
-  // undone from now on. `how` completes "n2's writes to `db` ...": "through a shared mapping".
+  // The node can change this file unseen. Its content is never undone from now on. `how` completes
+  // "n2's writes to `db` ...": "by appending through io_submit".
   void stop_tracking(FileId file, std::string_view path, std::string_view how);
   // The same for all files and names.
   void stop_tracking_all(std::string_view how);
@@ -110,8 +132,19 @@ class UndoLog {
     std::vector<std::uint64_t> write_starts{};
   };
 
+  struct Mapped {
+    std::string path;  // for reports
+    std::uint64_t number = 0;
+    std::string copy{};
+    int names = 1;  // at least
+  };
+
   // Null if the file is not tracked.
   UnsyncedFile* changing(FileId file, std::string_view path);
+  // The same, for a write to a file that has this size before.
+  UnsyncedFile* writing(FileId file, std::string_view path, FileRange range, std::uint64_t size);
+  // Gives the copy the size of its file. Null if the file is not mapped, or too large for a copy.
+  Mapped* fitted_copy(Medium& medium, FileId file);
   void add(UnsyncedFile& file, FileChange change);
   void revive_stale_pages(UnsyncedFile& file, std::uint64_t from, std::uint64_t to,
                           std::uint64_t size);
@@ -123,6 +156,7 @@ class UndoLog {
 
   std::map<FileId, UnsyncedFile> files_;
   std::vector<NameChange> names_;
+  std::map<FileId, Mapped> mapped_;
   std::map<FileId, Unseen> unseen_;
   std::map<FileId, Unseen> moved_in_;  // until their next sync
   std::optional<Unseen> tracking_stopped_;
@@ -131,6 +165,7 @@ class UndoLog {
   std::uint64_t bytes_ = 0;
   std::uint64_t name_changes_ = 0;
   std::uint64_t changed_files_ = 0;
+  std::uint64_t mappings_ = 0;
 };
 
 // Marks the change with this index, and the earlier ones in its folders, which it may depend on.

@@ -528,7 +528,7 @@ void SimulatedCluster::order_disk(NodeId id, const node::DiskOrder& order) {
 
 void SimulatedCluster::write_back() {
   for (Node& node : nodes_) {
-    if (node.supervisor) node.supervisor->disk().write_back();
+    if (node.supervisor) node.supervisor->write_back();
   }
 }
 

@@ -160,21 +160,28 @@ std::optional<Answer> Call::admit(node::DiskCall call, const std::string& path,
   return std::nullopt;
 }
 
-std::optional<Answer> Call::sync(const Handle& file, const std::string& path) {
+std::optional<Answer> Call::sync(const Handle& file, const std::string& path,
+                                 node::FileRange range) {
   const auto kind = file.is_folder() ? node::DiskCall::sync_folder : node::DiskCall::sync;
   if (const std::optional<Answer> answer = wait(kind, path)) return answer;
+  disk.find_mapped_writes(folder, file.id(), range);
   if (const int error = disk.admit(kind, path).error) {
     disk.undo().file_sync_failed(folder, file.id());
     return Answer::error(error);
   }
-  note_sync(file);
-  if (kind == node::DiskCall::sync) disk.note_synced(path);
+  note_sync(file, path);
   return std::nullopt;
 }
 
-void Call::note_sync(const Handle& file) {
-  if (file.is_folder()) return disk.undo().folder_synced(file.id());
+// A restart finds a file by the names that it has now. So the sync of a log that was replaced
+// counts for nothing, and that of an O_TMPFILE counts once the file is linked as the log.
+void Call::note_sync(const Handle& file, const std::string& path) {
+  if (file.is_folder()) return disk.folder_synced(file.id());
   disk.undo().file_synced(file.id());
+  if (!disk.watches_syncs()) return;
+  for (const std::string& name : folder.names_of(file, path)) {
+    if (disk.is_watched(name)) return disk.note_synced(name);
+  }
 }
 
 Answer Call::pass_untracked_write(const InsideFile& file, const char* how) {

@@ -116,9 +116,12 @@ struct Call {
   std::optional<Answer> admit(node::DiskCall call, const std::string& path,
                               std::uint64_t* bytes = nullptr);
 
-  // Returns nothing if the sync has succeeded in the model.
-  std::optional<Answer> sync(const Handle& file, const std::string& path);
-  void note_sync(const Handle& file);
+  // Returns nothing if the sync has succeeded in the model. Of the writes through a mapping, it
+  // covers only those in `range`.
+  std::optional<Answer> sync(const Handle& file, const std::string& path,
+                             node::FileRange range = {});
+  // For a sync that has succeeded: the changes are durable, and it counts if the file is watched.
+  void note_sync(const Handle& file, const std::string& path);
 
   // Passes a call after which the file changes in a way that the model cannot follow.
   Answer pass_untracked_write(const InsideFile& file, const char* how);
@@ -133,6 +136,7 @@ struct Call {
     const node::FileId id = folder.hold(file);
     disk.undo().before_resize(folder, id, path, static_cast<std::uint64_t>(size));
     const Answer answer = Answer::of(act());
+    disk.undo().after_change(folder, id, {0, 0});
     // A crash image must not repeat a change that never happened.
     if (answer.value < 0) disk.undo().file_synced(id);
     return answer;
@@ -155,6 +159,8 @@ Answer serve_mapping_call(Call& call);
 Answer serve_path_call(Call& call);
 Answer serve_io_submit(Call& call);
 
+// Whether a write with these RWF_* flags syncs before it returns.
+bool is_synchronous_write(const InsideFile& file, int flags);
 // Writes the caller's buffers as pwritev2 does. Without an offset it uses that of the descriptor.
 // After a synchronous write the request has `written`, and the sync is still to come.
 Answer write_buffers(Call& call, const InsideFile& file, std::vector<iovec> parts,

@@ -353,14 +353,20 @@ Place Caller::walk(Place place, std::string rest, bool follows) const {
   return {.error = ENOENT};
 }
 
-std::vector<SharedFile> Caller::shared_files(std::uint64_t address, std::uint64_t length) const {
+MappedRange Caller::mapped_at(std::uint64_t address, std::uint64_t length) const {
   std::ifstream maps(proc("maps"));
   if (!maps) give_up("read the mappings in /proc");
-  std::vector<SharedFile> files;
+  const std::uint64_t end = address + length;
+  MappedRange range;
+  std::uint64_t covered = 0;
   for (std::string line; std::getline(maps, line);) {
     const Mapping one = parse_mapping(line);
-    if (one.from >= address + length) break;
-    if (!one.rights.ends_with('s') || one.to <= address || one.path.empty()) continue;
+    if (one.from >= end) break;
+    if (one.to <= address) continue;
+    const std::uint64_t from = std::max(one.from, address);
+    const std::uint64_t to = std::min(one.to, end);
+    covered += to - from;
+    if (!one.rights.ends_with('s') || one.path.empty()) continue;
 
     FileStatus file{};
     file.st_ino = one.inode;
@@ -370,9 +376,15 @@ std::vector<SharedFile> Caller::shared_files(std::uint64_t address, std::uint64_
     name << "map_files/" << std::hex << one.from << '-' << one.to;
     FileStatus link{};
     const bool is_known = ::lstat(proc(name.str()).c_str(), &link) == 0;
-    files.push_back({one.path, id_of(file), !is_known || (link.st_mode & S_IWUSR) != 0});
+    range.shared_files.push_back({.path = one.path,
+                                  .id = id_of(file),
+                                  .is_writable = !is_known || (link.st_mode & S_IWUSR) != 0,
+                                  .inode = one.inode,
+                                  .from = one.offset + (from - one.from),
+                                  .to = one.offset + (to - one.from)});
   }
-  return files;
+  range.has_hole = covered < length;
+  return range;
 }
 
 }  // namespace supervisor

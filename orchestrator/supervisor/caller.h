@@ -57,6 +57,15 @@ struct SharedFile {
   std::string path;
   node::FileId id = 0;       // as /proc has it, which on some file systems is not that of stat()
   bool is_writable = false;  // the file was opened so, whatever the protection of the pages is
+  std::uint64_t inode = 0;
+  std::uint64_t from = 0;  // these two are the offsets in the file of the part that was asked for
+  std::uint64_t to = 0;
+};
+
+// What is mapped at a range of addresses.
+struct MappedRange {
+  std::vector<SharedFile> shared_files;
+  bool has_hole = false;
 };
 
 // The supervisor's copy of one of the caller's descriptors.
@@ -150,7 +159,7 @@ class Caller {
   // Resolves the path at `address` as the caller would. An empty path is `folder` itself, if
   // allowed.
   Place locate(int folder, std::uint64_t address, bool follows, bool may_be_empty = false) const;
-  std::vector<SharedFile> shared_files(std::uint64_t address, std::uint64_t length) const;
+  MappedRange mapped_at(std::uint64_t address, std::uint64_t length) const;
 
  private:
   std::string proc(const std::string& entry) const;

@@ -60,6 +60,11 @@ Answer serve_fallocate(Call& call) {
   const int fd = file->handle.get();
   const int in_place = (mode & FALLOC_FL_PUNCH_HOLE) != 0 ? mode : mode | FALLOC_FL_KEEP_SIZE;
   Answer answer = Answer::of(::fallocate(fd, in_place, offset, length));
+  if (zeroes) {
+    call.disk.undo().after_change(
+        call.folder, file->handle.id(),
+        {static_cast<std::uint64_t>(offset), static_cast<std::uint64_t>(offset + length)});
+  }
   if (answer.value == 0 && in_place != mode) {
     answer = call.resize(file->handle, file->path, end,
                          [&] { return ::fallocate(fd, mode, offset, length); });
@@ -87,11 +92,13 @@ Answer serve_sync_of_all(Call& call) {
   if (call.syscall == Syscall::sync) {
     answer = call.wait(DiskCall::sync, ".");  // it has no way to report an error
   } else {
-    const std::optional<FileStatus> status = call.caller.status_of(call.integer(0));
-    if (!status || !call.folder.is_on_device(status->st_dev)) return Answer::pass();
+    const SharedOpenFile file = call.caller.open_file(call.integer(0));
+    if (!file || (file->flags & O_PATH) != 0) return Answer::error(EBADF);
+    if (!call.folder.is_on_device(file->handle.status().st_dev)) return Answer::pass();
     answer = call.admit(DiskCall::sync, ".");
   }
   if (answer) return *answer;
+  call.disk.find_all_mapped_writes(call.folder);
   call.disk.undo().all_synced();
   call.disk.note_synced(".");
   return Answer::pass();

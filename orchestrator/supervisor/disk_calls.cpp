@@ -19,7 +19,13 @@ Answer serve_if_reachable(Call& call) {
     how = "by a process that forbids tracing";
   }
   const Request& request = call.request;
-  if (request.is_alive()) call.disk.undo().stop_tracking_all(how);
+  if (request.is_alive()) {
+    call.disk.undo().stop_tracking_all(how);
+    // The node would seem to reply before its sync.
+    if (call.disk.watches_syncs())
+      call.report_once(node::DiskEffect::differed, ".",
+                       std::string("syncs ") + how + " are hidden from squall");
+  }
   return request.written ? Answer::of(request.written->bytes) : Answer::pass();
 }
 

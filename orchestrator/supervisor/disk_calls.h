@@ -18,6 +18,7 @@ struct DiskCalls {
                std::chrono::microseconds now, std::chrono::microseconds sync_latency = {});
   // Returns whether the power was lost.
   bool process_ended();
+  void write_back() { model.write_back(folder); }
   void wipe();
   void watch_syncs(const SyncWatch& watch);
   // Call it before the host can see anything that the node has done after a sync.

@@ -188,6 +188,23 @@ Answer serve_symlink(Call& call, const Name& name) {
   });
 }
 
+// For a file from outside the state folder, whose writes the log has not followed.
+bool may_be_unsynced(const Call& call, const Handle& file) {
+  const FileStatus& now = file.status();
+  if (!file.is_regular() || now.st_size == 0) return false;
+  const std::optional<FileStatus>& synced = call.request.listener->synced_outside;
+  return !synced || id_of(*synced) != file.id() || synced->st_size != now.st_size;
+}
+
+// A file that was synced before it became the log is as durable as a log that is synced.
+void count_new_name(Call& call, const Handle& file, const std::optional<std::string>& from,
+                    const std::optional<std::string>& to) {
+  if (!to || !file.is_regular() || (!from && may_be_unsynced(call, file))) return;
+  const bool had_name = from && file.status().st_nlink > 0;
+  call.disk.note_named(call.folder, file.id(),
+                       had_name ? std::optional<std::string_view>(*from) : std::nullopt, *to);
+}
+
 Answer serve_link(Call& call, int folder, std::size_t path, const Name& name, int flags,
                   int lookups = 1) {
   if (!name.path || (flags & ~(AT_SYMLINK_FOLLOW | AT_EMPTY_PATH)) != 0) return Answer::pass();
@@ -199,9 +216,12 @@ Answer serve_link(Call& call, int folder, std::size_t path, const Name& name, in
   if (!source.file) return Answer::error(source.error != 0 ? source.error : ENOENT);
   if (source.ends_in_slash) return Answer::pass();  // no folder can be linked
   const std::string file = source.file->proc_path();
+  const std::optional<std::string> from = call.folder.relative(source.file->path());
   const Answer answer = create_name(call, name, std::nullopt, [&](int parent, const char* last) {
     return ::linkat(AT_FDCWD, file.c_str(), parent, last, AT_SYMLINK_FOLLOW);
   });
+  const bool is_linked = answer.kind == Answer::Kind::result && answer.value == 0;
+  if (is_linked) count_new_name(call, *source.file, from, name.path);
   if (answer.value != -ENOENT || lookups == kMaxLookups) return answer;
   const Place now = locate();
   const bool was_replaced = now.file && now.file->id() != source.file->id();
@@ -221,18 +241,13 @@ Answer serve_unlink(Call& call, const Name& name, int flags) {
   return answer;
 }
 
-// For a file from outside the state folder, whose writes the log has not followed.
-bool may_be_unsynced(const Call& call, const Handle& file) {
-  const FileStatus& now = file.status();
-  if (!file.is_regular() || now.st_size == 0) return false;
-  const std::optional<FileStatus>& synced = call.request.listener->synced_outside;
-  return !synced || id_of(*synced) != file.id() || synced->st_size != now.st_size;
-}
-
 void note_rename(Call& call, const Name& from, const Name& to, unsigned flags) {
   node::UndoLog& undo = call.disk.undo();
   const Handle& file = from.place.file.value();
   if (to.place.file && to.place.file->id() == file.id()) return;  // the kernel does nothing
+  count_new_name(call, file, from.path, to.path);
+  if ((flags & RENAME_EXCHANGE) != 0 && to.place.file)
+    count_new_name(call, *to.place.file, to.path, from.path);
   if (!from.path || !to.path || (flags & ~unsigned{RENAME_NOREPLACE}) != 0) {
     undo.names_synced();
     if (!from.path && may_be_unsynced(call, file)) undo.moved_in(file.id(), to.path.value());
@@ -245,7 +260,6 @@ void note_rename(Call& call, const Name& from, const Name& to, unsigned flags) {
   if (is_journaled(to.place.file)) change.replaced = call.folder.hold(to.place.file.value());
   change.path = *to.path;
   undo.name_changed(std::move(change));
-  if (!file.is_folder()) call.disk.note_renamed(file.id(), *from.path, *to.path);
 }
 
 Answer serve_rename(Call& call, const Name& from, const Name& to, unsigned flags) {

@@ -8,9 +8,12 @@
 #include <unistd.h>
 
 #include "node/protocol/server_spec.h"
+#include "orchestrator/supervisor/caller.h"
 
 namespace supervisor {
 namespace {
+
+constexpr std::string_view kDeleted = " (deleted)";  // ends the path of a name that was removed
 
 // Gives the owner all permissions while it exists. A node can take them away from a file that it
 // still writes, and from a folder after it has changed it.
@@ -102,7 +105,6 @@ StateFolder::StateFolder(const std::filesystem::path& path, std::string alias,
 }
 
 std::optional<std::string> StateFolder::relative(std::string_view path) const {
-  constexpr std::string_view kDeleted = " (deleted)";
   if (path.ends_with(kDeleted)) path.remove_suffix(kDeleted.size());
   if (path.starts_with(root_)) {
     path.remove_prefix(root_.size());
@@ -127,6 +129,36 @@ std::optional<std::string> StateFolder::in_private_dir(std::string_view path) co
     return node::private_folder_of(path);
   }
   return std::nullopt;
+}
+
+// The path of the mapping is valid only in the node's mount namespace.
+std::optional<Handle> StateFolder::find(const SharedFile& mapped) const {
+  if (holds(mapped.id)) return held_.at(mapped.id);
+  const std::optional<std::string> inside = relative(mapped.path);
+  if (!inside) return std::nullopt;
+  if (!mapped.path.ends_with(kDeleted)) {
+    if (std::optional<Handle> file = Handle::find(AT_FDCWD, root_ + '/' + *inside, O_NOFOLLOW))
+      return file;
+  }
+  for (const auto& [path, status] : scan()) {
+    if (status.st_ino == mapped.inode) return Handle::find(AT_FDCWD, path, O_NOFOLLOW);
+  }
+  return std::nullopt;
+}
+
+std::vector<std::string> StateFolder::names_of(const Handle& file, const std::string& path) const {
+  const nlink_t links = file.status_now().st_nlink;
+  if (links == 0) return {};
+  FileStatus named{};
+  const bool has_path =
+      ::lstat((root_ + '/' + path).c_str(), &named) == 0 && id_of(named) == file.id();
+  if (has_path && links == 1) return {path};
+  std::vector<std::string> names;
+  for (const auto& [name, status] : scan()) {
+    if (id_of(status) == file.id()) names.push_back(name.substr(root_.size() + 1));
+  }
+  // The node may see mounts that the supervisor does not.
+  return names.empty() ? std::vector{path} : names;
 }
 
 // A server has a mount namespace of its own. A handle from there loses its path with the last

@@ -12,6 +12,8 @@
 
 namespace supervisor {
 
+struct SharedFile;
+
 // The functions throw std::system_error.
 class StateFolder final : public node::Medium {
  public:
@@ -24,6 +26,11 @@ class StateFolder final : public node::Medium {
   // and nothing for a path outside.
   std::optional<std::string> relative(std::string_view path) const;
   bool is_on_device(dev_t device) const { return device == device_; }
+
+  // The file of a mapping. Nothing if it is neither held nor has a name in the folder.
+  std::optional<Handle> find(const SharedFile& mapped) const;
+  // The names in the folder of a regular file. It was opened as `path`, which it may have lost.
+  std::vector<std::string> names_of(const Handle& file, const std::string& path) const;
 
   // Makes the id valid until prune(). The open file also keeps its inode number from being reused.
   node::FileId hold(const Handle& file);

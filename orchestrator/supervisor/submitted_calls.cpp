@@ -33,8 +33,7 @@ std::optional<Answer> write_block(Call& call, const InsideFile& file, const iocb
     // The kernel would append the bytes a second time.
     const Answer answer = call.pass_untracked_write(file, "by appending through io_submit");
     if (answer.kind != Answer::Kind::pass) return answer;
-    call.note_sync(file.handle);  // the write may be synchronous, which makes the name durable
-    call.disk.note_synced(file.path);
+    if (is_synchronous_write(file, flags)) call.note_sync(file.handle, file.path);
     return std::nullopt;
   }
   const std::vector<iovec> parts = block.aio_lio_opcode == IOCB_CMD_PWRITE

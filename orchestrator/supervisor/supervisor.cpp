@@ -101,6 +101,7 @@ class Supervisor::Impl {
     reconsider(false);
   }
 
+  void write_back() { disk_.write_back(); }
   void wipe() { disk_.wipe(); }
 
   void set_clock(const node::SetClock& clock) {
@@ -315,7 +316,7 @@ void Supervisor::process_ended() {
 }
 
 void Supervisor::write_back() {
-  impl_->locked([](node::Disk& disk) { disk.write_back(); });
+  impl_->locked([this](node::Disk&) { impl_->write_back(); });
 }
 
 void Supervisor::wipe() {

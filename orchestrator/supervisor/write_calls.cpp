@@ -63,11 +63,11 @@ Answer perform(Call& call, const InsideFile& file, const Write& write, const Act
   call.disk.undo().before_write(call.folder, call.folder.hold(file.handle), file.path, begin,
                                 bytes);
   const Answer answer = Answer::of(act(offset, bytes));
+  call.disk.undo().after_change(call.folder, file.handle.id(), {begin, begin + bytes});
   if (answer.value <= 0) return answer;
   if (!write.offset) ::lseek(fd, offset + answer.value, SEEK_SET);
 
-  // O_SYNC includes the bit of O_DSYNC.
-  if ((file.flags & O_DSYNC) != 0 || (write.flags & kSyncFlags) != 0) {
+  if (is_synchronous_write(file, write.flags)) {
     Request& request = call.request;
     request.begin_next_part();
     request.written = {answer.value, write.offset ? std::nullopt : std::optional(position)};
@@ -233,6 +233,11 @@ Answer sync_written(Call& call, const InsideFile& file, const Written& written, 
 }
 
 }  // namespace
+
+// O_SYNC includes the bit of O_DSYNC.
+bool is_synchronous_write(const InsideFile& file, int flags) {
+  return (file.flags & O_DSYNC) != 0 || (flags & kSyncFlags) != 0;
+}
 
 std::vector<iovec> buffers_at(const Call& call, std::uint64_t address, std::uint64_t count) {
   if (count > IOV_MAX) return {};

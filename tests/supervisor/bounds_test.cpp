@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the supervisor does not see, must not touch, and must not leave behind.
+#include <filesystem>
 #include <thread>
 
 #include <fcntl.h>
@@ -25,8 +26,8 @@ char* map_file(const std::string& path, int rights) {
   return static_cast<char*>(::mmap(nullptr, 3, rights, MAP_SHARED, open_file(path), 0));
 }
 
-TEST_F(Supervised, PowerLossSparesFilesWithAWritableMappingAndSaysSo) {
-  for (const char* name : {"/mapped", "/protected", "/read"})
+TEST_F(Supervised, PowerLossUndoesUnsyncedWritesThroughAMapping) {
+  for (const char* name : {"/mapped", "/protected", "/read", "/synced", "/cut"})
     put_file(state_ + name, "old");
   EXPECT_EQ(run([] {
               for (const char* name : {"mapped", "protected", "read"})
@@ -36,13 +37,44 @@ TEST_F(Supervised, PowerLossSparesFilesWithAWritableMappingAndSaysSo) {
               char* later = map_file("protected", PROT_READ);
               say(::mprotect(later, 3, PROT_WRITE));
               *later = 'd';
+              char* synced = map_file("synced", PROT_WRITE);
+              synced[0] = 'a';
+              put(open_file("synced", O_APPEND), "er");
+              say(::msync(synced, 3, MS_SYNC));
+              synced[4] = 'n';
+              map_file("cut", PROT_WRITE)[2] = 'e';
+              say(::truncate("cut", 1));
             }),
-            "new 0");
-  EXPECT_THAT(lose_power(),
-              testing::UnorderedElementsAre(HasSubstr("`mapped` through a shared mapping"),
-                                            HasSubstr("`protected` through a shared mapping"),
-                                            HasSubstr("`read` was not synced")));
-  EXPECT_EQ(tree_of(state_), (Tree{{"mapped", "few"}, {"protected", "dew"}, {"read", "old"}}));
+            "new 0 0 0");
+  EXPECT_THAT(lose_power(), testing::Each(HasSubstr("not synced")));
+  EXPECT_EQ(tree_of(state_), (Tree{{"mapped", "old"},
+                                   {"protected", "old"},
+                                   {"read", "old"},
+                                   {"synced", "alder"},
+                                   {"cut", "old"}}));
+}
+
+TEST_F(Supervised, PowerLossSparesALargeFileWithAWritableMappingAndSaysSo) {
+  put_file(state_ + "/large", "old");
+  std::filesystem::resize_file(state_ + "/large", 17 << 20);
+  run([] { *map_file("large", PROT_WRITE) = 'a'; });
+  EXPECT_THAT(lose_power(), ElementsAre(HasSubstr("`large` through a shared mapping")));
+  EXPECT_EQ(content_of(state_ + "/large").substr(0, 3), "ald");
+}
+
+TEST_F(Supervised, AMappedPageMayBeStoredAgainAfterAFailedSync) {
+  put_file(state_ + "/log", "old");
+  supervisor().order(node::FailingDisk{true, node::DiskCalls::sync, 1});
+  EXPECT_EQ(run([] {
+              char* log = map_file("log", PROT_WRITE);
+              for (int attempt = 0; attempt < 2; ++attempt) {
+                *log = 'a';
+                say(::msync(log, 3, MS_SYNC));
+              }
+            }),
+            "EIO 0");
+  lose_power();
+  EXPECT_EQ(content_of(state_ + "/log"), "ald");
 }
 
 TEST_F(Supervised, OpenCreatesOrOpensAFileThatAnOutsiderCreatesToo) {

@@ -139,7 +139,9 @@ Served SerialCalls::serve_on_disk(const TimedCall& call) {
   if (syncs_all || call.syscall == Syscall::msync) return result_of(0);
   if (call.syscall != Syscall::fsync) return answer;
   const SharedOpenFile file = call.caller.open_file(call.integer(0));
-  return file && (file->handle.is_regular() || file->handle.is_folder()) ? result_of(0) : answer;
+  const bool can_be_synced = file && (file->flags & O_PATH) == 0 &&
+                             (file->handle.is_regular() || file->handle.is_folder());
+  return can_be_synced ? result_of(0) : answer;
 }
 
 Answer SerialCalls::serve_new_code(Thread& thread, const TimedCall& call) {

@@ -295,6 +295,10 @@ void SerialSupervisor::process_ended() {
   supervising([this] { machine_->disk.process_ended(); });
 }
 
+void SerialSupervisor::write_back() {
+  supervising([this] { machine_->disk.write_back(); });
+}
+
 void SerialSupervisor::wipe() {
   supervising([this] { machine_->disk.wipe(); });
 }

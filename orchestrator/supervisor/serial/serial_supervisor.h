@@ -54,6 +54,7 @@ class SerialSupervisor {
   void order(const node::DiskOrder& order);
   void process_stopping();
   void process_ended();
+  void write_back();
   void wipe();
 
   // ---- One start of the node.

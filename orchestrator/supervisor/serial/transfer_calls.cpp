@@ -278,6 +278,8 @@ std::optional<Served> TransferCalls::serve_copy(Thread& thread, const TimedCall&
   const SharedOpenFile& from = file_of_call(progress.other_file, call, from_at);
   if (!to || !from) return Answer::pass();
   if (to->handle.is_regular()) {
+    // A synchronous copy that waits for its sync may have emptied its pipe.
+    if (call.request.written) return std::nullopt;
     const bool asks_not_to_wait =
         !is_sendfile && (call.argument(flags_at) & SPLICE_F_NONBLOCK) != 0;
     if (asks_not_to_wait || !from->blocks() || is_ready_for(*from, POLLIN)) return std::nullopt;
