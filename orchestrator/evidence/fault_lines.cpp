@@ -303,11 +303,13 @@ void read(Fields& f, Decided& e) {
 void write(JsonLine& line, const TargetResolved& e) {
   line.field("number", e.number).field("word", e.word);
   write_nodes(line, "nodes", e.nodes);
+  if (e.is_guessed) line.field("guessed", true);
 }
 void read(Fields& f, TargetResolved& e) {
   if (f.has("number")) e.number = static_cast<int>(f.integer("number"));
   e.word = f.text("word");
   e.nodes = f.nodes("nodes");
+  e.is_guessed = f.has("guessed") && f.flag("guessed");
 }
 
 void write(JsonLine& line, const FaultStarted& e) {

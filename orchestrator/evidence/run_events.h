@@ -130,6 +130,7 @@ struct TargetResolved {
   int number = 0;    // of the step
   std::string word;  // "leader"
   std::vector<raft::NodeId> nodes;
+  bool is_guessed = false;     // the leader is the node that sends the most bytes
   bool is_remarkable = false;  // for the console: not part of the evidence
 };
 

@@ -387,8 +387,9 @@ ConsoleLog::Line ConsoleLog::line_for(const evidence::TestEvent& test) {
 }
 
 ConsoleLog::Line ConsoleLog::line_for(const run::TargetResolved& target) {
-  if (!target.is_remarkable) return {};
-  return {fmt::format("{}: {}", target.word, evidence::names_of_nodes(target.nodes))};
+  if (!target.is_remarkable && !target.is_guessed) return {};
+  return {fmt::format("{}: {}{}", target.word, evidence::names_of_nodes(target.nodes),
+                      target.is_guessed ? ", guessed from the traffic" : "")};
 }
 
 ConsoleLog::Line ConsoleLog::line_for(const run::Finishing&) {

@@ -204,11 +204,12 @@ void Interpreter::on_polled_status(const node::Status& polled) {
   context_.view().groups().on_status(polled);
   const node::Status numbered = polled_roles_->numbered(polled);
   context_.view().set_sees_members(polled_roles_->knows_members());
-  if (context_.wire() == nullptr) return on_status(numbered);
-  context_.wire()->on_status(polled);
-  context_.wire()->look_at_silence(polled.node, context_.now(), context_.scaled(kSilenceOfDeposed));
+  WireView* const wire = context_.roles_on_wire();
+  if (wire == nullptr) return on_status(numbered);
+  wire->on_status(polled);
+  wire->look_at_silence(polled.node, context_.now(), context_.scaled(kSilenceOfDeposed));
   context_.view().on_configuration(numbered);
-  on_status(context_.wire()->completed(numbered));
+  on_status(wire->completed(numbered));
 }
 
 void Interpreter::on_wire_message(const cluster::NodeMessage& event, const node::WireSeen& seen) {
@@ -217,8 +218,9 @@ void Interpreter::on_wire_message(const cluster::NodeMessage& event, const node:
   if (!seen.is_sent && static_cast<node::WireType>(seen.type) == node::WireType::install_snapshot)
     context_.view().on_snapshot_chunk(event.node, context_.now());
   context_.view().groups().on_message(event.node, seen);
-  if (context_.wire() == nullptr) return;
-  for (node::Accepted accepted : context_.wire()->on_message(event.node, seen, context_.now())) {
+  WireView* const wire = context_.roles_on_wire();
+  if (wire == nullptr) return;
+  for (node::Accepted accepted : wire->on_message(event.node, seen, context_.now())) {
     context_.submissions().on_accepted(accepted);
     if (const Clerk* clerk = context_.clerks().find(accepted.client))
       accepted.request = clerk->client.request();
@@ -229,7 +231,7 @@ void Interpreter::on_wire_message(const cluster::NodeMessage& event, const node:
   status.incarnation = event.incarnation;
   status.configuration =
       known.status ? known.status->configuration : context_.view().configuration();
-  on_status(context_.wire()->completed(std::move(status)));
+  on_status(wire->completed(std::move(status)));
   frozen_voters_.on_message(event.node, seen, context_);
 }
 
@@ -349,7 +351,7 @@ void Interpreter::check_invariants() {
   // A scenario that leaves out election_safety wants to see the consequences of two leaders.
   const std::vector<std::string>& checks = context_.scenario().checks;
   const auto& two = context_.view().two_leaders();
-  if (two && context_.wire() == nullptr &&
+  if (two && context_.roles_on_wire() == nullptr &&
       (checks.empty() || std::count(checks.begin(), checks.end(), "election_safety") > 0)) {
     violated("no term has two leaders", *two);
   } else if (workload && workload->model().violation()) {

@@ -6,8 +6,10 @@
 
 #include "orchestrator/run/conditions/watched.h"
 #include "orchestrator/run/steps/describe.h"
+#include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
+#include "raft/assert.h"
 
 namespace run {
 namespace {
@@ -36,6 +38,9 @@ RunContext::RunContext(const scenario::Scenario& scenario)
   }
   if (!scenario::offers(scenario, scenario::can::kCauses)) probe_.emplace(*this);
   if (watch_ && watch_->wire) wire_.emplace(scenario::offers(scenario, scenario::can::kTerms));
+  relies_on_wire_ =
+      scenario::is_steered_by_wire(scenario) || scenario::finds_leader_on_wire(scenario);
+  RAFT_ASSERT(wire_ || !relies_on_wire_);
   if (scenario.tests) tests_.emplace(*this, *scenario.tests, scenario.seed);
   if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
@@ -47,7 +52,7 @@ RunContext::RunContext(const scenario::Scenario& scenario)
   if (!scenario::knows_leader(scenario)) {
     if (scenario.cluster.nodes > 1)
       guess_.emplace(scenario.cluster.settings.raft.election_timeout_min / 2);
-    view_.set_suspects(view_.all());
+    if (!guess_ || must_guess_leader()) view_.set_suspects(view_.all());
   }
 }
 
@@ -109,7 +114,7 @@ void RunContext::append(ClientOutput out) {
       continue;
     }
     if (refuse_for_absent_node(request)) continue;
-    if (wire_) note_write(request);
+    if (wire()) note_write(request);
     out_.actions.push_back(
         SendToNode{request.to, std::move(request.request), request.through_proxy});
   }
@@ -275,6 +280,8 @@ void RunContext::run_due() {
   if (tests_) tests_->run_due();
   if (probe_) probe_->run_due();
   if (sampler_) sample_replicas();
+  // A step that waits for a leader has the other half of its patience left for the guess.
+  if (!wire_due_) wire_due_ = now_ + scaled(kLeaderPatience) / 2;
   if (guess_ && guess_->is_due(now_)) guess_commands_.insert(command(proxy::AskTotals{}));
   for (const raft::NodeId node : view_.all()) {
     const auto restart = restart_at_.find(node);
@@ -318,10 +325,19 @@ void RunContext::request_network_totals() {
 void RunContext::on_network_totals(const proxy::Totals& totals) {
   if (guess_commands_.erase(totals.id) == 0) {
     proxy::Sums sums = totals.sums;
-    if (wire_) wire_->count_messages_in(sums);
+    if (wire()) wire_->count_messages_in(sums);
     return view_.set_network_totals(std::move(sums));
   }
-  view_.set_suspects(guess_->rank(totals.sums, view_.all()));
+  std::vector<raft::NodeId> suspects = guess_->rank(totals.sums, view_.all());
+  if (!must_guess_leader()) suspects.clear();
+  view_.set_suspects(std::move(suspects));
+}
+
+// A wire shows nothing before the first election, and nothing ever behind TLS or on a wrong port.
+bool RunContext::must_guess_leader() const {
+  if (!wire_) return true;
+  const bool has_had_time = wire_due_ && now_ >= *wire_due_;
+  return has_had_time && !wire_->is_complete();
 }
 
 std::uint64_t RunContext::request_status(const std::string& key) {
@@ -347,8 +363,8 @@ std::vector<raft::NodeId> RunContext::resolve(const scenario::Target& target, in
   if (target.kind == scenario::Target::Kind::nodes ||
       target.kind == scenario::Target::Kind::clients)
     return nodes;
-  TargetResolved resolved{
-      step, describe(target) + (guess_ && needs_leader(target) ? " (guessed)" : ""), nodes};
+  TargetResolved resolved{step, describe(target), nodes};
+  resolved.is_guessed = guess_ && view_.has_suspects() && needs_leader(target);
   const bool uses_queues =
       scenario_.workload && scenario_.workload->type == workloads::type_named("queue");
   if (needs_leader(target) && uses_queues && view_.groups().has_several()) {

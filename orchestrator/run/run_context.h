@@ -71,8 +71,10 @@ class RunContext {
   // Null if the nodes log every step, so that their answers are not the only evidence.
   ServiceProbe* probe() { return probe_ ? &*probe_ : nullptr; }
   // Null unless the scenario speaks of Raft, and the nodes are servers.
-  WireView* wire() { return wire_ ? &*wire_ : nullptr; }
-  const WireView* wire() const { return wire_ ? &*wire_ : nullptr; }
+  WireView* wire() { return relies_on_wire_ ? &*wire_ : nullptr; }
+  const WireView* wire() const { return relies_on_wire_ ? &*wire_ : nullptr; }
+  // The same, but also if the wire only aims faults. Then a guess stands in for it if need be.
+  WireView* roles_on_wire() { return wire_ ? &*wire_ : nullptr; }
   // Null if the scenario has no tests.
   TestRunner* tests() { return tests_ ? &*tests_ : nullptr; }
   const TestRunner* tests() const { return tests_ ? &*tests_ : nullptr; }
@@ -204,6 +206,7 @@ class RunContext {
   void look_for_lost_writes();
   const scenario::NodeSettings* settings_for_start(raft::NodeId node);
   void sample_replicas();
+  bool must_guess_leader() const;
 
   struct SpecialStart {
     node::StartAs as;
@@ -244,9 +247,11 @@ class RunContext {
   std::optional<TestRunner> tests_;
   std::optional<ServiceProbe> probe_;
   std::optional<WireView> wire_;
+  bool relies_on_wire_ = false;
   std::optional<ReplicaSampler> sampler_;
   std::optional<LeaderGuess> guess_;        // if the kinds report no roles
   std::set<std::uint64_t> guess_commands_;  // that ask for its totals
+  std::optional<raft::Time> wire_due_;      // by which the wire must have shown a message
   std::uint64_t last_status_request_ = 0;
   std::vector<raft::NodeId> asked_;  // the receivers of the last status request
   std::uint64_t last_id_ = 0;

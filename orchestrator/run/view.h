@@ -108,6 +108,7 @@ class ClusterView {
   std::optional<raft::NodeId> presumed_leader() const;
   // For kinds that report no roles: all nodes, the most likely leader first.
   void set_suspects(std::vector<raft::NodeId> nodes) { suspects_ = std::move(nodes); }
+  bool has_suspects() const { return !suspects_.empty(); }
   // All running nodes that report to lead. One may be isolated and not know of its successor.
   std::vector<raft::NodeId> leading() const;
   // The first node that reported to be a candidate of this term, or its leader.

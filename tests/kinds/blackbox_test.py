@@ -60,7 +60,8 @@ class Simulated(Case):
     def test_a_fault_finds_the_leader_without_reports(self):
         turn = "sleep: 1s, {fault: partition, isolate: leader, duration: 1s}, sleep: 1s"
         self.squall(PASS, "run", "--simulate",
-                    self.scenario(self.server(), f"repeat: {{times: 8, steps: [{turn}]}}"))
+                    self.scenario(self.server(), f"repeat: {{times: 8, steps: [{turn}]}}"),
+                    says="guessed")
         # The host logs the roles of this kind, although its file does not offer them.
         leader, guesses = None, []
         for line in re.findall(r"\{.*", self.lines("logs", "--json")):
@@ -68,7 +69,7 @@ class Simulated(Case):
             if event["event"] == "role_changed" and event["role"] == "leader":
                 leader = event["node"]
             if event["event"] == "target_resolved":
-                guesses.append(event["nodes"] == [leader])
+                guesses.append(event["guessed"] and event["nodes"] == [leader])
         self.assertEqual(guesses, [True] * 8)
 
     def test_no_verdict_rests_on_a_guess(self):

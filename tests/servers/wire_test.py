@@ -98,6 +98,39 @@ class MoreWire(WireCase):
         self.passes_all("ovsdb", "--simulate")
 
 
+class RolesOnTheWire(WireCase):
+    """The kind has no status, and the scenario no expectation, so a guess would be allowed."""
+
+    def resolve_roles(self, **wire):
+        kind = self.folder / self.rewired("etcd", protocol="etcd", **wire)
+        text = re.sub(r"(?m)^ *(evidence|serves|step_down):.*|, leader_resigns: true", "",
+                      kind.read_text())
+        kind.write_text(text.replace("\nactions:\n", "\nactions:\n"
+                                     "  lead: {command: ['true'], target: leader}\n"))
+        steps = ("{mark: a, nodes: leader}, {mark: b, nodes: followers}, run: lead, "
+                 "{fault: kill, target: leader}, {mark: c, nodes: leader}, restart: all")
+        self.simulate(PASS, kind.name, steps, "seed: 1")
+        return self.events_of("faults.jsonl", "target_resolved")[:5]
+
+    def events_of(self, file, name):
+        lines = map(json.loads, (self.folder / "runs/latest" / file).read_text().splitlines())
+        return [line for line in lines if line["event"] == name]
+
+    def test_each_word_follows_the_wire(self):
+        targets = self.resolve_roles(port=2380)
+        nodes = ["n1", "n2", "n3"]
+        leaders = {line["message"]["term"]: node for node in nodes
+                   for line in self.events_of(f"nodes/{node}.jsonl", "wire_message")
+                   if "dst" in line and line["message"]["type"] == "append_entries"}
+        first, second = (leaders[term] for term in sorted(leaders)[:2])
+        followers = [node for node in nodes if node != first]
+        self.assertEqual([(one["nodes"], one.get("guessed")) for one in targets],
+                         [(one, None) for one in [[first], followers, [first], [first], [second]]])
+
+    def test_a_wire_that_shows_nothing_leaves_an_announced_guess(self):
+        self.assertEqual([one.get("guessed") for one in self.resolve_roles(port=1)], [True] * 5)
+
+
 class ExternalDecoder(WireCase):
     def decoded_by(self, code, **wire):
         self.write("decoder.py", code)

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "orchestrator/run/faults/fault_targets.h"
+#include "orchestrator/run/resolve.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
 
@@ -26,6 +28,19 @@ void add(const scenario::Condition& condition, bool at_once, node::Watch& watch)
   watch.progress = watch.progress || (at_once && is_about_progress);
 }
 
+// These steps may name a role although the kind reports none. With a role in any other, the
+// scenario relies on the wire.
+bool may_aim_at_role(const scenario::Step* step) {
+  if (const auto* fault = std::get_if<scenario::FaultStep>(&step->action))
+    return std::ranges::any_of(fault_targets(*fault), [](auto* one) { return needs_leader(*one); });
+  if (const auto* mark = std::get_if<scenario::MarkStep>(&step->action))
+    return mark->nodes && needs_leader(*mark->nodes);
+  if (const auto* disconnect = std::get_if<scenario::DisconnectStep>(&step->action))
+    return needs_leader(disconnect->nodes);
+  const auto* maintenance = std::get_if<scenario::RunStep>(&step->action);
+  return maintenance != nullptr && !maintenance->action.empty() && !maintenance->target;
+}
+
 }  // namespace
 
 std::optional<node::Watch> watched_by(const scenario::Scenario& scenario) {
@@ -34,7 +49,11 @@ std::optional<node::Watch> watched_by(const scenario::Scenario& scenario) {
     for (const scenario::Condition* condition : scenario::conditions_of(*step))
       add(*condition, step->when && condition == &step->when->condition, watch);
   }
-  watch.wire = scenario::is_steered_by_wire(scenario) || scenario::finds_leader_on_wire(scenario);
+  const bool aims_by_wire =
+      scenario::has_roles_only_on_wire(scenario) &&
+      std::ranges::any_of(scenario::all_steps(scenario.steps), may_aim_at_role);
+  watch.wire = scenario::is_steered_by_wire(scenario) || scenario::finds_leader_on_wire(scenario) ||
+               aims_by_wire;
   if (!watch.wire && !watch.progress && watch.events.empty()) return std::nullopt;
   return watch;
 }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "node/protocol/node_faults.h"
+#include "orchestrator/run/faults/fault_targets.h"
 #include "orchestrator/run/faults/partition_phases.h"
 #include "orchestrator/run/faults/process_termination.h"
 #include "orchestrator/run/steps/describe.h"
@@ -15,30 +16,6 @@
 
 namespace run {
 namespace {
-
-// The targets of a fault, in the order in which its start() expects them.
-std::vector<const scenario::Target*> fault_targets(const scenario::FaultStep& step) {
-  std::vector<const scenario::Target*> targets;
-  const auto add = [&](const std::optional<scenario::Target>& target) {
-    if (target) targets.push_back(&*target);
-  };
-  if (const auto* partition = std::get_if<scenario::PartitionFault>(&step.fault)) {
-    targets = targets_of(*partition);
-  } else if (const auto* swizzle = std::get_if<scenario::SwizzleFault>(&step.fault)) {
-    add(swizzle->target);
-  } else if (const auto* link = std::get_if<scenario::LinkFault>(&step.fault)) {
-    add(link->link.src);
-    add(link->link.dst);
-  } else {
-    std::visit(
-        [&](const auto& fault) {
-          if constexpr (requires { fault.target.kind; }) targets.push_back(&fault.target);
-        },
-        step.fault);
-  }
-  if (const auto* kill = std::get_if<scenario::KillFault>(&step.fault)) add(kill->by);
-  return targets;
-}
 
 bool is_about_leaders(const scenario::FaultStep& step) {
   const auto* partition = std::get_if<scenario::PartitionFault>(&step.fault);

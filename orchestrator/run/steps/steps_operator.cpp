@@ -18,8 +18,9 @@ scenario::Target target_of_run(const scenario::RunStep& step, const scenario::Sc
   if (step.action.empty()) return {.kind = Kind::one};
   const auto on =
       scenario::kind_of(scenario.cluster.settings).server().actions.at(step.action).target;
-  if (on == scenario::ActionUse::On::one || !scenario::knows_leader(scenario))
-    return {.kind = Kind::one};
+  const bool shows_roles =
+      scenario::knows_leader(scenario) || scenario::has_roles_only_on_wire(scenario);
+  if (on == scenario::ActionUse::On::one || !shows_roles) return {.kind = Kind::one};
   return {.kind = on == scenario::ActionUse::On::leader ? Kind::leader : Kind::follower};
 }
 

@@ -549,10 +549,14 @@ bool reports_roles(const NodeKind& kind) {
   return has(kind, can::kRoles) || has(kind, can::kLeader) || kind.server().spec.wire.uses_rpc();
 }
 
+bool has_roles_only_on_wire(const Scenario& scenario) {
+  return kind_of(scenario.cluster.settings).has_wire() && offers(scenario, can::kWire) &&
+         !offers(scenario, can::kLeader);
+}
+
 bool finds_leader_on_wire(const Scenario& scenario) {
-  const NodeKind& kind = kind_of(scenario.cluster.settings);
-  return kind.has_wire() && offers(scenario, can::kWire) && !offers(scenario, can::kLeader) &&
-         (scenario.needs_wire || reports_roles(kind)) &&
+  return has_roles_only_on_wire(scenario) &&
+         (scenario.needs_wire || reports_roles(kind_of(scenario.cluster.settings))) &&
          first_configuration(scenario.cluster).voters.size() > 1;
 }
 

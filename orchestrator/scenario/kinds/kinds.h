@@ -49,7 +49,9 @@ bool offers(const Scenario& scenario, const Capability& capability);
 // Whether its nodes log their roles, its driver names the leader, or it has passed a survey of its
 // wire.
 bool reports_roles(const NodeKind& kind);
-// Whether the Raft messages alone tell the run who leads.
+// Whether only the Raft messages can show who leads, provided that they can be decoded.
+bool has_roles_only_on_wire(const Scenario& scenario);
+// Whether the run relies on that, and so makes no guess.
 bool finds_leader_on_wire(const Scenario& scenario);
 
 // The promises by which a run of the scenario is judged.
