@@ -132,6 +132,8 @@ std::vector<std::string> Operations::notes() const {
     all.push_back("by class: " + text);
   for (const auto& [name, count] : actions)
     if (count.worked < count.tried) all.push_back(count.text(name));
+  if (lacks_peer_traffic)
+    all.emplace_back("the nodes never exchanged a packet, so no replication was tested");
   if (!wire.is_absent()) all.push_back(wire.text());
   constexpr std::size_t kMaxShapes = 3;
   for (std::size_t i = 0; i < std::min(indeterminate.size(), kMaxShapes); ++i)
@@ -151,6 +153,9 @@ Operations operations_of(const replay::Replay& run) {
   };
   operations.lacks_assertions =
       has(node::Notice::awaits_assertions) && !has(node::Notice::first_assertion);
+  // Nodes that report their entries show what they have replicated.
+  operations.lacks_peer_traffic =
+      run.lacks_peer_traffic() && !run.offers(evidence::offer::kApplied);
   const replay::wire::Totals& wire = run.wire().totals();
   operations.wire = {wire.messages, wire.decoded, wire.undecoded, wire.problem};
   if (run.offers(evidence::offer::kWire) && operations.wire.is_absent() &&

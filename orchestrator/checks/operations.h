@@ -65,6 +65,7 @@ struct Operations {
   std::map<std::string, std::vector<std::uint64_t>> recoveries{};
   std::map<std::string, ActionCount> actions{};
   bool lacks_assertions = false;  // the kind forbids some, and the servers wrote none
+  bool lacks_peer_traffic = false;
   WireCoverage wire{};
   std::vector<Indeterminate> indeterminate{};  // the most frequent first
 

@@ -612,6 +612,7 @@ unsigned RunStarted::offers() const {
     if (std::find(offered->begin(), offered->end(), word) != offered->end()) bits |= bit;
     bit *= 2;
   }
+  if (std::ranges::count(*offered, "packets") > 0) bits |= offer::kPackets;
   return bits;
 }
 

@@ -45,6 +45,8 @@ inline constexpr unsigned kCreates = 64;
 // Of servers: samples of their replicas, and leaders together with their terms.
 inline constexpr unsigned kReplicas = 128, kTerms = 256;
 inline constexpr unsigned kWire = 512;  // their Raft messages
+// They are servers, which can reach one another only by packets through the proxy.
+inline constexpr unsigned kPackets = 2048;
 }  // namespace offer
 
 struct RunStarted {

@@ -58,6 +58,13 @@ void Replay::on_fault(const evidence::FaultEvent& event) {
 
 void Replay::on_network(const evidence::NetworkEvent& event) {
   lateness_.on_network(event);
+  if (std::holds_alternative<evidence::NetworkTotal>(event.detail)) has_network_total_ = true;
+  const auto* link = std::get_if<evidence::LinkTotal>(&event.detail);
+  if (link == nullptr || link->outcomes.sent.messages == 0) return;
+  constexpr raft::NodeId kClients{};
+  const bool joins_two_nodes =
+      link->src != kClients && link->dst != kClients && link->src != link->dst;
+  has_peer_traffic_ = has_peer_traffic_ || joins_two_nodes;
 }
 
 std::optional<Horizon> Replay::next_horizon() {

@@ -81,6 +81,10 @@ class Replay final : public evidence::Observer {
   const wire::WireState& wire() const { return wire_; }
   const UnclearReplies& unclear_replies() const { return unclear_replies_; }
   const RunEnd& end() const { return end_; }
+  // Whether the proxy's totals show that, of several nodes, none has ever sent to another.
+  bool lacks_peer_traffic() const {
+    return incidents_.nodes() > 1 && has_network_total_ && !has_peer_traffic_;
+  }
   // The latest time of any event so far.
   raft::Time now() const { return now_; }
 
@@ -115,6 +119,8 @@ class Replay final : public evidence::Observer {
   wire::WireState wire_{incidents_, disks_};
   UnclearReplies unclear_replies_;
   RunEnd end_;
+  bool has_network_total_ = false;
+  bool has_peer_traffic_ = false;
   raft::Time now_{};
   std::size_t remembered_;
   std::deque<Moment> moments_;  // since the last horizon

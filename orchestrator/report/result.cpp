@@ -306,6 +306,7 @@ std::string result_json(const checks::Result& result) {
   add_clues(line, result.why);
   add_outages(line, result.operations);
   add_indeterminate(line, result.operations.indeterminate);
+  if (result.operations.lacks_peer_traffic) line.field("no_peer_traffic", true);
   if (const checks::WireCoverage& wire = result.operations.wire; !wire.is_absent()) {
     line.begin_object("wire").field("messages", wire.messages).field("decoded", wire.decoded);
     line.field("undecoded", wire.undecoded).field("problem", wire.problem).end_object();

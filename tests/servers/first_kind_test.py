@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """A kind without a driver, and the keys that servers with habits of their own need."""
+import json
 import os
 import pathlib
 import shutil
 import tempfile
 
 from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
-from server_kit import CounterCase, needs_own_root
+from server_kit import ONLY_CRASHES, CounterCase, needs_own_root
 
 RESTART = "{fault: kill, target: n1, restart_after: 100ms}, sleep: 1s"
 
@@ -22,6 +23,19 @@ class WithoutDriver(FirstKindCase):
     def test_a_pass_says_what_it_did_not_check(self):
         self.simulate(PASS, RESTART, "does not check for lost writes")
         self.assertIn("linearizable", self.checks("not_applicable"))
+
+    def test_nodes_that_never_talk_pass_only_with_clients(self):
+        def judge(verdict, kind, nodes=3):
+            scenario = self.scenario(kind, RESTART, ONLY_CRASHES, f"nodes: {nodes}")
+            self.squall(verdict, "run", "--simulate", scenario)
+            return json.loads(self.text_of("result.json")).get("no_peer_traffic")
+
+        self.assertTrue(judge(UNKNOWN, self.counter(peers="127.0.0.1")))
+        self.assertEqual(list(self.checks("unknown")), ["service_met_faults"])
+        self.squall(UNKNOWN, "check")
+        self.assertIsNone(judge(PASS, self.counter(peers="127.0.0.1"), nodes=1))
+        self.assertIsNone(judge(PASS, self.counter()))
+        self.assertTrue(judge(PASS, self.server()))  # its drivers share a folder
 
     def test_a_crash_after_the_last_restart_fails(self):
         self.simulate(FAIL, "{fault: kill, target: n1}", "no_crash.crashed",

@@ -10,7 +10,8 @@ class Placeholders(Operations):
                 "environment": {"SIZE": "7"}, "thresholds": {"SIZE": [1]},
                 "setup": [["test", "{SIZE}", "=", "7"]], "command": ["sh", "{config}/run"],
                 "files": {"run": "cd {shared} && echo {name} is up in {state}; exec sleep 99"}}
-        self.simulate(PASS, self.kind(**keys), "sleep: 10ms", ONLY_CRASHES)
+        self.squall(PASS, "run", "--simulate",
+                    self.scenario(self.kind(**keys), "sleep: 10ms", ONLY_CRASHES, "nodes: 1"))
         self.simulate(FAIL, self.kind(**keys, forbidden=[{"text": "{name} is"}]), "sleep: 10ms",
                       ONLY_CRASHES)
         self.assertEqual(list(self.checks("fail")), ["forbidden_output"])

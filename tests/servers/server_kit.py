@@ -37,6 +37,8 @@ for line in sys.stdin:
 """
 COUNTER = """
 import os, socket, sys
+for peer in filter(None, sys.argv[1].split(",")):
+    socket.socket(type=socket.SOCK_DGRAM).sendto(b"hello", (peer, 7000))
 listener = socket.create_server(("", 7000))
 with open("count", "w" if "forgets" in sys.argv else "a", buffering=1) as file:
     while True:
@@ -120,10 +122,10 @@ def needs_debians_etcd(case):
 
 
 class CounterCase(ToyCase):
-    def counter(self, *, before="true", forgets=False, **keys):
-        """A kind without a driver. Each node has a counter, which a restart may reset."""
+    def counter(self, *, before="true", forgets=False, peers="{peers:{address}}", **keys):
+        """A kind without a driver. Each node greets its peers, and has a counter that may reset."""
         self.write("counter.py", COUNTER)
-        command = ["sh", "-c", before + '; exec "$@"', "sh", *PYTHON, "{here}/counter.py"]
+        command = ["sh", "-c", before + '; exec "$@"', "sh", *PYTHON, "{here}/counter.py", peers]
         return self.kind(speaks="ip", time_scale=1, inherits=[], ready={"port": 7000},
                          command=command + ["forgets"] * forgets, **keys)
 

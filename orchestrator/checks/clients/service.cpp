@@ -8,6 +8,7 @@
 //   put x: ok, power loss, put x: ok, get x: ok     unknown: the second put hides a loss
 //   power loss, put x: ok, get x: ok                unknown: there was nothing to lose
 //   the last step pauses a node                     unknown: the pause had no time to act
+//   no packet between the servers, and no client    unknown: they were never a cluster
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -129,11 +130,21 @@ class ServiceMetFaults final : public Check {
     const bool has_own_clients = first_invoked_ && *first_invoked_ < *finishing_;
     if (!run().offers(evidence::offer::kRequests) || (has_tests_ && !has_own_clients))
       judges_history_ = false;
-    for (const std::string& gap :
-         {lack_of_service(), unseen_power_losses(), lack_of_writes(), fault_without_time()}) {
+    for (const std::string& gap : {lack_of_cluster(), lack_of_service(), unseen_power_losses(),
+                                   lack_of_writes(), fault_without_time()}) {
       if (!gap.empty()) return cannot_tell(gap);
     }
     return {.applies = false};
+  }
+
+  // Servers may share their data in another way, such as a file. Their clients then test that.
+  std::string lack_of_cluster() const {
+    const bool are_apart = run().offers(evidence::offer::kPackets) && run().lacks_peer_traffic();
+    const bool served_while_forming = has_formed_ && run().offers(evidence::offer::kRequests);
+    const bool had_clients = first_served_ || served_while_forming || has_tests_;
+    if (!are_apart || had_clients) return {};
+    return "the nodes never exchanged a packet and served no client, so they were no cluster. Each "
+           "node has a loopback of its own: name its peers by `{address}`, not by 127.0.0.1";
   }
 
   std::string lack_of_service() const {

@@ -580,6 +580,8 @@ std::vector<std::string> offered_by(const Scenario& scenario) {
   std::vector<std::string> words;
   for (const auto& [word, capability] : kEvidence)
     if (offers(scenario, capability)) words.emplace_back(word);
+  const auto sends_packets = [](const NodeKind* kind) { return kind->speaks.sends_packets; };
+  if (std::ranges::all_of(kinds_of(scenario), sends_packets)) words.emplace_back("packets");
   return words;
 }
 
