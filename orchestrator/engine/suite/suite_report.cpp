@@ -180,6 +180,13 @@ const char* by_exit_code(int exit_code, const std::array<const char*, 5>& words)
   return words[std::min(static_cast<std::size_t>(exit_code), words.size() - 1)];
 }
 
+const char* lab_word_of(const RunRecord& run) {
+  if (run.figures.is_skipped) return "Skipped";
+  if (run.figures.is_not_reached) return "Missed";
+  if (run.figures.is_known) return "Known";
+  return by_exit_code(run.figures.exit_code, {"Passed", "FAILED", "Unknown", "Error", "Stopped"});
+}
+
 }  // namespace
 
 const char* word_for(int exit_code) {
@@ -189,14 +196,8 @@ const char* word_for(int exit_code) {
 std::string lab_line(const RunRecord& run, bool with_seed) {
   const checks::Numbers& n = run.figures.numbers;
   const std::string head = fmt::format(
-      "{:>7} -- {:5.1f} {:2} {:7} {:9} {:>6}  ",
-      run.figures.is_skipped       ? "Skipped"
-      : run.figures.is_not_reached ? "Missed"
-      : run.figures.is_known       ? "Known"
-                                   : by_exit_code(run.figures.exit_code,
-                                                  {"Passed", "FAILED", "Unknown", "Error", "Stopped"}),
-      n.seconds, n.peers, n.messages, n.bytes,
-      run.figures.shows_commits ? std::to_string(n.committed) : "-");
+      "{:>7} -- {:5.1f} {:2} {:7} {:9} {:>6}  ", lab_word_of(run), n.seconds, n.peers, n.messages,
+      n.bytes, run.figures.shows_commits ? std::to_string(n.committed) : "-");
   const std::string seed = with_seed ? fmt::format(", seed {}", run.seed) : "";
   const std::size_t used = std::min(head.size() + seed.size(), report::kPageWidth - 6);
   std::string text =
