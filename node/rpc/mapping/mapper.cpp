@@ -216,12 +216,15 @@ std::optional<WireMessage> Mapper::read_reply(const Rule& rule, const Call& call
   const std::size_t entries = asked->count_entries(call.request->body);
   // A follower that has missed a chunk drops the last one, and such a reply does not show that.
   const bool may_lack_chunks = says_it_by_term && is_later_chunk(call.request->body);
-  const bool is_whole =
-      (!asked->done.is_mapped() || asked->done.holds(call.request->body)) && !may_lack_chunks;
+  const bool is_last = !asked->done.is_mapped() || asked->done.holds(call.request->body);
+  const bool is_whole = is_last && !may_lack_chunks;
+  const bool is_earlier_chunk = !is_last && !asked->done.is_constant();
   // A follower may store only some of the entries, and say how many.
   const std::uint64_t stored = entries > 0 ? reply.log_index.value_or(UINT64_MAX) : UINT64_MAX;
   if (request->log_index && is_whole) {
     reply.log_index = std::min(*request->log_index + entries, stored);
+  } else if (is_earlier_chunk) {
+    reply.log_index = 0;
   } else if (entries == 0) {
     reply.log_index.reset();
   }
