@@ -11,7 +11,11 @@ steps:
   - {mark: old, nodes: leader}
   - {name: a quorum needs the other follower, fault: partition, id: behind, isolate: old+2}
   - {fault: disk_full, id: full, target: old+1, after_bytes: 40}
-  - put: {client: writer, key: x, timeout: 200ms, may_fail: true}
+  - name: a log with preallocated space lasts until it needs a new file
+    repeat:
+      times: 120
+      until: {operation: {client: writer, is: failed}}
+      steps: [put: {client: writer, key: x, timeout: 200ms, may_fail: true}]
   - heal: full
   - {fault: power_loss, target: full, restart_after: 0ms}
   - {fault: kill, target: old}

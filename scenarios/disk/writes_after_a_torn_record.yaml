@@ -10,7 +10,11 @@ cluster: {nodes: 3}
 steps:
   - agree: {nodes: 3}
   - {fault: disk_full, id: full, target: all, after_bytes: 40}
-  - put: {client: writer, key: y, timeout: 200ms, may_fail: true}
+  - name: a log with preallocated space lasts until it needs a new file
+    repeat:
+      times: 120
+      until: {operation: {client: writer, is: failed}}
+      steps: [put: {client: writer, key: y, timeout: 200ms, may_fail: true}]
   - heal: full
   - {fault: kill, target: all, may_not_match: true}
   - restart: all
