@@ -117,8 +117,10 @@ class Classifier {
     const char* const usual =
         asked_.described.find("http") != nullptr ? "{$status: [307, 308]}, " : "";
     std::string advice =
-        has_refused ? fmt::format("If it has no effect, add `{}` to `refused`.", condition)
-                    : fmt::format("If it has no effect, say `refused: [{}{}]`.", usual, condition);
+        has_refused
+            ? fmt::format("Only if it never has an effect, add `{}` to `refused`.", condition)
+            : fmt::format("Only if it never has an effect, say `refused: [{}{}]`.", usual,
+                          condition);
     if (doubt == Doubt::none) return advice;
     if (request_ == "read" && doubt == Doubt::may_be_success) {
       return advice + fmt::format(
