@@ -30,11 +30,12 @@ void add_leaves(const Tree& tree, const std::string& path, Tree& leaves) {
   }
 }
 
-// The text counts only if the body has no fields.
+// The text counts only if the body is no object of JSON. An encoding may have omitted all fields.
 Tree leaves_of(const Reply& reply) {
+  const bool is_object = reply.has_body_fields() || reply.text() == "{}";
   Tree leaves{Tree::Kind::map};
   for (const Tree& field : reply.fields.children)
-    if (field.key != kTextKey || !reply.has_body_fields()) add_leaves(field, field.key, leaves);
+    if (field.key != kTextKey || !is_object) add_leaves(field, field.key, leaves);
   return leaves;
 }
 

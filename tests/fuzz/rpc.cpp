@@ -3,6 +3,7 @@
 // and then pieces, each with a byte for its side and one for its size. The same bytes also serve as
 // a schema, and as a reply to each kind of client.
 #include "node/client/exchange.h"
+#include "node/client/outcome.h"
 #include "node/rpc/rpc_decoder.h"
 #include "node/rpc/survey.h"
 #include "tests/fuzz/fuzz.h"
@@ -78,9 +79,13 @@ void try_as_reply(std::string_view bytes) {
       auto reply = exchange->on_bytes(bytes);
       if (!reply) reply = exchange->on_close();
       if (!reply) continue;
-      const node::client::Outcome outcome = outcome_of(kClient, read, *reply);
-      fuzz::must(outcome.kind != node::client::Outcome::Kind::ok || reply->is_good,
-                 "an error is no value");
+      using node::client::Meaning, node::client::ReplyShapes;
+      const node::client::Values none;
+      const ReplyShapes shapes(
+          {ReplyShapes::Sample("read", Meaning::missing, *reply, none).word()});
+      fuzz::must(
+          outcome_of({kClient, read, none}, *reply, shapes).kind != node::client::Outcome::Kind::ok,
+          "no reply has a value unless its shape is confirmed");
       status_in(read, *reply);
     } catch (const Undecodable&) {
       continue;
