@@ -167,6 +167,10 @@ class Judge::Impl final : public evidence::Observer {
     }
     facts_.fill(result);
     result.operations = operations_of(replay_);
+    // It may have reached its aim in traffic that squall could not read.
+    const WireCoverage& wire = result.operations.wire;
+    if (wire.undecoded > 0 || (wire.messages == 0 && !wire.is_absent()))
+      result.is_not_reached = false;
     return result;
   }
 
