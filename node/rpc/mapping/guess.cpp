@@ -86,6 +86,7 @@ class Guesser {
       pick_number(Role::log_index,
                   {field::kLastIncludedIndex, field::kLastLogIndex, field::kIndex});
       pick_number(Role::log_term, {field::kLastIncludedTerm, field::kLastLogTerm, field::kLogTerm});
+      pick(Role::log_term, [this](const ShapeField& one) { return is_term_beside_index(one); });
       pick(Role::done, [](const ShapeField& one) { return names_last_chunk(one.path); });
       // Without a mark on the last chunk, no reply shows that the snapshot is installed.
       if (is_open(Role::done) &&
@@ -179,6 +180,16 @@ class Guesser {
         });
       }
     }
+  }
+
+  // As in {term: 7, meta: {index: 90, term: 5}}, where the inner term is that of the entry.
+  bool is_term_beside_index(const ShapeField& field) const {
+    const auto parent_of = [](std::string_view path) {
+      return path.substr(0, path.size() - leaf_of(path).size());
+    };
+    const Rule& rule = guess_.rule;
+    return raft_name_of(field.path) == field::kTerm && field.path != rule.term.path &&
+           rule.log_index.is_mapped() && parent_of(field.path) == parent_of(rule.log_index.path);
   }
 
   void guess_heartbeat() {

@@ -128,9 +128,12 @@ const Rule* Mapper::learn(const Call& call, decoders::Decoded& out) {
                             (type && is_reply(*type) && rule.success.path == "false");
   const bool is_plain = is_snapshot || type == install_snapshot_reply || binds_nobody;
   if (!is_plain || !guess.questions.empty() || rules_.size() == kMaxRules) {
-    out.doubt = fmt::format(
-        "the call {} may be one of Raft, and the mapping lacks it. Add it to `mapping` or `ignore`",
-        shape.text());
+    out.doubt = question_on_call(
+        type.value_or(install_snapshot),
+        fmt::format("the call {} may be one of Raft, and the mapping lacks it. If it is none, list "
+                    "it under `ignore`.",
+                    shape.text()),
+        fmt::format("{:?}, term: FIELD, log_index: FIELD, log_term: FIELD", shape.name));
     return nullptr;
   }
   // Any index is counted as the two that were tested are, if those agree.

@@ -316,6 +316,8 @@ TEST(Mapping, a_later_call_is_read_only_if_it_is_plain) {
                   "install_snapshot_reply (term 3, up to index 10)"));
   EXPECT_EQ(read(R"({"type":"snapshot","term":3,"last_index":9,"last_term":2,"done":false})").at(1),
             "install_snapshot_reply (term 3, up to index 0)");
+  EXPECT_EQ(read(R"({"type":"snapshot","term":3,"meta":{"index":9,"term":2}})").at(0),
+            "install_snapshot (term 3, up to index 10 of term 2)");
   EXPECT_THAT(read(R"({"type":"forward","key":"k"})"), IsEmpty());
   EXPECT_EQ(doubt, "");
   EXPECT_THAT(read(R"({"type":"fetch_snapshot","term":3})"), IsEmpty());
