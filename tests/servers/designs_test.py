@@ -179,6 +179,13 @@ class Behaviour(Designs):
                                "availability/candidate_meets_the_old_leader")
         self.assertTrue(result["verdict"] == "pass" or result.get("not_reached"), result["checks"])
 
+    def test_a_resignation_that_nothing_shows_is_no_doubt(self):
+        self.passes("DESIGN=check_quorum KIND=no_status", "lab/initial_election")
+
+    def test_a_run_with_frozen_timers_can_be_checked_again(self):
+        self.passes("PEERS=lines", OLDER_LOG)
+        self.squall(PASS, "check", "runs/latest")
+
     def test_a_design_may_avoid_a_point(self):
         self.assertIs(self.simulate(UNKNOWN, "SNAPSHOT=20", AVOIDED_POINT).get("not_reached"), True)
         self.assertFalse(self.simulate(PASS, "SNAPSHOT=100", AVOIDED_POINT).get("not_reached"))

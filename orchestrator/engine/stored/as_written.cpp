@@ -77,7 +77,10 @@ bool has_effect_of(const scenario::FaultStep& step, const evidence::FaultStarted
            started.may_not_match == step.may_not_match;
   }
   const auto* machine = std::get_if<scenario::MachineFault>(&step.fault);
-  return !machine || started.machine == machine->effect;
+  if (machine == nullptr || started.machine == machine->effect) return true;
+  // A server's timers are slowed by its clock instead.
+  return std::holds_alternative<node::FreezeTimers>(machine->effect) && started.machine &&
+         std::holds_alternative<node::SetClock>(*started.machine);
 }
 
 // Each logged step is one of the scenario. If the run reached its finish, it took each outermost
