@@ -92,7 +92,7 @@ const std::vector<RaftRule> kRaftRules{
      "Figure 2",
      "\"set commitIndex = min(leaderCommit, index of last new entry)\"",
      {{follower_unchecked_tail, "follower.unchecked_tail",
-       "a heartbeat reaches a deposed leader that still has its uncommitted entries"}}},
+       "a deposed leader accepts a heartbeat whose commit index reaches its own old entries"}}},
     {"Commit by majority",
      "Section 5.3",
      "\"A log entry is committed once the leader that created the entry has replicated it on a "

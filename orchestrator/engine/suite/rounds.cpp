@@ -157,15 +157,25 @@ void sort_points(const checks::Result& result, const node::Promises& promises,
   }
 }
 
+// The scenario says that some correct servers can never get into its situation.
+bool may_be_avoided(const scenario::Scenario& scenario) {
+  return std::ranges::any_of(scenario::all_steps(scenario.steps), &scenario::Step::skips_if_unmet);
+}
+
 // A violation that something may excuse is unknown too, but no later pass may replace it.
 bool has_missed_its_aim(const FinishedRun& run, const scenario::Scenario& scenario) {
   // Such a premise may have been missed by chance, unlike one that the nodes have refused.
-  const bool may_skip =
-      std::ranges::any_of(scenario::all_steps(scenario.steps), &scenario::Step::skips_if_unmet);
-  return run.exit_code == kUnknown && (!run.is_beyond_kind || may_skip) &&
+  return run.exit_code == kUnknown && (!run.is_beyond_kind || may_be_avoided(scenario)) &&
          std::ranges::none_of(run.result.checks, [](const checks::CheckResult& check) {
            return check.verdict == checks::Verdict::unknown && !check.excused.empty();
          });
+}
+
+std::string not_understood_in(const checks::Operations& operations) {
+  if (operations.wire.undecoded > 0) return "Traffic was not decoded: " + operations.wire.problem;
+  return operations.indeterminate.empty()
+             ? ""
+             : "A reply was indeterminate. " + operations.indeterminate.front().advice;
 }
 
 class Rounds {
@@ -235,12 +245,13 @@ class Rounds {
       return std::nullopt;
     }
     record.figures = {run.exit_code, run.unmet_line, wall.count(), run.result.numbers};
-    record.figures.is_skipped =
-        run.exit_code == kUnknown && run.is_beyond_kind && files_.size() > 1;
+    const bool has_avoided_points =
+        run.result.is_not_reached && run.reason.check == "points" && may_be_avoided(scenario);
+    record.figures.is_skipped = run.exit_code == kUnknown &&
+                                (run.is_beyond_kind || has_avoided_points) && files_.size() > 1;
     record.figures.is_not_reached = run.exit_code == kUnknown && run.result.is_not_reached &&
                                     !record.figures.is_skipped && files_.size() > 1;
-    if (const auto& replies = run.result.operations.indeterminate; !replies.empty())
-      record.indeterminate = replies.front().advice;
+    record.not_understood = not_understood_in(run.result.operations);
     record.broken = rules_broken_in(run.result, run.reason.check);
     record.proofs = proofs_of(record.broken, run.result);
     record.system = run.result.system;

@@ -59,9 +59,9 @@ struct WorkerReport {
   std::string errors{};
 
   auto texts() {
-    std::vector<std::string*> all{&run.run_again,  &run.check,        &run.message, &run.folder,
-                                  &run.documented, &run.caveats,      &run.system,  &out,
-                                  &errors,         &run.indeterminate};
+    std::vector<std::string*> all{&run.run_again,  &run.check,         &run.message, &run.folder,
+                                  &run.documented, &run.caveats,       &run.system,  &out,
+                                  &errors,         &run.not_understood};
     for (checks::BrokenRule& broken : run.broken)
       all.insert(all.end(), {&broken.rule, &broken.detail});
     for (RunRecord::Proof& proof : run.proofs)

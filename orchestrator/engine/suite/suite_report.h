@@ -49,8 +49,8 @@ struct RunRecord {
     std::string clue{};  // of an unmet expectation: the id of its cause
   };
   std::vector<Proof> proofs{};
-  std::string system{};         // "etcd 3.4.23"
-  std::string indeterminate{};  // the advice on its most frequent such reply
+  std::string system{};          // "etcd 3.4.23"
+  std::string not_understood{};  // its undecoded traffic, or else its most frequent unclear reply
 
   bool passed() const { return figures.exit_code == kPass; }
   // What the run adds to the exit code of the command.

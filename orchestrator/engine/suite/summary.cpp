@@ -103,15 +103,19 @@ SuiteSummary::RuleRow row_of(const checks::RaftRule& rule, const RunRecords& run
 }
 
 // The runs of a suite print no notes of their own.
-void add_note_on_replies(const RunRecords& runs, std::vector<std::string>& notes) {
-  std::map<std::string, std::size_t> by_advice;
-  for (const RunRecord& run : runs)
-    if (!run.indeterminate.empty()) ++by_advice[run.indeterminate];
-  if (by_advice.empty()) return;
-  const auto& [advice, count] =
-      *std::ranges::max_element(by_advice, {}, [](const auto& one) { return one.second; });
-  notes.push_back(
-      fmt::format("A reply was indeterminate in {}. {}", evidence::count(count, "run"), advice));
+// What an unknown run did not understand may be why it is unknown, so that comes first.
+void add_note_on_traffic(const RunRecords& runs, std::vector<std::string>& notes) {
+  std::map<std::string, std::pair<bool, std::size_t>> by_text;
+  for (const RunRecord& run : runs) {
+    if (run.not_understood.empty()) continue;
+    auto& [has_unknown_run, count] = by_text[run.not_understood];
+    has_unknown_run = has_unknown_run || run.exit_code() == kUnknown;
+    ++count;
+  }
+  if (by_text.empty()) return;
+  const auto& [text, weight] =
+      *std::ranges::max_element(by_text, {}, [](const auto& one) { return one.second; });
+  notes.push_back(fmt::format("In {}: {}", evidence::count(weight.second, "run"), text));
 }
 
 std::vector<SuiteSummary::Skips> skips_among(const std::vector<SkippedScenario>& skipped,
@@ -215,14 +219,16 @@ SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScen
     if (!row_of(rule, runs, reached).is_untested()) continue;
     if (exit_code == kPass) exit_code = kUnknown;
     notes.push_back(
-        fmt::format("No run has exercised \"{}\", although a scenario aims at it.", rule.title));
+        fmt::format("No run has exercised \"{}\", although a scenario aims at it. More scenarios "
+                    "or other seeds may.",
+                    rule.title));
   }
   const auto has_verdict = [](const RunRecord& run) {
     return !run.figures.is_skipped && !run.figures.is_not_reached;
   };
   if (exit_code == kPass && !runs.empty() && std::ranges::none_of(runs, has_verdict))
     exit_code = kUnknown;
-  if (runs.size() > 1) add_note_on_replies(runs, notes);
+  if (runs.size() > 1) add_note_on_traffic(runs, notes);
 }
 
 std::string SuiteSummary::score() const {
