@@ -48,7 +48,9 @@ void ReachedPoints::on_step(const replay::wire::Step& step) {
   const bool has_resigned = shown.role == raft::Role::leader && latest.role != raft::Role::leader &&
                             step.leading == nullptr;
   if (has_resigned) return;
-  group.roles.note(node, {step.event.at, shown.term, shown.role, has_committed});
+  // A point must be certain, and a leader may have read the news of its successor.
+  const raft::Role role = shown.may_be_outranked() ? raft::Role::follower : shown.role;
+  group.roles.note(node, {step.event.at, shown.term, role, has_committed});
 }
 
 void ReachedPoints::on_operation(const evidence::Operation& operation) {
