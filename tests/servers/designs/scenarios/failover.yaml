@@ -5,7 +5,11 @@ cluster: {nodes: 3}
 workload: {type: register, clients: 4, rate: 30, keys: 2, request_timeout: 500ms}
 steps:
   - sleep: 300ms
-  - {fault: partition, isolate: leader, duration: 1s}
-  - sleep: 1300ms
+  - {mark: old, nodes: leader}
+  - {fault: partition, isolate: old, duration: 1s}
+  - name: no other write can hide the loss of this one
+    put: {key: own, at: old, retry: false, may_fail: true, timeout: 500ms}
+  - sleep: 1s
+  - get: {key: own}
   - {fault: kill, target: leader, restart_after: 200ms}
   - sleep: 1s

@@ -8,3 +8,4 @@ steps:
   - {fault: kill, target: n1}
   - restart: n1
   - get: {key: x, at: n1, retry: false, may_fail: true}
+  - {name: the nodes try to reach each other, sleep: 400ms}
