@@ -58,6 +58,14 @@ std::string named_part(const Tree& body) {
   return family_of(type) != Family::none ? type : "";
 }
 
+// One method of the RPC layer may carry all messages, each with a type of its own.
+std::string inner_type(const Tree& body) {
+  if (!stated_term(body)) return {};
+  for (const auto& [path, value] : fields_of(body))
+    if (names_a_type(path) && family_of(value->text) != Family::none) return value->text;
+  return {};
+}
+
 bool is_json_rpc(const Tree& body) {
   const auto has = [&body](std::string_view key) { return body.find(key) != nullptr; };
   return has("id") && (has("method") || has("result") || has("error"));
@@ -75,10 +83,17 @@ bool reports_error(const Tree& body) {
 
 // What a reply repeats of its request. A plain `id` is that only in JSON-RPC, where 0 is an id like
 // any other. Elsewhere a zero may be a field that is not used.
-std::string exchange_id(const Tree& body, const std::string& id_field) {
+//
+// Raft's reply may itself be a request of the RPC layer. That has a new id, and repeats none.
+std::string exchange_id(const Call& call, const std::string& id_field) {
+  const Tree& body = call.body;
   if (!id_field.empty()) return body.text_at(id_field);
-  if (is_msgpack_rpc(body)) return body.text_at("1");
-  if (is_json_rpc(body)) return body.text_at("id");
+  if (is_msgpack_rpc(body))
+    return call.is_reply && body.text_at("0") == "0" ? "" : body.text_at("1");
+  if (is_json_rpc(body))
+    return call.is_reply && body.find("method") != nullptr && body.find("result") == nullptr
+               ? ""
+               : body.text_at("id");
   for (const char* key : {"in_reply_to", "request_id", "requestId", "RequestID", "req_id", "rpc_id",
                           "correlation_id", "correlationId", "message_id", "messageId"}) {
     const Tree* id = body.find(key);
@@ -240,6 +255,8 @@ Call CallReader::Connection::call_of(Side from, Frame frame) {
   open_payload(call.body, own_name.empty() ? frame.name : own_name);
   if (!framing_names_it && family_of(own_name) == Family::none)
     append_word(own_name, named_part(call.body));
+  if (call_field.empty() && !framing_names_it && family_of(own_name) == Family::none)
+    append_word(own_name, inner_type(call.body));
   append_word(call.name, own_name);
 
   // On a stream of gRPC, the server may send messages of any kind.
@@ -261,6 +278,7 @@ Call CallReader::Connection::call_of(Side from, Frame frame) {
     if (call.is_reply && own_name.empty() && frame.name.empty() && !call.name.empty())
       call.name += " reply";
   }
+  call.is_from_server = from == kServer;
   call.is_error = call.is_reply && (frame.is_error || reports_error(call.body));
   if (!call.is_reply) {
     const bool must_have_fields = is_vote(family) || family == Family::append;
@@ -286,7 +304,7 @@ void CallReader::Connection::remember(Side from, std::uint64_t channel, const Ca
   std::size_t room = 64;
   Request request{std::make_shared<Call>(Call{call.name, outline_of(call.body, room)}),
                   family_of(call.name),
-                  exchange_id(call.body, reader_.spec_.id_field).substr(0, kMaxCallName)};
+                  exchange_id(call, reader_.spec_.id_field).substr(0, kMaxCallName)};
   if (request.family == Family::none) request.family = family_of_request(fields_of(call.body));
   if (is_vote(request.family) || !request.id.empty()) {
     Requests& recent = recent_from(from);
@@ -332,7 +350,7 @@ CallReader::Requests::iterator CallReader::Connection::find_open(Requests& open,
 
 void CallReader::Connection::pair(Side from, std::uint64_t channel, Family family, Call& reply) {
   const Side asker = from == kClient ? kServer : kClient;
-  const std::string id = exchange_id(reply.body, reader_.spec_.id_field).substr(0, kMaxCallName);
+  const std::string id = exchange_id(reply, reader_.spec_.id_field).substr(0, kMaxCallName);
   const auto choose = [&reply](Request& request, Pairing how) {
     reply.request = request.call;
     reply.pairing = how;

@@ -32,6 +32,7 @@ struct Call {
   std::string unread{};   // the start of its bytes, in that case
   bool is_compressed = false;
   bool is_reply = false;
+  bool is_from_server = false;  // of its connection
   bool is_error = false;  // by the status of HTTP, or by the envelope of JSON-RPC or msgpack-rpc
   bool is_named_by_request = false;  // a reply of the framing, which may be a mere receipt
   Pairing pairing = Pairing::none;

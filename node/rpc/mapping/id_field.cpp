@@ -23,7 +23,8 @@ bool is_repeated_by_replies(const std::string& path, const std::vector<Sighting>
       ids.insert(id);
       continue;
     }
-    if (!ids.contains(id)) return false;
+    // Where both ends ask, each may number its own messages, and those numbers agree by chance.
+    if (!call.is_from_server || !ids.contains(id)) return false;
     ids.erase(ids.find(id));
     repeated.insert(id);
     ++replies;

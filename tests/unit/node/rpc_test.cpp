@@ -124,6 +124,23 @@ TEST(Rpc, zero_is_an_id_of_json_rpc_and_an_error_has_one_too) {
       ElementsAre(testing::_, testing::_, testing::EndsWith(" to 2"), testing::EndsWith(" to 1")));
 }
 
+TEST(Rpc, a_reply_that_is_a_request_of_the_rpc_layer_repeats_no_id) {
+  const RpcSpec spec{.framing = "lines", .encoding = "json"};
+  for (const char* envelope :
+       {R"([0,7,"Deliver",[{}]])", R"({{"method":"Deliver","id":7,"params":{}}})"}) {
+    CallReader reader(spec);
+    const auto wrapped = [envelope](const char* message) {
+      return fmt::format(fmt::runtime(envelope), message);
+    };
+    reader.open({{2}, kClient})->feed(kClient, wrapped(R"({"type":"Append","term":2})"));
+    const Call reply = reader.open({{2}, kServer})
+                           ->feed(kClient, wrapped(R"({"type":"AppendResp","term":2,"match":8})"))
+                           .at(0);
+    EXPECT_EQ(reply.name, "Deliver AppendResp");
+    EXPECT_EQ(reply.request, nullptr);
+  }
+}
+
 TEST(Rpc, a_line_counts_from_its_last_bracket) {
   const RpcSpec spec{.framing = "lines", .encoding = "json"};
   EXPECT_THAT(calls_in(spec, {{kClient, "hello\nvote: {\"n\":1}"}}),
