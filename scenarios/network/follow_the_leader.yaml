@@ -17,3 +17,7 @@ steps:
   - {name: the last one to be cut off has no lease left, expect: {acknowledged: {by: cut, since: cut, after: 300ms, at_most: 0}}}
   - repeat: {duration: 10s, steps: [sleep: 100ms], until: {acknowledged: {by: all, since: cut, at_least: 1}}}
   - expect: {acknowledged: {by: all, since: cut, at_least: 1}}
+  - heal: all
+  - wait_for: {leader: stable}
+  - {name: the partition stays with one leader, fault: partition, isolate: leader}
+  - {name: the others owe service, put: {key: x}}
