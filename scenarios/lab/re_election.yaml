@@ -27,3 +27,11 @@ steps:
   - include: parts/check_one_leader.yml
   - heal: second
   - include: parts/check_one_leader.yml
+
+  - name: unlike the lab, a leader returns before it could campaign again
+    wait_for: {leader: stable, as: third, timeout: 10s}
+    premise: true
+  - disconnect: third
+  - wait_for: {leader: one, is_not: third, timeout: 10s}
+  - heal: third
+  - include: parts/check_one_leader.yml
