@@ -46,7 +46,12 @@ std::vector<Claim> claims() {
     run.begin_fault("clock", fast);
   };
   const auto kill = [](WrittenRun& run) { run.end_process(2, node::ProcessEnd::killed); };
+  const auto reply_unclearly = [](WrittenRun& run) {
+    run.happen(evidence::RepliedUnclearly{
+        {"write", "{}", "", node::UnclearReply::Doubt::may_be_success}, 1, run.now()});
+  };
   return {
+      {"unclear_reply", permitting(by::kUnclearReply), false, reply_unclearly, just_wait},
       {"power_loss",
        permitting(by::kLostWrite),
        false,
