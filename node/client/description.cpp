@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/client/description.h"
 
+#include <algorithm>
 #include <cctype>
 #include <charconv>
 

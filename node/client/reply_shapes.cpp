@@ -5,6 +5,7 @@
 #include <cctype>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/rpc/mapping/vocabulary.h"
 #include "proxy/wire/utf8.h"

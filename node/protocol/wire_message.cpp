@@ -2,6 +2,7 @@
 #include "node/protocol/wire_message.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/protocol/protocol.h"
 #include "proxy/wire/parameters.h"

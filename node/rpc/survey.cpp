@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/rpc/mapping/guess.h"
 #include "node/rpc/mapping/id_field.h"

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include <fcntl.h>
+#include <fmt/ranges.h>
 #include <linux/close_range.h>
 #include <sys/wait.h>
 #include <unistd.h>

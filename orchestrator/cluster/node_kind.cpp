@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/hosts/program/own_exit.h"
 #include "node/server/exit_codes.h"

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/policy/rule.h"

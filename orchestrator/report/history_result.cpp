@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/linearizability/picture.h"

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/run/run_context.h"
 #include "orchestrator/scenario/kinds/kinds.h"

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/protocol/node_faults.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/policy/points.h"
 #include "orchestrator/scenario/check_names.h"

@@ -2,6 +2,7 @@
 // The JSON Schema. A Sampler is asked for a value of each kind that the language has; this one
 // answers with the schema of all such values, as JSON in the text of a node.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/reference.h"

@@ -3,6 +3,7 @@
 // failures instead of throwing them.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>

@@ -3,6 +3,7 @@
 // raft/. It is a log kind, or with -DSERVER a server kind. It reports its role at the end of each
 // step.
 #include <algorithm>
+#include <cstdint>
 #include <cstring>
 #include <map>
 #include <random>

@@ -4,6 +4,8 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+import includes
+
 LICENCE = "SPDX-License-Identifier: Apache-2.0"
 CPP_SUFFIXES = (".h", ".cpp", ".hpp", ".hh", ".cc", ".cxx")
 SCRIPT_ENDINGS = ("CMakeLists.txt", ".cmake", ".sh", ".py")
@@ -80,3 +82,6 @@ def problems(root: Path, paths: list[str]) -> Iterator[str]:
         if path.endswith(CPP_SUFFIXES + SCRIPT_ENDINGS) or path in ("squall", ".ci/run"):
             for line, problem in file_problems(path, (root / path).read_text(), impure):
                 yield f"{path}:{line}: {problem}"
+        if path.endswith(CPP_SUFFIXES):
+            for header, name in includes.missing(root, path):
+                yield f"{path}:1: {name} needs <{header}>"

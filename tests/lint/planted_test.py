@@ -6,6 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
+import includes
 import layout
 
 RUN = Path(__file__).resolve().parent / "run"
@@ -107,6 +108,13 @@ class Layout(unittest.TestCase):
         for code in ("std::filesystem::path file;", "File Memory::open(Name name) {", "// a thread",
                      'say("\\"fork()");'):
             self.assertEqual(self.problems("node/a.cpp", code), [], code)
+
+    def test_a_file_includes_what_it_uses(self):
+        root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (root / "a.h").write_text("#include <algorithm>\n#include <fmt/format.h>\n")
+        (root / "a.cpp").write_text('#include "a.h"\n// std::map\nsay("std::set");\n'
+                                    "std::ranges::sort(all);\nfmt::join(all, comma);\n")
+        self.assertEqual(list(includes.missing(root, "a.cpp")), [("fmt/ranges.h", "fmt::join")])
 
     def test_includes(self):
         self.assertEqual(self.problems("raft/a.cpp", "#include <fmt/format.h>"), [3])

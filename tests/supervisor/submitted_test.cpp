@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes and syncs through io_submit, as a real process feels them.
+#include <algorithm>
 #include <array>
 
 #include <fcntl.h>

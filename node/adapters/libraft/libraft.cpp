@@ -8,6 +8,7 @@
 #include <deque>
 #include <functional>
 #include <random>
+#include <span>
 #include <utility>
 #include <vector>
 

@@ -5,6 +5,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/encoding/little_endian.h"
 #include "node/protocol/command.h"

@@ -3,6 +3,7 @@
 // walks the frames itself, and gives nghttp2 the compressed headers.
 #include "node/rpc/framings/grpc.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 

@@ -2,6 +2,7 @@
 #include "orchestrator/checks/wire/wire_check.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/evidence/describe.h"
 #include "raft/assert.h"

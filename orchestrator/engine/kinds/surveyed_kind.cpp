@@ -5,6 +5,7 @@
 #include <csignal>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/client/probe.h"
 #include "orchestrator/engine/exit_codes.h"

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/suite/summary.h"

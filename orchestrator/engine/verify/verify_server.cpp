@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/client/reply_shapes.h"
 #include "node/rpc/survey.h"

@@ -6,6 +6,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/protocol/requests.h"
 #include "orchestrator/evidence/describe.h"

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"

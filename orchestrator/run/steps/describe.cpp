@@ -2,6 +2,7 @@
 #include "orchestrator/run/steps/describe.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/describe.h"

@@ -7,6 +7,7 @@
 #include <map>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"

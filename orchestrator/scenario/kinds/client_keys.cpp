@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"

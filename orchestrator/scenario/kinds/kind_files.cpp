@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "default_kind.h"
 #include "orchestrator/scenario/kinds/keys.h"

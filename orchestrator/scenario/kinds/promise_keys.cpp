@@ -3,6 +3,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/values.h"

@@ -6,6 +6,7 @@
 #include <functional>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The key `wire` of a server's kind. docs/reference/wire.md explains it.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/protocol/wire_message.h"
 #include "orchestrator/policy/shared_rules.h"

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstdlib>
 #include <ctime>
+#include <thread>
 
 #include <fcntl.h>
 #include <pthread.h>

@@ -2,6 +2,7 @@
 // Children, signals, locks and queues.
 #include <array>
 #include <atomic>
+#include <thread>
 #include <vector>
 
 #include <fcntl.h>

@@ -3,6 +3,7 @@
 #include <array>
 #include <atomic>
 #include <cstring>
+#include <thread>
 #include <vector>
 
 #include <fcntl.h>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/disk/crash_image.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <stdexcept>

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The guess of a mapping, on the traffic of a quiet run in several dialects.
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

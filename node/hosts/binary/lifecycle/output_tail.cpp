@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/protocol/crash_cause.h"
 #include "proxy/wire/utf8.h"

@@ -2,6 +2,7 @@
 // One line of the file to which the Antithesis SDKs write their assertions.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>

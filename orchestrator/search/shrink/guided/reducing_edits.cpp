@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/writer.h"

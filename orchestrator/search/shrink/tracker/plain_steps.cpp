@@ -4,6 +4,7 @@
 #include <map>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/hosts/binary/lifecycle/placeholders.h"
 #include "node/hosts/binary/packets/packet.h"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The check disk_faults_took_effect, and the failures that the supervisor may have caused.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 
 #include "tests/unit/orchestrator/checks/run_folder.h"

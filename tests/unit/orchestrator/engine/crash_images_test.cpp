@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A simulated kill that hits unfinished writes loses entries and tears records.
+#include <sstream>
 #include <string>
 
 #include <gtest/gtest.h>

@@ -2,6 +2,7 @@
 #include "tests/unit/orchestrator/engine/evidence_folder.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <fstream>
 #include <limits>
 #include <optional>

@@ -2,6 +2,7 @@
 // The ways in which a test makes the evidence of a correct run false.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "tests/unit/orchestrator/falsifier/logs.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Generates the table of docs/reference/rules.md. SQUALL_REWRITE=1 writes it.
+#include <array>
 #include <cstdlib>
 #include <fstream>
 #include <sstream>
