@@ -19,14 +19,14 @@ class HttpExchange final : public Exchange {
     for (const HttpStream::Event& event : events) {
       if (event.kind == HttpStream::Event::kHead) status_ = event.status;
       append_bounded(body_, event.body);
-      if (event.kind != HttpStream::Event::kEnd || status_ < HTTP_STATUS_OK) continue;
+      if (event.kind != HttpStream::Event::kEnd || status_ < HttpStream::kFirstSuccess) continue;
       if (body_.ends_with('\n')) body_.pop_back();
-      return Reply(status_ < HTTP_STATUS_MULTIPLE_CHOICES, Tree::of_number(status_), body_);
+      return Reply(status_ < HttpStream::kFirstRedirect, Tree::of_number(status_), body_);
     }
     return std::nullopt;
   }
 
-  HttpStream http_{HTTP_RESPONSE, ""};
+  HttpStream http_{HttpStream::kResponses, ""};
   unsigned status_ = 0;
   std::string body_;
 };

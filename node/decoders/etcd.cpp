@@ -76,10 +76,10 @@ class RaftHttp final : public Decoder {
 
   // Go's server sends an error without a request if that was cut short.
   Body begin_response(unsigned status) {
-    if (responses_.empty() || status < HTTP_STATUS_OK) return Body::other;
+    if (responses_.empty() || status < HttpStream::kFirstSuccess) return Body::other;
     const Body body = responses_.front();
     responses_.pop_front();
-    return status == HTTP_STATUS_OK ? body : Body::other;
+    return status == HttpStream::kFirstSuccess ? body : Body::other;
   }
 
   void on_body(Direction& way, std::string_view bytes, Decoded& out) {
@@ -134,7 +134,7 @@ class RaftHttp final : public Decoder {
 
   static constexpr const char* kVersionHeader = "X-Server-Version";
   std::array<Direction, 2> ways_{
-      {{{HTTP_REQUEST, kVersionHeader}}, {{HTTP_RESPONSE, kVersionHeader}}}};
+      {{{HttpStream::kRequests, kVersionHeader}}, {{HttpStream::kResponses, kVersionHeader}}}};
   std::deque<Body> responses_;  // to the open requests
   std::uint64_t term_ = 0;      // of the previous message
   std::uint64_t index_ = 0;     // of its last entry

@@ -2,11 +2,11 @@
 // Parses one direction of an HTTP/1.1 connection as its bytes arrive.
 #pragma once
 
+#include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include <http_parser.h>
 
 namespace node::decoders {
 
@@ -19,23 +19,22 @@ class HttpStream {
     unsigned status = 0;      // in the head of a response
     std::string header{};     // in a head, the value of the watched one
   };
+  enum Direction : std::uint8_t { kRequests, kResponses };
+  // Lower statuses are interim responses, and those from the second on are no success.
+  static constexpr unsigned kFirstSuccess = 200;
+  static constexpr unsigned kFirstRedirect = 300;
 
-  HttpStream(http_parser_type type, std::string watched_header);
+  HttpStream(Direction direction, std::string watched_header);
+  HttpStream(HttpStream&&) noexcept;
+  ~HttpStream();
   // Throws Undecodable.
   std::vector<Event> feed(std::string_view bytes);
   // The end of the stream, which ends a response that has no length.
   std::vector<Event> close();
 
  private:
-  static http_parser_settings callbacks();
-  void parse(std::string_view bytes);
-
-  http_parser parser_{};
-  std::string watched_header_;
-  std::string name_;  // of the current header
-  bool is_in_value_ = false;
-  Event head_;
-  std::vector<Event> events_;
+  class Parser;
+  std::unique_ptr<Parser> parser_;
 };
 
 }  // namespace node::decoders

@@ -95,9 +95,9 @@ class Http final : public Framing {
       if (paths_.size() == kMaxOpenRequests) throw Undecodable("requests get no responses");
       paths_.push_back(head.path.substr(0, head.path.find('?')));
       way.frame = {Frame::Role::request, paths_.back(), answered_ + paths_.size()};
-    } else if (head.status >= HTTP_STATUS_OK && !paths_.empty()) {
+    } else if (head.status >= HttpStream::kFirstSuccess && !paths_.empty()) {
       way.frame = {Frame::Role::reply, paths_.front(), ++answered_};
-      way.frame->is_error = head.status >= HTTP_STATUS_MULTIPLE_CHOICES;
+      way.frame->is_error = head.status >= HttpStream::kFirstRedirect;
       paths_.pop_front();
     }
     if (way.frame && !head.header.empty() && head.header != "identity")
@@ -139,8 +139,8 @@ class Http final : public Framing {
 
   static constexpr const char* kCompressionHeader = "Content-Encoding";
   Encodings encodings_;
-  std::array<Direction, 2> ways_{
-      {{{HTTP_REQUEST, kCompressionHeader}}, {{HTTP_RESPONSE, kCompressionHeader}}}};
+  std::array<Direction, 2> ways_{{{{HttpStream::kRequests, kCompressionHeader}},
+                                  {{HttpStream::kResponses, kCompressionHeader}}}};
   std::deque<std::string> paths_;  // of the open requests
   std::uint64_t answered_ = 0;
 };
