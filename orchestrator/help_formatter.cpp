@@ -29,6 +29,18 @@ class HelpFormatter : public CLI::Formatter {
     return head + report::hanging(text, kDescriptionColumn) + '\n';
   }
 
+  // Since version 2.5, CLI11 would reflow the examples, and leave out "Usage:".
+  std::string make_help(const CLI::App* app, std::string name,
+                        CLI::AppFormatMode mode) const override {
+    if (mode == CLI::AppFormatMode::Sub) return Formatter::make_help(app, name, mode);
+    const std::string usage = CLI::detail::trim_copy(make_usage(app, ""));
+    const std::string footer = app->get_footer();
+    return make_description(app) +
+           fmt::format("Usage: {}{}\n", name, usage.substr(usage.find(':') + 1)) +
+           make_positionals(app) + make_groups(app, mode) + make_subcommands(app, mode) + '\n' +
+           (footer.empty() ? "" : footer + '\n');
+  }
+
   std::string make_description(const CLI::App* app) const override {
     return Formatter::make_description(app) + commands::examples_of(app->get_name());
   }

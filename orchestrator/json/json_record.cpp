@@ -74,7 +74,7 @@ class JsonRecord::Parser {
         cell.kind = std::int64_t(value) < 0 ? Kind::negative : Kind::number;
         cell.value = static_cast<std::uint64_t>(std::int64_t(value));
         break;
-      case dom::element_type::DOUBLE:
+      default:  // DOUBLE. Later versions add BIGINT, which only a parser that asks for it gets.
         cell.kind = Kind::real;
         cell.value = std::bit_cast<std::uint64_t>(double(value));
         break;

@@ -56,7 +56,8 @@ std::string advice_on_fault_as_key(const std::string& key) {
     const std::string_view fault = std::string_view(map).substr(map.find(' ') + 1);
     if (map.starts_with(kFaultMap) && std::ranges::count(words, fault) == 0) words.push_back(fault);
   }
-  const auto& examples = examples_for(fmt::format("{}{}", kFaultMap, nearest(key, words)));
+  const std::string fault = fmt::format("{}{}", kFaultMap, nearest(key, words));
+  const auto& examples = examples_for(fault);
   return examples.empty() ? "" : "; a fault is written like " + write_inline(examples.front());
 }
 

@@ -286,7 +286,7 @@ constexpr SyscallRule kRules[] = {
     refused("lsm_list_modules", ENOSYS), refused("mseal", ENOSYS), refused("setxattrat", ENOSYS),
     refused("getxattrat", ENOSYS), refused("listxattrat", ENOSYS), refused("removexattrat", ENOSYS),
     refused("open_tree_attr", ENOSYS), refused("file_getattr", ENOSYS),
-    refused("file_setattr", ENOSYS),
+    refused("file_setattr", ENOSYS), refused("rseq_slice_yield", ENOSYS),
 
     {"access"}, {"add_key"}, {"brk"}, {"cachestat"}, {"capget"}, {"capset"}, {"chdir"}, {"chmod"},
     {"chown"}, {"chroot"}, {"clock_getres"}, {"dup"}, {"epoll_create"}, {"epoll_create1"},

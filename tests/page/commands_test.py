@@ -203,9 +203,9 @@ class Serve(InFolder):
         self.assertEqual(self.ask("/x", b"x", **{"Content-Encoding": "br"})[0], 415)
         many = {f"H{number}": "x" * 1000 for number in range(100)}
         refused = 431, "the headers of a request may have at most 64 KiB"
-        self.assertEqual(self.ask("/", **many), refused)
-        # httplib 0.18 has a lower limit of its own for one line.
-        self.assertIn(self.ask("/", Long="x" * 100_000), [refused, (400, "")])
+        for headers in many, {"Long": "x" * 100_000}:
+            # From 0.18 on, httplib has limits of its own.
+            self.assertIn(self.ask("/", **headers), [refused, (400, "")])
         self.assertEqual(self.ask("/runs.json", Cookie="x" * 8000)[0], 200)
 
 

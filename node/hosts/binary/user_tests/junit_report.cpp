@@ -155,6 +155,14 @@ class JunitReading {
   bool has_namesakes_ = false;
 };
 
+std::uint64_t current_xml_line(XML_Parser parser) {
+#if XML_MAJOR_VERSION == 2 && XML_MINOR_VERSION < 9
+  return XML_GetCurrentLineNumber(parser);
+#else
+  return XML_GetCurrentLineNumber64(parser);
+#endif
+}
+
 }  // namespace
 
 JunitReport read_junit_report(std::istream& xml) {
@@ -184,7 +192,7 @@ JunitReport read_junit_report(std::istream& xml) {
                                                 : reading.root.starts_with("testsuite");
     if (!is_report) return {};
     if (!is_valid) {
-      return {reading.finish(), fmt::format("line {}: {}", XML_GetCurrentLineNumber(parser.get()),
+      return {reading.finish(), fmt::format("line {}: {}", current_xml_line(parser.get()),
                                             XML_ErrorString(XML_GetErrorCode(parser.get())))};
     }
     if (is_last) return {reading.finish(), {}};
