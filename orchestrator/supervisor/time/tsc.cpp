@@ -255,7 +255,7 @@ squall_tsc_end:
   .popsection
 )");
 #else
-void cluster::replace_tsc_reads(const Caller& /*caller*/, ClockUse /*use*/,
-                                Unmodelled& /*unmodelled*/,
-                                const std::function<Tracee*()>& /*stop*/) {}
+void supervisor::replace_tsc_reads(const Caller& /*caller*/, ClockUse /*use*/,
+                                   Unmodelled& /*unmodelled*/,
+                                   const std::function<Tracee*()>& /*stop*/) {}
 #endif
