@@ -3,7 +3,8 @@ cmake_minimum_required(VERSION 3.25)
 project(squall VERSION 0.5.0 DESCRIPTION "A cluster testbed for Raft" LANGUAGES CXX)
 
 option(SQUALL_TESTS "build the tests" ON)
-option(CMAKE_COMPILE_WARNING_AS_ERROR "warnings are errors, as in the presets dev and release" OFF)
+# A new compiler's warnings must not stop a user, whose own CI may build squall too.
+option(CMAKE_COMPILE_WARNING_AS_ERROR "warnings are errors, as in squall's CI" OFF)
 set(SQUALL_SANITIZE "" CACHE STRING "sanitizers to build with: address,undefined or thread")
 option(SQUALL_PCH "precompile the heavy headers" ON)
 option(CMAKE_UNITY_BUILD "compile several sources with one call: half the time for a new build" ON)
@@ -33,6 +34,14 @@ endif()
 # more, so large units make a new build faster, and small ones the build after an edit.
 set(SQUALL_UNIT_SIZE 70 CACHE STRING "the most sources that one call of the compiler takes")
 set(CMAKE_UNITY_BUILD_BATCH_SIZE ${SQUALL_UNIT_SIZE})
+# g++ is faster if it collects no garbage below 1.25 GB, and if malloc takes memory in huge pages.
+# Small units are for machines that cannot afford that: orchestrator/build_size.sh has the figures.
+if(SQUALL_UNIT_SIZE GREATER 35)
+  set(collector --param=ggc-min-heapsize=1310720)
+  set(allocator GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
+else()
+  set(collector --param=ggc-min-heapsize=393216 --param=ggc-min-expand=30)
+endif()
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -42,12 +51,11 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 # Without this sloppiness, ccache refuses every unit that uses a precompiled header. The base
 # directory and the prefix map let a clone in another folder hit the same cache, but not for unity
-# sources, which contain absolute paths. The depend mode saves a run of the preprocessor, and huge
-# pages save the compiler many page faults.
+# sources, which contain absolute paths. The depend mode saves a run of the preprocessor.
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_DEPEND=1
-    GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864
+    ${allocator}
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
 endif()
 add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
@@ -119,8 +127,7 @@ target_compile_options(squall_options INTERFACE
   # levels, and their passes are slow; the sanitizers find what they would.
   "$<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-maybe-uninitialized;-Wno-restrict>"
   "$<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow;-Wno-stringop-overread>"
-  # g++ collects no garbage below 1.25 GB.
-  $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1310720>)
+  "$<$<CXX_COMPILER_ID:GNU>:${collector}>")
 if(SQUALL_SANITIZE)
   target_compile_options(squall_options INTERFACE
     -fsanitize=${SQUALL_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)

@@ -3,7 +3,7 @@
 include(tiers/tiers.cmake)
 
 set(SQUALL_TEST_OPTIMIZATION -O0)
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 40)
+math(EXPR CMAKE_UNITY_BUILD_BATCH_SIZE "(${SQUALL_UNIT_SIZE} * 4 + 6) / 7")  # tests are heavier
 
 # Tests may include any header.
 include_directories(${CMAKE_SOURCE_DIR})

@@ -28,7 +28,8 @@ class Packages(unittest.TestCase):
             self.write(f"bin/{name}", f"#!/bin/sh\n{text}\n")
         self.write("build/bin/squall", '#!/bin/sh\n[ "$1" != --packages ] || exec "$0.real" "$@"')
         shutil.copy(os.environ["SQUALL"], self.home / "build/bin/squall.real")
-        self.write("checkout/squall", (ROOT / "squall").read_text())
+        for script in "squall", "orchestrator/build_size.sh":
+            self.write(f"checkout/{script}", (ROOT / script).read_text())
         self.write("build/lib/squall/kinds/db.yaml",
                    "speaks: ip\npackage: [db-server,  # its program\n  'db-tools']\n"
                    "command:\n  - squall-test-db\n  - --flag\n")
@@ -100,6 +101,16 @@ class Packages(unittest.TestCase):
             with open(self.home / "builds") as held_by_the_build:
                 script.terminate()
                 self.assertEqual((script.wait(), held_by_the_build.read()), (143, ""))
+
+    def test_a_killed_compiler_is_told_from_an_error(self):
+        for said, is_killed in (("c++: fatal error: Killed signal terminated program cc1plus", True),
+                                ("a.cpp:1:1: error: expected unqualified-id", False)):
+            self.write("bin/cmake", f'#!/bin/sh\n[ "$1" != --build ] || ! echo "{said}"\n')
+            done = subprocess.run(["checkout/squall", "ls"], cwd=self.home, text=True,
+                                  capture_output=True,
+                                  env=self.variables() | {"CMAKE_BUILD_PARALLEL_LEVEL": "2"})
+            self.assertEqual((done.returncode, "CMAKE_BUILD_PARALLEL_LEVEL=1" in done.stderr),
+                             (3, is_killed))
 
     def test_only_names_of_packages_reach_apt(self):
         self.write("odd.yaml", "speaks: ip\npackage: [--purge, db-tools-, 'db-*', db-tools]\n")
