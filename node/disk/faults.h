@@ -57,17 +57,23 @@ enum class DiskEffect : std::uint8_t {
   preempted,  // the scheduler has interrupted a thread at a point that a replay may not hit
   outside,    // a write beyond the state folder, if all calls are reported
   held,       // the simulator keeps a ready thread waiting, as a busy machine would
+  real_time,  // it has reached a simulated node, so a replay may differ
 };
-constexpr std::array<std::string_view, 18> words_of(DiskEffect) {
-  return {"called",  "delayed",  "failed",    "full",      "halted",  "lost",
-          "damaged", "torn",     "undamaged", "unseen",    "refused", "unwritten",
-          "idle",    "differed", "unsynced",  "preempted", "outside", "held"};
+constexpr std::array<std::string_view, 19> words_of(DiskEffect) {
+  return {"called",   "delayed",   "failed",  "full",    "halted",    "lost", "damaged",
+          "torn",     "undamaged", "unseen",  "refused", "unwritten", "idle", "differed",
+          "unsynced", "preempted", "outside", "held",    "real_time"};
+}
+
+// Whether the same seed may give another run after it.
+constexpr bool breaks_determinism(DiskEffect effect) {
+  return effect == DiskEffect::preempted || effect == DiskEffect::real_time;
 }
 
 // Whether no fault has caused the report.
 constexpr bool is_only_traced(DiskEffect effect) {
   return effect == DiskEffect::called || effect == DiskEffect::outside ||
-         effect == DiskEffect::held;
+         effect == DiskEffect::held || effect == DiskEffect::real_time;
 }
 
 // The errors that a failing disk can give. A scenario that names none gets EIO.

@@ -139,6 +139,7 @@ std::vector<std::string> Operations::notes() const {
   for (std::size_t i = 0; i < std::min(indeterminate.size(), kMaxShapes); ++i)
     all.push_back(indeterminate[i].text());
   if (lacks_assertions) all.emplace_back("no server wrote an assertion, so none was judged");
+  if (!why_not_deterministic.empty()) all.push_back("not deterministic: " + why_not_deterministic);
   return all;
 }
 
@@ -156,6 +157,7 @@ Operations operations_of(const replay::Replay& run) {
   // Nodes that report their entries show what they have replicated.
   operations.lacks_peer_traffic =
       run.lacks_peer_traffic() && !run.offers(evidence::offer::kApplied);
+  operations.why_not_deterministic = run.disks().why_not_deterministic();
   const replay::wire::Totals& wire = run.wire().totals();
   operations.wire = {wire.messages, wire.decoded, wire.undecoded, wire.problem};
   if (run.offers(evidence::offer::kWire) && operations.wire.is_absent() &&

@@ -66,6 +66,7 @@ struct Operations {
   std::map<std::string, ActionCount> actions{};
   bool lacks_assertions = false;  // the kind forbids some, and the servers wrote none
   bool lacks_peer_traffic = false;
+  std::string why_not_deterministic{};  // of a simulated run
   WireCoverage wire{};
   std::vector<Indeterminate> indeterminate{};  // the most frequent first
 

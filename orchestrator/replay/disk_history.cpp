@@ -43,6 +43,8 @@ void DiskHistory::note_difference(const evidence::FaultEvent& event) {
       differences_.push_back({{report->sentence(), event.where, event.at},
                               report->node,
                               !report->report.file.empty()});
+    if (node::breaks_determinism(effect) && why_not_deterministic_.empty())
+      why_not_deterministic_ = report->sentence();
     if (effect != node::DiskEffect::refused) return;
     Disk& disk = disks_[report->node];
     disk.refusals.try_emplace(report->report.text,

@@ -54,6 +54,8 @@ class DiskHistory {
   std::optional<Effect> fatal_damage(std::size_t members, raft::Time by,
                                      raft::Time since = {}) const;
   const std::vector<Difference>& differences() const { return differences_; }
+  // The first reason why the same seed may give another run; empty if there is none.
+  const std::string& why_not_deterministic() const { return why_not_deterministic_; }
   bool was_wiped(raft::NodeId node, raft::Time after, raft::Time by) const;
   // Whether a fault explains why a node finds its disk full.
   bool was_filled_by(raft::Time time) const { return filled_at_ <= time; }
@@ -91,6 +93,7 @@ class DiskHistory {
   std::vector<Harm> harms_;
   std::vector<std::pair<raft::NodeId, raft::Time>> wipes_;
   std::vector<Difference> differences_;
+  std::string why_not_deterministic_;
   raft::Time filled_at_ = raft::Time::max();
 };
 

@@ -307,6 +307,8 @@ std::string result_json(const checks::Result& result) {
   add_outages(line, result.operations);
   add_indeterminate(line, result.operations.indeterminate);
   if (result.operations.lacks_peer_traffic) line.field("no_peer_traffic", true);
+  if (const std::string& why = result.operations.why_not_deterministic; !why.empty())
+    line.field("not_deterministic", why);
   if (const checks::WireCoverage& wire = result.operations.wire; !wire.is_absent()) {
     line.begin_object("wire").field("messages", wire.messages).field("decoded", wire.decoded);
     line.field("undecoded", wire.undecoded).field("problem", wire.problem).end_object();

@@ -32,6 +32,12 @@ void Unmodelled::note_preemption(const Caller& thread) {
                    program_of(thread), thread.name())});
 }
 
+void Unmodelled::note_real_time(std::string_view cause) {
+  if (!noted_.emplace(cause).second) return;
+  unreported_.push_back({node::DiskEffect::real_time, node::DiskCall::any, "",
+                         fmt::format("{}, so this run may not repeat", cause)});
+}
+
 void Unmodelled::report_to(node::Disk& disk) {
   for (node::DiskReport& report : std::exchange(unreported_, {}))
     disk.report(std::move(report));

@@ -19,6 +19,8 @@ class Unmodelled {
   void note(const Caller& user, std::string_view feature);
   // For a program that was preempted at a point that a replay may not hit.
   void note_preemption(const Caller& thread);
+  // `cause` continues "n1's ...", and is noted once.
+  void note_real_time(std::string_view cause);
   // Into the reports of the node's supervisor.
   void report_to(node::Disk& disk);
 

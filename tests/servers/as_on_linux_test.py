@@ -35,7 +35,7 @@ class DifferentialCase(ClockCase):
                              self.waiting("0", "run_program", BEHAVIOURS))
         # One program leaves no room for the patch on purpose.
         self.assertNotRegex(output, "(?<!reads the real clock, which squall )does not model"
-                                    "|may not repeat")
+                                    "|preempted")
 
     def check_under(self, fault):
         step = f"{{fault: clock, target: n1, {fault}}}"
@@ -72,6 +72,9 @@ class Limits(Operations):
     def run_toy(self, verdict, before, steps="sleep: 1s", says=""):
         return self.simulate(verdict, self.toy_with(before=before), steps, "", says)
 
+    def result(self):
+        return json.loads((self.folder / "runs/latest/result.json").read_text())
+
     def test_a_failure_after_an_unmodelled_feature_names_it(self):
         crash = "; (sleep 0.5; kill -ABRT $$) & true"
         self.run_toy(UNKNOWN, self.LINGER % 5 + crash,
@@ -83,7 +86,9 @@ class Limits(Operations):
         crash = "; (sleep 0.5; kill -ABRT $$) & true"
         self.run_toy(UNKNOWN, f"{BEHAVIOURS} code_with_rdtsc_loads_far_from_any_free_page" + crash,
                      says="code in linux_behaviours whose rdtsc reads the real clock")
+        self.assertIn("not_deterministic", self.result())
         self.run_toy(FAIL, f"{BEHAVIOURS} adjtimex_reads_the_clock" + crash)
+        self.assertNotIn("not_deterministic", self.result())
 
     def test_an_earlier_failure_stands(self):
         late = f"(sleep 0.5; echo ERROR: AddressSanitizer; sleep 0.3; {self.LINGER % 5}) & true"
@@ -98,6 +103,7 @@ class Limits(Operations):
         self.squall(PASS, "run", "--simulate", scenario,
                     says="preempted its thread planted_flaws, so this run may not repeat")
         self.assertEqual(self.said(), {"status": "0"})
+        self.assertIn("not_deterministic", self.result())
 
     def test_a_stop_is_named(self):
         self.run_toy(HARNESS_ERROR, "kill -STOP $$",

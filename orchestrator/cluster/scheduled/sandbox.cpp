@@ -257,6 +257,12 @@ bool Sandbox::enter_namespaces() const noexcept {
          ::chroot(".") == 0;
 }
 
+// No setting prolongs TIME_WAIT. The other timers are stopped, or longer.
+bool Sandbox::has_outlived_timers() const {
+  constexpr std::chrono::seconds kTimeWait{60};
+  return ip_ != 0 && std::chrono::steady_clock::now() - made_at_ >= kTimeWait;
+}
+
 proxy::Descriptor Sandbox::packet_socket() const {
   return fetch(socket_, "packet socket");
 }

@@ -3,6 +3,7 @@
 // PIDs, paths and addresses in each run, wherever the run's folder is.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <string>
 
@@ -62,6 +63,8 @@ class Sandbox {
   const std::string& why_no_host_names() const { return why_no_host_names_; }
 
   std::uint32_t ip() const { return ip_; }
+  // Whether a timer of the kernel's TCP, which runs in real time, may have fired by now.
+  bool has_outlived_timers() const;
 
  private:
   std::uint32_t ip_ = 0;
@@ -75,6 +78,7 @@ class Sandbox {
   int socket_ = -1;      // in the first process
   int timestamps_ = -1;  // there too
   std::string why_no_host_names_;
+  std::chrono::steady_clock::time_point made_at_ = std::chrono::steady_clock::now();
 };
 
 }  // namespace cluster

@@ -148,6 +148,8 @@ void ScheduledNode::attend_host(node::Instant now) {
 
 void ScheduledNode::run_programs(node::Instant now) {
   if (failure_ || out_.stop) return;
+  if (site_.sandbox().has_outlived_timers())
+    supervisor_.note_real_time("TCP has outlived its timers of 60 s in real time");
   defer_failure_of([&] {
     if (supervisor_.run(now, std::exchange(has_host_acted_, false))) may_be_readable_ = true;
   });

@@ -315,6 +315,10 @@ void SerialSupervisor::halt() noexcept {
   session_.reset();
 }
 
+void SerialSupervisor::note_real_time(std::string_view cause) {
+  machine_->unmodelled.note_real_time(cause);
+}
+
 void SerialSupervisor::reseed(std::uint64_t seed) {
   if (!session_) return;
   session_->scheduler.reseed(seed);

@@ -63,6 +63,8 @@ class SerialSupervisor {
   void use(LocalTimestamps timestamps);
   // Kills all programs.
   void halt() noexcept;
+  // Reports that the run may not repeat. `cause` continues "n1's ...".
+  void note_real_time(std::string_view cause);
   void reseed(std::uint64_t seed);
 
   // A program is a process with its descendants, as with node::Child. `spawn` forks a child of this

@@ -182,6 +182,7 @@ void replace_tsc_reads(const Caller& caller, ClockUse use, Unmodelled& unmodelle
       const std::string_view name =
           std::string_view(mapping.path).substr(mapping.path.rfind('/') + 1);
       unmodelled.note(caller, fmt::format("code in {} whose rdtsc reads the real clock", name));
+      if (use == ClockUse::virtual_time) unmodelled.note_real_time("program reads the real clock");
     };
     const FileSites& found = sites_of(caller, mapping);
     if (!found) {
