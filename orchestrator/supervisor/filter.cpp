@@ -36,10 +36,11 @@ std::vector<sock_filter> exported(scmp_filter_ctx rules) {
 }
 
 void add_rule(scmp_filter_ctx filter, std::uint32_t action, int number, const ArgumentTest& test) {
-  const scmp_arg_cmp comparison =
-      test.kind == ArgumentTest::Kind::not_equal
-          ? scmp_arg_cmp{test.argument, SCMP_CMP_NE, test.value, 0}
-          : scmp_arg_cmp{test.argument, SCMP_CMP_MASKED_EQ, test.mask, test.value};
+  scmp_arg_cmp comparison{test.argument, SCMP_CMP_MASKED_EQ, test.mask, test.value};
+  if (test.kind == ArgumentTest::Kind::not_equal)
+    comparison = {test.argument, SCMP_CMP_NE, test.value, 0};
+  if (test.kind == ArgumentTest::Kind::at_least)
+    comparison = {test.argument, SCMP_CMP_GE, test.value, 0};
   const bool is_conditional = test.kind != ArgumentTest::Kind::always;
   check_libseccomp(::seccomp_rule_add_array(filter, action, number, is_conditional ? 1 : 0,
                                             is_conditional ? &comparison : nullptr));

@@ -9,6 +9,8 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "orchestrator/supervisor/route_dumps.h"
+
 namespace supervisor {
 namespace {
 
@@ -171,8 +173,11 @@ std::int64_t receive_message(const TimedCall& call, const OpenFile& socket, cons
   sockaddr_storage name{};
   std::vector<char> control(message.control == 0 ? 0 : message.control_size);
   msghdr header{&name, sizeof name, &part, 1, control.data(), control.size(), 0};
-  const ssize_t got = ::recvmsg(socket.get(), &header, flags | MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
+  ssize_t got = ::recvmsg(socket.get(), &header, flags | MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
   if (got < 0) return -errno;
+  const bool is_taken_whole = (flags & MSG_PEEK) == 0 && (header.msg_flags & MSG_TRUNC) == 0;
+  if (call.use == ClockUse::virtual_time && is_taken_whole && is_route_socket(socket))
+    got = static_cast<ssize_t>(gather_route_dump(socket, bytes, static_cast<std::size_t>(got)));
   for (cmsghdr* one = CMSG_FIRSTHDR(&header); one != nullptr; one = CMSG_NXTHDR(&header, one))
     translate_control(call, *one, flags, timestamps);
   // With MSG_TRUNC, TCP discards its bytes, and a datagram tells its whole size.

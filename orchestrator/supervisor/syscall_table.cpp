@@ -16,6 +16,8 @@
 #include <sys/mman.h>
 #include <sys/ptrace.h>
 
+#include "orchestrator/supervisor/serial/address_layout.h"
+
 namespace supervisor {
 namespace {
 
@@ -29,6 +31,10 @@ constexpr ArgumentTest equals(unsigned argument, std::uint32_t value) {
 
 constexpr ArgumentTest differs(unsigned argument, std::uint64_t value) {
   return {ArgumentTest::Kind::not_equal, argument, value};
+}
+
+constexpr ArgumentTest at_least(unsigned argument, std::uint64_t value) {
+  return {ArgumentTest::Kind::at_least, argument, value};
 }
 
 constexpr ArgumentTest kUnlessBypassed = differs(5, kFilterBypass);
@@ -255,6 +261,9 @@ constexpr SyscallRule kRules[] = {
     {"sched_getaffinity", 3, kVirtual, Handler::machine, Syscall::getaffinity},
     {"getcpu", 2, kVirtual, Handler::machine, Syscall::getcpu},
     no_op("sched_setaffinity"),  // all threads stay on one CPU
+    {"getdents64", 3, kVirtual, Handler::unseen, Syscall::getdents},
+    {"uname", 1, kVirtual, Handler::unseen, Syscall::uname, kScheduled, kUnlessBypassed},
+    {"mmap", 6, kVirtual, Handler::unseen, Syscall::mmap, kScheduled, at_least(1, kHugePageBytes)},
 
     // Programs fall back on older calls, as they do on an older kernel.
     refused("epoll_pwait2", ENOSYS, kWithClock), refused("futex_waitv", ENOSYS, kWithClock),
@@ -294,7 +303,7 @@ constexpr SyscallRule kRules[] = {
     {"fchmodat"}, {"fchmodat2"}, {"fchown"}, {"fchownat"}, {"fgetxattr"}, {"flistxattr"},
     {"fremovexattr"}, {"fsconfig"}, {"fsetxattr"}, {"fsmount"}, {"fsopen"}, {"fspick"},
     {"get_mempolicy"}, {"get_robust_list"}, {"get_thread_area"}, {"getcwd"}, {"getdents"},
-    {"getdents64"}, {"getegid"}, {"geteuid"}, {"getgid"}, {"getgroups"}, {"getpeername"},
+    {"getegid"}, {"geteuid"}, {"getgid"}, {"getgroups"}, {"getpeername"},
     {"getpgid"}, {"getpgrp"}, {"getpid"}, {"getppid"}, {"getpriority"}, {"getresgid"},
     {"getresuid"}, {"getrlimit"}, {"getsid"}, {"getsockname"}, {"getuid"}, {"getxattr"},
     {"inotify_add_watch"}, {"inotify_init"}, {"inotify_init1"}, {"inotify_rm_watch"}, {"io_cancel"},
@@ -319,7 +328,7 @@ constexpr SyscallRule kRules[] = {
     {"setpriority"}, {"setregid"}, {"setresgid"}, {"setresuid"}, {"setreuid"}, {"setrlimit"},
     {"setsid"}, {"setuid"}, {"setxattr"}, {"shmat"}, {"shmctl"}, {"shmdt"}, {"shmget"},
     {"sigaltstack"}, {"socket"}, {"socketpair"}, {"sysfs"}, {"timer_create"}, {"timerfd_create"},
-    {"umask"}, {"umount2"}, {"uname"}, {"unshare"}, {"uprobe"}, {"uretprobe"}, {"ustat"},
+    {"umask"}, {"umount2"}, {"unshare"}, {"uprobe"}, {"uretprobe"}, {"ustat"},
 };
 // clang-format on
 
@@ -341,6 +350,7 @@ std::string heading_of(const SyscallRule& rule) {
 bool ArgumentTest::holds(const seccomp_data& call) const {
   if (kind == Kind::always) return true;
   const std::uint64_t given = call.args[argument];
+  if (kind == Kind::at_least) return given >= value;
   return kind == Kind::not_equal ? given != value : (given & mask) == value;
 }
 

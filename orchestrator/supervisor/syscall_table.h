@@ -155,6 +155,8 @@ enum class Syscall : std::uint8_t {
   fstatfs,
   getaffinity,
   getcpu,
+  getdents,
+  uname,
 };
 
 // What happens to a call under the scheduler.
@@ -180,6 +182,7 @@ enum class Handler : std::uint8_t {
   sockets,
   descriptors,
   machine,  // it shows the state of the machine, or random bytes
+  unseen,   // its result differs between machines, and it is no scheduling point
 };
 
 // The filters that a rule belongs to, as a set of bits.
@@ -193,7 +196,7 @@ inline constexpr Modes kClockFaults = 8;
 inline constexpr std::uint64_t kFilterBypass = 0x5371'7561'6c6c'2121;
 
 struct ArgumentTest {
-  enum class Kind : std::uint8_t { always, masked_equal, not_equal };
+  enum class Kind : std::uint8_t { always, masked_equal, not_equal, at_least };
 
   bool holds(const seccomp_data& call) const;
 

@@ -57,11 +57,9 @@ void pass_next_call(Listener& listener) {
 }
 
 #ifdef __x86_64__
-constexpr std::uint64_t kSyscallInstructionBytes = 2;
-
 // As they are just before the instruction of the call that `held` has made.
 Registers registers_for_call(Registers held, int number, const Arguments& arguments) {
-  held.rip -= kSyscallInstructionBytes;
+  held.rip -= kSyscallInstruction.size();
   held.orig_rax = ~0ULL;
   held.rax = static_cast<unsigned>(number);
   held.rdi = arguments[0];
@@ -77,11 +75,11 @@ unsigned long long& result_in(Registers& registers) {
   return registers.rax;
 }
 
-std::uint64_t stack_of(const Registers& registers) {
-  return registers.rsp;
+unsigned long long& next_instruction_in(Registers& registers) {
+  return registers.rip;
 }
 #else
-// why_no_own_clock() keeps other architectures from getting here.
+// own_clock_lacks() keeps other architectures from getting here.
 Registers registers_for_call(Registers held, int /*number*/, const Arguments& /*arguments*/) {
   RAFT_ASSERT(false);
   return held;
@@ -91,12 +89,20 @@ unsigned long long& result_in(Registers& registers) {
   return reinterpret_cast<unsigned long long&>(registers);
 }
 
-std::uint64_t stack_of(const Registers& /*registers*/) {
-  return 0;
+unsigned long long& next_instruction_in(Registers& registers) {
+  return result_in(registers);
 }
 #endif
 
 }  // namespace
+
+unsigned long long& stack_in(Registers& registers) {
+#ifdef __x86_64__
+  return registers.rsp;
+#else
+  return result_in(registers);
+#endif
+}
 
 seccomp_data call_in([[maybe_unused]] const Registers& registers, std::uint64_t number) {
 #ifdef __x86_64__
@@ -204,9 +210,14 @@ std::int64_t Tracee::call(int number, const Arguments& arguments) {
   return static_cast<std::int64_t>(result_in(after));
 }
 
+void Tracee::call_from(std::uint64_t instruction) {
+  held_ = registers();
+  next_instruction_in(held_) = instruction + kSyscallInstruction.size();
+}
+
 std::uint64_t Tracee::scratch(const void* bytes, std::size_t size) {
   RAFT_ASSERT(size <= kScratchBytes);
-  const std::uint64_t address = (stack_of(held_) - kRedZoneBytes - kScratchBytes) & ~7ULL;
+  const std::uint64_t address = (stack_in(held_) - kRedZoneBytes - kScratchBytes) & ~7ULL;
   const Caller caller(tid_);
   // Only a fault of the thread itself grows its stack.
   if (!under_scratch_ && !caller.load<char>(address))

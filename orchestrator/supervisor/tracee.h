@@ -7,6 +7,7 @@
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <string_view>
 
 #include <sys/user.h>
 
@@ -17,6 +18,9 @@ namespace supervisor {
 using Registers = user_regs_struct;
 using Arguments = std::array<std::uint64_t, 6>;
 
+inline constexpr std::string_view kSyscallInstruction = "\x0f\x05";  // of x86-64
+
+unsigned long long& stack_in(Registers& registers);
 // The syscall `number` with the arguments that are in these registers.
 seccomp_data call_in(const Registers& registers, std::uint64_t number);
 
@@ -44,6 +48,8 @@ class Tracee {
   // Returns the result, or a negative errno value. The call must not block. No signal interrupts
   // it.
   std::int64_t call(int number, const Arguments& arguments);
+  // After an exec, the held call's instruction is gone. Later calls use the one at this address.
+  void call_from(std::uint64_t instruction);
   // Copies up to kScratchBytes into the thread's memory, until finish(). Returns their address.
   static constexpr std::size_t kScratchBytes = 128;
   std::uint64_t scratch(const void* bytes, std::size_t size);

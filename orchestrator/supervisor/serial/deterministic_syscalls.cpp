@@ -31,6 +31,10 @@ constexpr std::pair<std::string_view, std::string_view> kFixedFiles[] = {
      "Buffers:               0 kB\nCached:                0 kB\nSwapTotal:             0 kB\n"
      "SwapFree:              0 kB\n"},
     {"/sys/devices/system/cpu/online", "0\n"},
+    {"/sys/devices/system/cpu/possible", "0\n"},
+    {"/sys/devices/system/cpu/present", "0\n"},
+    {"/sys/kernel/mm/transparent_hugepage/enabled", "always [madvise] never\n"},
+    {"/sys/kernel/mm/transparent_hugepage/hpage_pmd_size", "2097152\n"},
     {"/proc/loadavg", "0.00 0.00 0.00 1/1 1\n"},
     {"/proc/diskstats", ""},
     {"/proc/vmstat", ""},
@@ -103,6 +107,9 @@ std::optional<std::string> deterministic_text_of(const TimedCall& call, std::str
                                                  raft::Random& random) {
   const Caller& caller = call.caller;
   if (path == "/proc/cpuinfo") return deterministic_cpuinfo(caller.text_of("root" + path));
+  if (path == "/proc/sys/kernel/osrelease") return fmt::format("{}\n", kVirtualKernelRelease);
+  if (path == "/proc/version")
+    return fmt::format("Linux version {} {}\n", kVirtualKernelRelease, kVirtualKernelBuild);
   if (path == "/proc/uptime")
     return fmt::format("{0:.2f} {0:.2f}\n", std::chrono::duration<double>(call.now.mono).count());
   if (path == "/proc/stat") {

@@ -11,6 +11,11 @@
 
 namespace supervisor {
 
+// Programs choose their syscalls by the kernel's version, so they see the oldest that squall
+// allows.
+inline constexpr const char* kVirtualKernelRelease = "5.19.0";
+inline constexpr const char* kVirtualKernelBuild = "#1 SMP";
+
 // For the calls of Handler::machine.
 Answer serve_machine_call(const TimedCall& call, raft::Random& random);
 // Nothing unless the call opens a file that shows the state of the machine.

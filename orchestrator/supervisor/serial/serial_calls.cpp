@@ -65,6 +65,8 @@ Served SerialCalls::dispatch(Thread& thread, const TimedCall& call) {
       return parts_.sockets.serve(thread, call);
     case Handler::descriptors:
       return serve_descriptor_change(thread, call);
+    case Handler::unseen:
+      return Answer::pass();
     case Handler::machine:
       return serve_machine_call(call, random_);
     default:

@@ -128,11 +128,10 @@ bool is_entering_syscall(const Tracee& tracee) {
 }
 
 Registers park(Tracee& tracee, const seccomp_data& last_call) {
-  constexpr std::uint64_t kSyscallInstructionBytes = 2;
   Registers own = tracee.registers();
   own.orig_rax = ~0ULL;
   Registers calling = own;
-  calling.rip = last_call.instruction_pointer - kSyscallInstructionBytes;
+  calling.rip = last_call.instruction_pointer - kSyscallInstruction.size();
   calling.rax = SYS_tuxcall;
   calling.rdi = static_cast<std::uint64_t>(VdsoRequest::parked);
   tracee.set_registers(calling);

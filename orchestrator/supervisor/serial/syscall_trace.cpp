@@ -58,10 +58,6 @@ std::string digest_of_data(const Thread& thread, std::int64_t result) {
                           call == Syscall::pwrite || call == Syscall::sendto ||
                           call == Syscall::recvfrom;
   if (!has_buffer || result <= 0) return {};
-  // A list of addresses has their real age. That would always be the first difference of two runs.
-  const SharedOpenFile file =
-      thread.caller().open_file(static_cast<int>(thread.request.notification.data.args[0]));
-  if (file && file->domain == AF_NETLINK) return {};
   const std::span<char> bytes = transfer_buffer(static_cast<std::size_t>(result));
   if (!thread.caller().read(thread.request.notification.data.args[1], bytes.data(), bytes.size()))
     return {};

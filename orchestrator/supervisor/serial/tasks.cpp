@@ -10,8 +10,10 @@
 #include <sys/ioctl.h>
 
 #include "orchestrator/evidence/harness_error.h"
+#include "orchestrator/supervisor/serial/address_layout.h"
 #include "orchestrator/supervisor/serial/debugger.h"
 #include "orchestrator/supervisor/serial/spins.h"
+#include "orchestrator/supervisor/serial/unseen_calls.h"
 #include "orchestrator/supervisor/time/vdso.h"
 #include "orchestrator/supervisor/wait_alarm.h"
 #include "raft/assert.h"
@@ -21,6 +23,8 @@ namespace {
 
 constexpr int kMaxKernelWaitMs = 30'000;  // for a process to start or to end
 constexpr std::size_t kMaxSpinSteps = 4000;
+// After so many in a row one is a scheduling point, so that a loop of them cannot keep its turn.
+constexpr int kMaxUnseenCalls = 10'000;
 
 // Returns false after a timeout.
 bool await_events(std::span<pollfd> watched, int milliseconds) {
@@ -56,6 +60,12 @@ void await_thread(const Thread& thread, const Condition& has_settled) {
 
 bool is_same_call(const Request& one, const Request& other) {
   return std::memcmp(&one.notification.data, &other.notification.data, sizeof(seccomp_data)) == 0;
+}
+
+// The exec of another thread changes its TID, which a Tracee cannot follow.
+bool starts_program(const Thread& thread, const Answer& answer) {
+  return thread.syscall() == Syscall::execve && answer.kind == Answer::Kind::pass &&
+         thread.tid == thread.process->pid;
 }
 
 // After these the process is likely to end, which a wait for its next call would notice late.
@@ -130,6 +140,11 @@ void Tasks::resume(Thread& thread, const Answer& answer) {
   } else if (thread.tracee) {
     RAFT_ASSERT(answer.kind == Answer::Kind::result);
     thread.tracee->finish(answer.value);
+  } else if (starts_program(thread, answer) && try_stop(thread) != nullptr) {
+    try {
+      exec_in_fixed_layout(*thread.tracee, thread.request.notification.data);
+    } catch (const Unreachable&) {  // it has ended, or its program forbids inspection
+    }
   } else {
     send_answer(thread.request, answer);
   }
@@ -139,6 +154,7 @@ void Tasks::resume(Thread& thread, const Answer& answer) {
 bool Tasks::run(Thread& thread, const Answer& answer) {
   RAFT_ASSERT(running_.empty() && cloning_ == nullptr);
   if (answer.kind == Answer::Kind::hold) return true;
+  unseen_calls_ = 0;
   const ThreadId id = thread.id;
   Process& process = *thread.process;
   const Syscall call = answer.kind == Answer::Kind::pass ? thread.syscall() : Syscall::other;
@@ -224,13 +240,19 @@ void Tasks::interrupt(Thread& thread, Watchdog::Advice advice) {
   }
 }
 
-// Returns false if no call has come for a while.
+// Returns false if no call has come for a while, or only one that is no scheduling point.
 bool Tasks::receive(Family& family) {
   Request request{&family.listener};
   const WaitAlarm::Guard guard;
   if (::ioctl(family.listener.descriptor.get(), SECCOMP_IOCTL_NOTIF_RECV, &request.notification) <
       0) {
     if (errno != ENOENT && errno != EINTR) checked(-1, "receive a system call");
+    return false;
+  }
+  const SyscallRule* const rule = filter_.rule_of(request.notification.data);
+  RAFT_ASSERT(rule != nullptr);
+  if (rule->handler == Handler::unseen && ++unseen_calls_ < kMaxUnseenCalls) {
+    serve_unseen_call(request, rule->call, filter_);
     return false;
   }
   const auto tid = static_cast<pid_t>(request.notification.pid);
@@ -257,8 +279,7 @@ bool Tasks::receive(Family& family) {
   if (!thread.progress.is_restarting || !is_same_call(thread.request, request))
     thread.progress = {};
   thread.request = request;
-  thread.rule = filter_.rule_of(request.notification.data);
-  RAFT_ASSERT(thread.rule != nullptr);
+  thread.rule = rule;
   thread.is_in_vfork = false;
   trapped_.push_back(thread.id);
   if (thread.syscall() == Syscall::foreign) return true;

@@ -178,6 +178,7 @@ class Tasks {
   std::unordered_map<pid_t, Thread*> by_tid_;
   std::vector<Process*> ended_;
   bool may_have_debugger_ = false;
+  int unseen_calls_ = 0;  // since the last scheduling point
 
   // While threads run.
   std::vector<Thread*> running_;

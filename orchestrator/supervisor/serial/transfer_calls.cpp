@@ -8,6 +8,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "orchestrator/supervisor/route_dumps.h"
 #include "orchestrator/supervisor/serial/attempts.h"
 
 namespace supervisor {
@@ -127,8 +128,8 @@ Served TransferCalls::serve(Thread& thread, const TimedCall& call) {
   const int corking = file.type == SOCK_STREAM ? *flags & MSG_MORE : 0;
   const bool has_stamps = (call.syscall == Syscall::recvmsg || call.syscall == Syscall::recvmmsg) &&
                           sockets_.may_stamp_packets() && stamps_packets(file);
-  if (!may_wait(thread, *flags) && !has_stamps && (corking == 0 || !sends(call.syscall)))
-    return Answer::pass();
+  const bool is_altered = sends(call.syscall) ? corking != 0 : has_stamps || is_route_socket(file);
+  if (!may_wait(thread, *flags) && !is_altered) return Answer::pass();
   if (S_ISCHR(file.handle.status().st_mode) && ::isatty(file.get()) == 0) return Answer::pass();
   if (call.syscall == Syscall::recvmmsg) return receive_many(thread, call);
   if (call.syscall == Syscall::sendmmsg) return send_many(thread, call);

@@ -35,6 +35,7 @@ namespace {
 
 constexpr const char* kNodeDevice = "eth0";
 constexpr const char* kFarDevice = "squall";
+constexpr std::array<std::uint8_t, 6> kFarMac{2, 0, 0, 0, 0, 2};  // the kernel would draw one
 constexpr int kPacketBuffer = 8 << 20;
 
 // Each belongs to the namespace. A kernel may lack one, and a container may refuse all.
@@ -123,6 +124,7 @@ class Netlink {
     nlattr* data = mnl_attr_nest_start(message, IFLA_INFO_DATA);
     nlattr* peer = mnl_attr_nest_start(message, VETH_INFO_PEER);
     put_link(message, kFarDevice, IFF_NOARP);
+    mnl_attr_put(message, IFLA_ADDRESS, kFarMac.size(), kFarMac.data());
     mnl_attr_put_u32(message, IFLA_MTU, kMtu);
     for (nlattr* nest : {peer, data, info})
       mnl_attr_nest_end(message, nest);
