@@ -107,14 +107,15 @@ std::string version_in(std::string_view output) {
 
 // Empty unless the command succeeds. A binary that does not know the flag may start its server
 // instead, so it gets its own folder and network namespace.
-std::string output_in_isolation(const std::vector<std::string>& command,
-                                const scenario::NodeKind& kind) {
+std::optional<std::string> output_in_isolation(const std::vector<std::string>& command,
+                                               const scenario::NodeKind& kind) {
   const cluster::Interrupts interrupts;  // defers signals until the folder is removed
   std::error_code ignored;
   std::string home = std::filesystem::temp_directory_path(ignored) / "squall-version-XXXXXX";
   if (::mkdtemp(home.data()) == nullptr) return {};
   proxy::diagnostics::info(fmt::format("querying the version of {:?}", command.front()));
   std::string output;
+  bool has_succeeded = false;
   try {
     node::Program program(command, home + "/work",
                           {.errors = node::ProgramOptions::Errors::in_output,
@@ -126,12 +127,12 @@ std::string output_in_isolation(const std::vector<std::string>& command,
     while (!program.end() && output.size() < kMaxVersionOutput &&
            std::chrono::steady_clock::now() < deadline && !cluster::Interrupts::has_come())
       program.await_exchange(output, std::chrono::milliseconds(50));
-    if (!program.end() || program.end()->exit_code != 0) output.clear();
+    has_succeeded = program.end() && program.end()->exit_code == 0;
   } catch (const std::runtime_error& error) {
     proxy::diagnostics::info(error.what());
   }
   std::filesystem::remove_all(home, ignored);
-  return output;
+  return has_succeeded ? std::optional(output) : std::nullopt;
 }
 
 }  // namespace
@@ -181,8 +182,10 @@ std::string missing_tool(const scenario::Scenario& scenario) {
   return {};
 }
 
-std::string version_of_kind(const scenario::NodeKind& kind) {
-  if (kind.process().version_command.empty()) return {};
+namespace {
+
+// Nothing if it fails.
+std::optional<std::string> output_of_version_command(const scenario::NodeKind& kind) {
   std::vector<std::string> command;
   for (const std::string& word : kind.process().version_command)
     command.push_back(scenario::with_here(word, kind));
@@ -191,10 +194,35 @@ std::string version_of_kind(const scenario::NodeKind& kind) {
   std::vector<std::string> key = command;
   for (const auto& [word, file] : files_of_kind(kind))
     key.push_back(file.xxh64);
-  static std::map<std::vector<std::string>, std::string> known;
+  static std::map<std::vector<std::string>, std::optional<std::string>> known;
   const auto [entry, is_new] = known.try_emplace(std::move(key));
-  if (is_new) entry->second = version_in(output_in_isolation(command, kind));
+  if (is_new) entry->second = output_in_isolation(command, kind);
   return entry->second;
+}
+
+// Even an image without documentation keeps these files of dpkg, which go with their package.
+bool is_package_installed(const std::string& package) {
+  std::error_code no_dpkg;
+  return std::ranges::any_of(
+      std::filesystem::directory_iterator("/var/lib/dpkg/info", no_dpkg), [&](const auto& file) {
+        const std::string name = file.path().filename();
+        return name == package + ".md5sums" ||
+               (name.starts_with(package + ':') && name.ends_with(".md5sums"));
+      });
+}
+
+}  // namespace
+
+std::vector<std::string> missing_server_packages(const scenario::NodeKind& kind) {
+  if (kind.process().version_command.empty() || output_of_version_command(kind)) return {};
+  std::vector<std::string> missing(kind.packages.begin(), kind.packages.end());
+  std::erase_if(missing, is_package_installed);
+  return missing;
+}
+
+std::string version_of_kind(const scenario::NodeKind& kind) {
+  if (kind.process().version_command.empty()) return {};
+  return version_in(output_of_version_command(kind).value_or(""));
 }
 
 }  // namespace engine

@@ -49,6 +49,10 @@ std::map<std::string, evidence::Provenance::File> files_of_tests(
 // if there is none.
 std::string missing_tool(const scenario::Scenario& scenario);
 
+// The listed packages that are absent, if `version_command` fails too. That shows a missing server
+// whose program is an interpreter, such as java.
+std::vector<std::string> missing_server_packages(const scenario::NodeKind& kind);
+
 // The first number with a dot that `version_command` prints. Empty if the kind has no such command,
 // or if that fails.
 std::string version_of_kind(const scenario::NodeKind& kind);

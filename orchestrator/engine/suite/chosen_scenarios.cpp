@@ -79,11 +79,13 @@ std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path
       std::ranges::none_of(options.paths, names_it)) {
     return "it is meant to fail on a known bug; name the file or its folder to run it";
   }
+  const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
   // A kind that the user asks for must be there.
-  const bool has_own_server =
-      scenario::kind_of(scenario.cluster.settings).speaks.is_installed && !has_other_kind(options);
-  if (has_own_server) {
+  if (kind.speaks.is_installed && !has_other_kind(options)) {
     if (std::string why = why_not_here(scenario, options.simulate); !why.empty()) return why;
+    if (const auto packages = missing_server_packages(kind); !packages.empty())
+      return fmt::format("the kind {} is not installed: install {}", kind.name,
+                         fmt::join(packages, " "));
     const std::string tool = missing_tool(scenario);
     return tool.empty()
                ? ""
