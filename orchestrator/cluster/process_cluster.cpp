@@ -199,7 +199,8 @@ void ProcessCluster::send(NodeId id, const node::ToNode& message) {
     if (pause_or_end) return pause(node, change->id, pause_or_end->stopped);
     // The host keeps the true time, and its programs have that of the supervisor.
     if (const auto* clock = std::get_if<node::SetClock>(&change->fault); clock && node.tree) {
-      if (!node.has_own_clock) throw evidence::HarnessError(supervisor::why_no_own_clock());
+      if (!node.has_own_clock)
+        throw evidence::HarnessError(node::explain_lacks(supervisor::own_clock_lacks()));
       node.disk->set_clock(*clock);
       return confirm(node, change->id);
     }
@@ -517,19 +518,18 @@ void ProcessCluster::reject(std::string_view peer, std::string_view detail, std:
 
 void ProcessCluster::supervise(bool steps_may_follow) {
   scenario::DiskNeeds needs = scenario::disk_needs_of(scenario_);
-  if (steps_may_follow && supervisor::why_no_supervisor().empty()) needs = {true, true};
-  if (scenario::offers(scenario_, scenario::can::kWire) && supervisor::why_no_supervisor().empty())
+  if (steps_may_follow && supervisor::supervisor_lacks().empty()) needs = {true, true};
+  if (scenario::offers(scenario_, scenario::can::kWire) && supervisor::supervisor_lacks().empty())
     needs.changes = true;
   for (Node& node : nodes_) {
     node.has_own_clock = scenario::has_scheduled_kind(scenario_) &&
                          (scenario::may_get_wrong_clock(scenario_, node.id) ||
-                          (steps_may_follow && supervisor::why_no_own_clock().empty()));
-    if (node.has_own_clock && !supervisor::why_no_own_clock().empty())
-      throw evidence::HarnessError("a clock fault cannot reach this kind: " +
-                                   supervisor::why_no_own_clock());
+                          (steps_may_follow && supervisor::own_clock_lacks().empty()));
+    if (node.has_own_clock && !supervisor::own_clock_lacks().empty())
+      throw evidence::HarnessError(node::explain_lacks(supervisor::own_clock_lacks()));
   }
   if (!needs.changes && std::ranges::none_of(nodes_, &Node::has_own_clock)) return;
-  if (!supervisor::why_no_supervisor().empty())
+  if (!supervisor::supervisor_lacks().empty())
     throw evidence::HarnessError(supervisor::why_no_supervisor());
   // Each supervisor holds a descriptor for every file with unsynced changes.
   if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {

@@ -2,11 +2,11 @@
 // Finds out whether this machine allows a supervisor, by trying each step on a child.
 #include <cerrno>
 #include <csignal>
-#include <sstream>
 #include <system_error>
 #include <utility>
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/utsname.h>
@@ -72,21 +72,27 @@ void try_supervision(bool with_clock) {
     checked(-1, "guard an answer against signals");
 }
 
-std::string probe_machine(bool with_clock) {
+node::Lacks probe_machine(bool with_clock) {
+  using node::Facility;
   try {
     try_supervision(with_clock);
     return {};
   } catch (const PatchRefused& error) {
-    return error.what();
+    return {{Facility::clock_patch, fmt::format("replace a program's clock ({})", error.what())}};
   } catch (const Unreachable& error) {
-    return std::string("squall may not inspect its own child processes (") + error.what() +
-           "); in Docker add --cap-add SYS_PTRACE, and elsewhere set kernel.yama.ptrace_scope to "
-           "0 or 1";
+    return {{Facility::ptrace, fmt::format("inspect its own child processes ({})", error.what())}};
   } catch (const std::system_error& error) {
-    return std::string("the kernel refuses seccomp user notification (") + error.what() +
-           "); it needs Linux 5.19 or later, and no outer sandbox that forbids it or uses it "
-           "itself";
+    return {
+        node::lack_of(Facility::seccomp, "intercept syscalls with seccomp", error.code().value())};
   }
+}
+
+// No permission helps on another processor, so that is said even if an earlier step is refused.
+node::Lacks probe_own_clock() {
+  if (kCanPatchClock) return probe_machine(true);
+  node::Lacks lacks = supervisor_lacks();
+  lacks.push_back({node::Facility::clock_patch, "replace a program's clock (that needs x86-64)"});
+  return lacks;
 }
 
 }  // namespace
@@ -94,10 +100,7 @@ std::string probe_machine(bool with_clock) {
 // The race is too narrow to provoke within a probe. Linux 6.18 has the commit, and so have the
 // stable kernels from October 2025 on, but distributions number those in their own ways.
 bool may_drop_answers(std::string_view release) {
-  std::pair version(0, 0);
-  char dot = 0;
-  std::istringstream(std::string(release)) >> version.first >> dot >> version.second;
-  return version < std::pair(6, 18);
+  return node::kernel_version(release) < std::pair(6, 18);
 }
 
 bool kernel_may_drop_answers() {
@@ -105,14 +108,18 @@ bool kernel_may_drop_answers() {
   return ::uname(&system) != 0 || may_drop_answers(system.release);
 }
 
-const std::string& why_no_supervisor() {
-  static const std::string kReason = probe_machine(false);
-  return kReason;
+const node::Lacks& supervisor_lacks() {
+  static const node::Lacks kLacks = probe_machine(false);
+  return kLacks;
 }
 
-const std::string& why_no_own_clock() {
-  static const std::string kReason = probe_machine(true);
-  return kReason;
+const node::Lacks& own_clock_lacks() {
+  static const node::Lacks kLacks = probe_own_clock();
+  return kLacks;
+}
+
+std::string why_no_supervisor() {
+  return node::explain_lacks(supervisor_lacks());
 }
 
 }  // namespace supervisor

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "node/disk/faults.h"
+#include "node/process/machine_lacks.h"
 #include "node/protocol/machine_faults.h"
 #include "orchestrator/supervisor/sync_watch.h"
 
@@ -37,10 +38,12 @@ struct SupervisorSettings {
   std::vector<std::string> private_dirs{};  // as in StateFolder
 };
 
-// Why this machine allows no supervisor, with the remedy; empty if it does.
-const std::string& why_no_supervisor();
+// Empty if this machine allows a supervisor. The first call tries it on a child process.
+const node::Lacks& supervisor_lacks();
 // The same for a supervisor that serves the clock.
-const std::string& why_no_own_clock();
+const node::Lacks& own_clock_lacks();
+// The first in words, with the remedy.
+std::string why_no_supervisor();
 
 // Only the main thread may call the members. They throw HarnessError.
 class Supervisor {

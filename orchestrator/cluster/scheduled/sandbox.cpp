@@ -80,14 +80,22 @@ bool keep_mounts_below(const char* path) {
   return ::mount(nullptr, path, nullptr, MS_REC | MS_SLAVE, nullptr) == 0;
 }
 
+// A container's /proc/sys is read-only, so this must precede the settings of the network. Returns
+// the step that has failed, or null.
+const char* mount_own_proc() {
+  // The root of a chroot is no mount point.
+  if (!keep_mounts_below("/") && !(keep_mounts_below("/dev") && keep_mounts_below("/proc")))
+    return "detach a node's mounts from those of the machine";
+  if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0)
+    return "mount a node's /proc";
+  return nullptr;
+}
+
 // Returns the step that has failed, or null.
 const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
-  // The root of a chroot is no mount point, and a mount on /etc/hosts would leave the namespace.
-  const bool keeps_all = keep_mounts_below("/");
-  if (!keeps_all && !(keep_mounts_below("/dev") && keep_mounts_below("/proc")))
-    return "detach the mounts from those of the machine";
+  // In a chroot, a mount on /etc/hosts would leave the namespace.
   report.has_host_names =
-      keeps_all && !paths.names.hosts.empty() && node::show_host_names(paths.names);
+      keep_mounts_below("/") && !paths.names.hosts.empty() && node::show_host_names(paths.names);
   // The next mount may hide the folder.
   if (::chdir(paths.nodes.c_str()) != 0) return "enter the folder of the nodes";
   if (::mount("tmpfs", kSharedMemory, "tmpfs", MS_NOSUID, nullptr) != 0) return "mount /dev/shm";
@@ -96,8 +104,6 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
     ::mkdir(folder, ACCESSPERMS);
   if (::mount(".", kNodesInSandbox, nullptr, MS_BIND, nullptr) != 0)
     return "mount the folder of the nodes";
-  if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0)
-    return "mount /proc";
   if (!paths.root.enter()) return "mount the private folders, or the files of a kept run";
   // Without this file, each start has the same PIDs, as in a container.
   const int pids = ::open("/proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC);
@@ -114,8 +120,11 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
   ::setpgid(0, 0);
   ::dup2(report_to, STDIN_FILENO);
   ::close_range(STDIN_FILENO + 1, ~0U, 0);
-  SandboxReport report{setup.finish(address, node::KernelTimers::stopped)};
-  report.timestamps = ::open("/proc/sys/net/ipv4/tcp_timestamps", O_WRONLY | O_CLOEXEC);
+  SandboxReport report{.failed = mount_own_proc()};
+  if (report.failed == nullptr) {
+    report.network = setup.finish(address, node::KernelTimers::stopped);
+    report.timestamps = ::open("/proc/sys/net/ipv4/tcp_timestamps", O_WRONLY | O_CLOEXEC);
+  }
   if (report.network.failed == node::NamespaceSetup::Result::Step::done)
     report.failed = mount_folders(paths, report);
   report.error = errno;
@@ -144,11 +153,44 @@ struct SpawnPlan {
   program.exit_unexecuted(": ");
 }
 
+// sandbox_lacks() has found the permissions, so another cause is likely.
 [[noreturn]] void refuse_sandbox(std::string_view step, int error) {
-  throw evidence::HarnessError(
-      fmt::format("cannot {} for a simulated node ({}). The simulator needs namespaces; in a "
-                  "container, add --privileged. Real time needs less: leave out --simulate",
-                  step, std::generic_category().message(error)));
+  throw evidence::HarnessError(fmt::format("cannot {} for a simulated node ({})", step,
+                                           std::generic_category().message(error)));
+}
+
+int sandbox_namespaces(const node::NamespaceSetup& setup) {
+  return CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC |
+         (setup.needs_user() ? CLONE_NEWUSER : 0);
+}
+
+node::Lacks probe_mounts() {
+  node::Pipe reports;
+  const pid_t child = clone_process(sandbox_namespaces(node::NamespaceSetup()) & ~CLONE_NEWNET);
+  SandboxReport report{.failed = "make a node's mount namespace", .error = errno};
+  if (child == 0) {
+    report = {.failed = mount_own_proc(), .error = errno};
+    ::_exit(::write(reports.writer.get(), &report, sizeof report) < 0 ? 1 : 0);
+  }
+  reports.writer = proxy::Descriptor();
+  if (child > 0) {
+    node::read_message(reports.reader.get(), &report, sizeof report);
+    node::await_exit(child);
+  }
+  if (report.failed == nullptr) return {};
+  return {node::lack_of(
+      report.error == ENOSPC ? node::Facility::spare_namespaces : node::Facility::mounts,
+      report.failed, report.error)};
+}
+
+node::Lacks probe_sandbox() {
+  constexpr unsigned long kQuery = 0xffff'ffff;
+  node::Lacks lacks = probe_mounts();
+  const int own = ::personality(kQuery);
+  if (::personality(ADDR_NO_RANDOMIZE) < 0)
+    lacks.push_back(node::lack_of(node::Facility::fixed_addresses, "turn ASLR off", errno));
+  ::personality(static_cast<unsigned>(own));
+  return lacks;
 }
 
 }  // namespace
@@ -173,6 +215,11 @@ bool prepare_deterministic_exec() noexcept {
   return ::personality(ADDR_NO_RANDOMIZE) >= 0;
 }
 
+const node::Lacks& sandbox_lacks() {
+  static const node::Lacks kLacks = probe_sandbox();
+  return kLacks;
+}
+
 Sandbox::Sandbox(const Plan& plan) {
   const node::AddressBook book = node::AddressFile(plan.state.parent_path()).read();
   const node::NamespaceSetup setup(book);
@@ -186,8 +233,7 @@ Sandbox::Sandbox(const Plan& plan) {
     paths.names =
         node::write_host_names(plan.node, plan.nodes, plan.aliases, book, plan.state / "hosts");
   }
-  namespaces_ = CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC |
-                (setup.needs_user() ? CLONE_NEWUSER : 0);
+  namespaces_ = sandbox_namespaces(setup);
   ::signal(SIGCHLD, SIG_DFL);  // if it is ignored, children leave no exit status
   node::Pipe reports;
   first_ = clone_process(namespaces_);
@@ -203,9 +249,9 @@ Sandbox::Sandbox(const Plan& plan) {
     SandboxReport report;
     if (!node::read_message(reports.reader.get(), &report, sizeof report))
       refuse_sandbox("keep the first process", ESRCH);
-    if (const std::string why = report.network.failure(); !why.empty())
-      throw evidence::HarnessError(why);
     if (report.failed != nullptr) refuse_sandbox(report.failed, report.error);
+    if (const node::Lacks lacks = report.network.lacks(); !lacks.empty())
+      throw evidence::HarnessError(node::explain_lacks(lacks));
     socket_ = report.network.socket;
     timestamps_ = report.timestamps;
     const std::string root = fmt::format("/proc/{}/root", first_);

@@ -11,6 +11,7 @@
 
 #include "node/hosts/binary/lifecycle/private_dirs.h"
 #include "node/hosts/site.h"
+#include "node/process/machine_lacks.h"
 #include "orchestrator/supervisor/serial/serial_supervisor.h"
 
 namespace cluster {
@@ -22,6 +23,9 @@ std::vector<std::string> deterministic_environment(const node::ChildPlan& child)
 // In a new child: its own process group, default signals and fixed addresses. Sets errno if it
 // fails.
 bool prepare_deterministic_exec() noexcept;
+
+// What a sandbox needs beyond the namespaces of a real run. The first call tries it in a child.
+const node::Lacks& sandbox_lacks();
 
 // The functions throw HarnessError.
 class Sandbox {

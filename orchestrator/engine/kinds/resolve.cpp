@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/engine/kinds/resolve.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "node/hosts/binary/packets/network_namespace.h"
+#include "orchestrator/cluster/scheduled/sandbox.h"
 #include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/supervisor/supervisor.h"
+#include "orchestrator/supervisor/time/vdso.h"
 
 namespace engine {
 namespace {
@@ -19,8 +23,29 @@ std::string why_not_scheduled(const scenario::Scenario& scenario) {
   if (!std::ranges::all_of(scenario::kinds_of(scenario), is_scheduled))
     return "the simulator cannot mix unmodified programs with kinds that take their time from "
            "squall";
-  const std::string& why = supervisor::why_no_own_clock();
-  return why.empty() ? why : why + ". So it cannot run in virtual time here: leave out --simulate";
+  return {};
+}
+
+// All at once, so that the remedy for one does not lead to the next error.
+node::Lacks lacks_for(const scenario::Scenario& scenario, bool simulate) {
+  const auto has_own_network = [](const scenario::NodeKind* kind) {
+    return kind->speaks.has_own_network;
+  };
+  const bool is_unmodified = scenario::has_scheduled_kind(scenario);
+  node::Lacks lacks;
+  const auto add = [&lacks](const node::Lacks& more) {
+    lacks.insert(lacks.end(), more.begin(), more.end());
+  };
+  if (std::ranges::any_of(scenario::kinds_of(scenario), has_own_network) ||
+      (is_unmodified && simulate))
+    add(node::namespace_lacks());
+  if (is_unmodified && simulate && supervisor::kCanPatchClock) add(cluster::sandbox_lacks());
+  if (is_unmodified && (simulate || has_clock_fault(scenario))) {
+    add(supervisor::own_clock_lacks());
+  } else if (!simulate && scenario::disk_needs_of(scenario).changes) {
+    add(supervisor::supervisor_lacks());
+  }
+  return lacks;
 }
 
 std::string why_no_private_dirs(const scenario::NodeKind& kind) {
@@ -35,16 +60,16 @@ std::string why_no_private_dirs(const scenario::NodeKind& kind) {
 }  // namespace
 
 std::string why_not_here(const scenario::Scenario& scenario, bool simulate) {
+  std::string why;
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
-    std::string why = scenario::why_unavailable(*kind, simulate);
-    if (why.empty() && kind->speaks.has_own_network) why = node::why_no_namespaces();
+    if (why.empty()) why = scenario::why_unavailable(*kind, simulate);
     if (why.empty()) why = why_no_private_dirs(*kind);
     if (why.empty() && simulate && scenario::is_scheduled(*kind)) why = why_not_scheduled(scenario);
     if (why.empty() && simulate && scenario::disk_needs_of(scenario).changes)
       why = why_no_disk_faults(*kind, true);
-    if (!why.empty()) return why;
   }
-  return {};
+  const std::string lacks = node::explain_lacks(lacks_for(scenario, simulate));
+  return why.empty() || lacks.empty() ? why + lacks : why + ". Also, " + lacks;
 }
 
 std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate) {
@@ -52,6 +77,17 @@ std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate) {
   return kind.program().lockstep
              ? "the files of a program in lockstep meet disk faults only on processes"
              : "";
+}
+
+std::string why_no_clock_faults(const scenario::NodeKind& kind) {
+  return scenario::is_scheduled(kind) ? node::explain_lacks(supervisor::own_clock_lacks()) : "";
+}
+
+bool has_clock_fault(const scenario::Scenario& scenario) {
+  for (std::uint64_t number = 1; number <= scenario.cluster.nodes; ++number) {
+    if (scenario::may_get_wrong_clock(scenario, raft::NodeId{number})) return true;
+  }
+  return false;
 }
 
 bool reproduces(const scenario::Scenario& scenario, bool simulate) {

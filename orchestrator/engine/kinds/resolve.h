@@ -35,6 +35,10 @@ std::string why_not_here(const scenario::Scenario& scenario, bool simulate);
 bool reproduces(const scenario::Scenario& scenario, bool simulate);
 // Why disk faults cannot reach this kind on this machine, or in the simulator; empty if they can.
 std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate);
+// Why clock faults and steering cannot reach this kind on this machine; empty if they can.
+std::string why_no_clock_faults(const scenario::NodeKind& kind);
+// Whether a step sets the clock or controls the timers of a node.
+bool has_clock_fault(const scenario::Scenario& scenario);
 
 // For a heading: "simulated, etcd 3.4.23".
 std::string setting_text(const std::string& system, bool simulate);

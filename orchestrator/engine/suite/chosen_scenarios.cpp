@@ -92,8 +92,11 @@ std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path
                : fmt::format("it needs the program {}, which is not installed, or not in PATH",
                              tool);
   }
-  if (!scenario::disk_needs_of(scenario).changes) return {};
-  return why_no_disk_faults(scenario::kind_of(scenario.cluster.settings), options.simulate);
+  if (!options.simulate && has_clock_fault(scenario)) {
+    if (std::string why = why_no_clock_faults(kind); !why.empty()) return why;
+  }
+  return scenario::disk_needs_of(scenario).changes ? why_no_disk_faults(kind, options.simulate)
+                                                   : "";
 }
 
 // A remedy for one error would mislead if another has none.

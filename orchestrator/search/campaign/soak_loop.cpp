@@ -90,6 +90,7 @@ class Soak {
   Soak(const SoakOptions& options, const Grammar& grammar, report::ConsoleLog& console)
       : options_(options), grammar_(grammar), console_(console) {
     drop_disk_faults_if_needed();
+    drop_clock_faults_if_needed();
     campaign_.id = campaign_id(options_, grammar);
     campaign_.commit = options.commit;
     // After the id, which the shards of a campaign share.
@@ -247,6 +248,20 @@ class Soak {
     if (why.empty()) return;
     options_.limits.spares_disks = true;
     console_.warn("This soak draws no disk faults: " + why);
+  }
+
+  // The simulator needs the clock for each run, and its error says so.
+  void drop_clock_faults_if_needed() {
+    if (options_.simulate || options_.limits.kind.empty()) return;
+    const auto found = scenario::find_kind(options_.limits.kind);
+    const auto* kind = std::get_if<scenario::NodeKind>(&found);
+    const std::string why = kind == nullptr ? "" : engine::why_no_clock_faults(*kind);
+    if (why.empty()) return;
+    for (const std::string_view fault : {node::SetClock::kName, node::FreezeTimers::kName}) {
+      if (std::ranges::count(options_.limits.without, fault) == 0)
+        options_.limits.without.emplace_back(fault);
+    }
+    console_.warn("This soak draws no clock faults: " + why);
   }
 
   // A measured scale is not part of the campaign's id: each shard measures another. Returns the

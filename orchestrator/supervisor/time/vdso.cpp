@@ -135,7 +135,7 @@ std::optional<Runtime> patch_vdso(const Caller& caller, ClockUse use) {
 }
 #else
 std::optional<Runtime> patch_vdso(const Caller& /*caller*/, ClockUse /*use*/) {
-  throw PatchRefused("squall can replace the clock of a program only on x86-64");
+  throw PatchRefused("that needs x86-64");
 }
 #endif
 

@@ -12,6 +12,12 @@
 
 namespace supervisor {
 
+#ifdef __x86_64__
+inline constexpr bool kCanPatchClock = true;
+#else
+inline constexpr bool kCanPatchClock = false;
+#endif
+
 // The first argument of Syscall::from_vdso.
 enum class VdsoRequest : std::uint8_t {
   page,    // the result is a descriptor of the ClockPage

@@ -59,7 +59,7 @@ void await_socket(int socket, short events) {
 }
 
 TEST(LateHandshake, StartsTheConnectionAsAPromptOneDoes) {
-  if (!why_no_namespaces().empty()) GTEST_SKIP() << why_no_namespaces();
+  if (!namespace_lacks().empty()) GTEST_SKIP() << explain_lacks(namespace_lacks());
   if (::access("/proc/sys/net/ipv4/tcp_timestamps", W_OK) != 0 && errno == EROFS)
     GTEST_SKIP() << "/proc/sys is read-only";
   for (const int number : {1, 3})

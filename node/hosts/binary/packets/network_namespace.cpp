@@ -4,7 +4,6 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
-#include <fstream>
 #include <stdexcept>
 
 #include <arpa/inet.h>
@@ -254,48 +253,14 @@ SetupResult make_namespace(raft::NodeId self, const NamespaceSetup& setup) {
   return setup.finish(self, KernelTimers::running);
 }
 
-bool setting_is(const char* path, std::string_view value) {
-  std::string text;
-  std::ifstream(path) >> text;
-  return text == value;
-}
-
-// The root of a chroot is usually no mount point, and then the list of mounts lacks it.
-bool is_in_chroot() {
-  std::ifstream mounts("/proc/self/mounts");
-  if (!mounts) return true;
-  for (std::string mount; std::getline(mounts, mount);) {
-    if (mount.find(" / ") != std::string::npos) return false;
-  }
-  return true;
-}
-
-const char* remedy_for(const SetupResult& result) {
-  if (result.failed == SetupStep::veth && result.error == EOPNOTSUPP)
-    return "the kernel has no veth devices: run `sudo modprobe veth`";
+Facility facility_of(const SetupResult& result) {
+  if (result.failed == SetupStep::veth && result.error == EOPNOTSUPP) return Facility::veth;
   if (result.failed == SetupStep::socket && result.error == EAFNOSUPPORT)
-    return "the kernel has no packet sockets: run `sudo modprobe af_packet`";
-  if (result.error == ENOSPC) {
-    return "the limit is reached: run `sudo sysctl user.max_user_namespaces=10000 "
-           "user.max_net_namespaces=10000`";
-  }
-  if (::access("/.dockerenv", F_OK) == 0 || ::access("/run/.containerenv", F_OK) == 0)
-    return "start the container with `--cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add NET_RAW`, "
-           "and run squall in it as root";
-  if (setting_is("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1"))
-    return "run `sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0`";
-  if (setting_is("/proc/sys/kernel/unprivileged_userns_clone", "0"))
-    return "run `sudo sysctl kernel.unprivileged_userns_clone=1`";
-  if (is_in_chroot()) return "a chroot allows no user namespace: run squall as root";
-  return "run squall as root, with the capabilities SYS_ADMIN, NET_ADMIN and NET_RAW";
+    return Facility::packet_sockets;
+  return result.error == ENOSPC ? Facility::spare_namespaces : Facility::namespaces;
 }
 
-std::string explain_setup(const SetupResult& result) {
-  return fmt::format("cannot {} ({}); {}", kSetupSteps.at(static_cast<std::size_t>(result.failed)),
-                     std::generic_category().message(result.error), remedy_for(result));
-}
-
-std::string probe_namespaces() {
+Lacks probe_namespaces() {
   std::array<int, 2> ends{-1, -1};
   const proxy::Descriptor reader(::pipe2(ends.data(), O_CLOEXEC) == 0 ? ends[0] : -1, "pipe");
   proxy::Descriptor writer(ends[1], "pipe");
@@ -314,7 +279,7 @@ std::string probe_namespaces() {
     while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
     }
   }
-  return result.failure();
+  return result.lacks();
 }
 
 }  // namespace
@@ -325,8 +290,9 @@ NamespaceSetup::NamespaceSetup(const AddressBook& book)
       user_map_(fmt::format("{0} {0} 1", ::geteuid())),
       group_map_(fmt::format("{0} {0} 1", ::getegid())) {}
 
-std::string NamespaceSetup::Result::failure() const {
-  return failed == Step::done ? "" : explain_setup(*this);
+Lacks NamespaceSetup::Result::lacks() const {
+  if (failed == Step::done) return {};
+  return {lack_of(facility_of(*this), kSetupSteps.at(static_cast<std::size_t>(failed)), error)};
 }
 
 SetupResult NamespaceSetup::finish(raft::NodeId self, KernelTimers timers) const noexcept {
@@ -362,15 +328,15 @@ proxy::Descriptor enter_network_namespace(raft::NodeId self, const AddressBook& 
   ::prctl(PR_GET_PDEATHSIG, &death_signal);
   const pid_t parent = ::getppid();
   const SetupResult result = make_namespace(self, NamespaceSetup(book));
-  if (result.failed != SetupStep::done) throw std::runtime_error(explain_setup(result));
+  if (result.failed != SetupStep::done) throw std::runtime_error(explain_lacks(result.lacks()));
   ::prctl(PR_SET_PDEATHSIG, death_signal);
   if (death_signal != 0 && ::getppid() != parent) ::raise(death_signal);
   return {result.socket, "packet socket"};
 }
 
-std::string why_no_namespaces() {
-  static const std::string why = probe_namespaces();
-  return why;
+const Lacks& namespace_lacks() {
+  static const Lacks kLacks = probe_namespaces();
+  return kLacks;
 }
 
 }  // namespace node

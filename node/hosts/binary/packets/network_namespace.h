@@ -8,6 +8,7 @@
 #include <string>
 
 #include "node/hosts/binary/packets/packet.h"
+#include "node/process/machine_lacks.h"
 #include "proxy/edge/descriptor.h"
 #include "raft/types.h"
 
@@ -30,8 +31,8 @@ class NamespaceSetup {
   bool needs_user() const { return needs_user_; }
 
   struct Result {
-    // Empty after a success. Otherwise the cause, and the step that allows it.
-    std::string failure() const;
+    // Empty after a success.
+    Lacks lacks() const;
 
     enum class Step : std::uint8_t { unshare, map_user, loopback, veth, address, socket, done };
     Step failed = Step::unshare;
@@ -48,8 +49,8 @@ class NamespaceSetup {
   std::string group_map_;
 };
 
-// Empty if this process can make such a namespace; else the cause, and the step that allows it.
-// The first call tries it in a child process. Safe in a process with threads.
-std::string why_no_namespaces();
+// Empty if this process can make such a namespace. The first call tries it in a child process. Safe
+// in a process with threads.
+const Lacks& namespace_lacks();
 
 }  // namespace node
