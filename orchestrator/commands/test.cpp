@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <system_error>
 
 #include <fmt/format.h>
@@ -23,8 +24,9 @@ namespace {
 // A test in real time takes one of ctest's slots, and any other those of a whole core.
 constexpr int kSlotsPerCore = 3;
 
-void print_shortened(const proxy::Descriptor& ctest) {
-  TestProgress progress(::isatty(STDOUT_FILENO) != 0);
+constexpr const char* kResults = "Testing/results.xml";
+
+void print_shortened(const proxy::Descriptor& ctest, TestProgress& progress) {
   std::string line;
   for (char c = 0; node::read_message(ctest.get(), &c, 1);) {
     if (c != '\n') {
@@ -35,13 +37,27 @@ void print_shortened(const proxy::Descriptor& ctest) {
     std::fflush(stdout);
     line.clear();
   }
-  std::fputs(progress.closing().c_str(), stdout);
+}
+
+void print_skips(const std::filesystem::path& build) {
+  const std::vector<std::string> command{"/usr/bin/python3", "-B", build / "tests/tiers/skips.py",
+                                         build / kResults};
+  node::Pipe output;
+  const auto script =
+      node::start_with_keeper({.command = command, .folder = ".", .output = output.writer.get()});
+  output.writer = {};
+  for (char c = 0; node::read_message(output.reader.get(), &c, 1);)
+    std::fputc(c, stdout);
 }
 
 // A container may be limited to fewer cores than the machine has.
 int usable_cores() {
-  cpu_set_t cores;
-  return ::sched_getaffinity(0, sizeof cores, &cores) == 0 ? CPU_COUNT(&cores) : 1;
+  cpu_set_t allowed;
+  const int cores = ::sched_getaffinity(0, sizeof allowed, &allowed) == 0 ? CPU_COUNT(&allowed) : 1;
+  int quota = 0;
+  int period = 0;
+  const bool has_quota = std::ifstream("/sys/fs/cgroup/cpu.max") >> quota >> period && period > 0;
+  return has_quota ? std::clamp(quota / period, 1, cores) : cores;
 }
 
 bool sets_parallelism(std::string_view word) {
@@ -49,14 +65,17 @@ bool sets_parallelism(std::string_view word) {
 }
 
 // Returns ctest's exit code.
-int run_ctest(std::vector<std::string> words) try {
+int run_ctest(std::vector<std::string> words, const std::filesystem::path& build) try {
   node::Pipe output;
   // However squall ends, the keeper then kills all that the tests have started.
   const auto ctest = node::start_with_keeper(
       {.command = std::move(words), .folder = ".", .output = output.writer.get()});
   output.writer = {};
-  print_shortened(output.reader);
+  TestProgress progress(::isatty(STDOUT_FILENO) != 0);
+  print_shortened(output.reader, progress);
   const int status = ctest->collect().status;
+  if (progress.has_skips()) print_skips(build);
+  std::fputs(progress.closing().c_str(), stdout);
   if (WIFEXITED(status) && WEXITSTATUS(status) == node::kNotExecuted) return engine::kHarnessError;
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 } catch (const std::system_error& error) {
@@ -81,7 +100,7 @@ int test(const TestOptions& options) {
                                     "--no-tests=error",
                                     "--no-label-summary",
                                     "--output-junit",
-                                    (build / "Testing/results.xml").string()};
+                                    (build / kResults).string()};
   if (std::ranges::none_of(options.ctest, sets_parallelism)) {
     // The extra slot lets a test in real time run beside those that use all cores.
     words.push_back(fmt::format("-j{}", usable_cores() * kSlotsPerCore + 1));
@@ -89,7 +108,7 @@ int test(const TestOptions& options) {
   }
   if (options.all) words.insert(words.end(), {"-C", "all"});
   words.insert(words.end(), options.ctest.begin(), options.ctest.end());
-  return run_ctest(std::move(words));
+  return run_ctest(std::move(words), build);
 }
 
 }  // namespace commands

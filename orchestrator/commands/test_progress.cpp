@@ -34,6 +34,12 @@ bool is_start(std::string_view line) {
   return take_word(line, "Start") && take_number(line, id) && take_word(line, ":");
 }
 
+// ctest's own list at its end: "\t 17 - name (Skipped)"
+bool lists_skips(std::string_view line) {
+  return line == "The following tests did not run:" ||
+         (line.starts_with('\t') && line.find(" (Skipped)") != std::string_view::npos);
+}
+
 std::string_view trim_end(std::string_view text, std::string_view characters) {
   return text.substr(0, text.find_last_not_of(characters) + 1);
 }
@@ -71,7 +77,7 @@ struct TestProgress::Ended {
 };
 
 std::string TestProgress::on_line(std::string_view line) {
-  if (is_start(line)) return "";
+  if (is_start(line) || lists_skips(line)) return "";
   const std::optional<Ended> test = Ended::read(line);
   // The output of a failed test may hold the lines of another ctest.
   if (test && test->ordinal == done() + 1 && (total_ == 0 || test->total == total_))
@@ -85,6 +91,7 @@ std::string TestProgress::on_ended(const Ended& test) {
   if (!test.trouble.empty()) {
     const bool skipped = test.trouble == "Skipped" || test.trouble == "Not Run (Disabled)";
     ++(skipped ? skipped_ : failed_);
+    if (skipped) return "";  // the summary groups them
     return fmt::format("{}{}: {}\n", erase(), test.trouble, test.name);
   }
   ++passed_;

@@ -17,6 +17,7 @@ class TestProgress {
   std::string on_line(std::string_view line);
   // "N passed, N failed, N skipped", or nothing if no test ran.
   std::string closing() const;
+  bool has_skips() const { return skipped_ > 0; }
 
  private:
   struct Ended;

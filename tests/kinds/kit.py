@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import platform
 import subprocess
 import tempfile
 import unittest
@@ -12,17 +13,26 @@ ROOT = HERE.parent.parent
 SQUALL = os.path.abspath(os.environ.get("SQUALL", ROOT / "build/bin/squall"))
 PASS, FAIL, UNKNOWN, HARNESS_ERROR, USAGE = range(5)
 WITH_OWN_MOUNTS = ["unshare", "--map-root-user", "--mount"]
+NO_NAMESPACES = ("this machine refuses namespaces: start a container with --privileged, or see "
+                 "docs/install.md#permissions")
+NO_CLOCK = "simulating a server, or setting its clock, needs x86-64"
+IS_X86_64 = platform.machine() == "x86_64"
 
 
 def needs_namespaces(case):
     as_root = ["--map-root-user"] if os.getuid() else []
-    allowed = subprocess.call(["unshare", "--net", *as_root, "true"]) == 0
-    return unittest.skipUnless(allowed, "this machine refuses network namespaces")(case)
+    allowed = subprocess.call(["unshare", "--net", *as_root, "true"],
+                              stderr=subprocess.DEVNULL) == 0
+    return unittest.skipUnless(allowed, NO_NAMESPACES)(case)
 
 
 def needs_mounts(case):
     allowed = subprocess.call([*WITH_OWN_MOUNTS, "true"], stderr=subprocess.DEVNULL) == 0
-    return unittest.skipUnless(allowed, "this machine refuses mount namespaces")(case)
+    return unittest.skipUnless(allowed, NO_NAMESPACES)(case)
+
+
+def needs_x86_64(case):
+    return unittest.skipUnless(IS_X86_64, NO_CLOCK)(case)
 
 
 class Case(unittest.TestCase):

@@ -3,10 +3,11 @@
 # usage: clone.sh CHECKOUT [CMAKE_OPTION]
 # Clones the last commit, and runs the README's first command in the clone without privileges. In
 # a mount namespace the clone takes the place of the checkout, so that ccache has its objects. For
-# the same reason it gets the option that `./squall test` gave the checkout's build.
+# the same reason it gets the option that CI gave the checkout's build.
 set -euo pipefail
-git -C "$1" rev-parse HEAD &>/dev/null || exit 77
-unshare --map-root-user --mount true || exit 77
+skip() { echo "SKIPPED: $1"; exit 77; }
+git -C "$1" rev-parse HEAD &>/dev/null || skip "this is no clone of the repository"
+unshare --map-root-user --mount true || skip "no user namespaces: see docs/install.md#permissions"
 clone=$(mktemp -d)
 trap 'rm -rf "$clone"' EXIT
 git clone --quiet "file://$1" "$clone"

@@ -3,7 +3,7 @@
 # usage: deb.sh BUILD_DIRECTORY
 # Makes the Debian package, unpacks it, and uses it as a stranger without the checkout would.
 set -euo pipefail
-type -P dpkg-deb >/dev/null || exit 77
+type -P dpkg-deb >/dev/null || { echo "SKIPPED: this machine has no dpkg"; exit 77; }
 # shellcheck source=tests/packaging/stranger.sh
 source "$(dirname "$0")/stranger.sh"
 cpack --config "$1/CPackConfig.cmake" -B "$home/package" >/dev/null

@@ -3,13 +3,12 @@
 import json
 import os
 import pathlib
-import platform
 import re
 import shutil
 import subprocess
 import unittest
 
-from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces, needs_x86_64
 
 HERE = pathlib.Path(__file__).resolve().parent
 TOY = HERE / "toy/toy.yaml"
@@ -57,7 +56,7 @@ LOAD = "workload: {rate: 60}"
 
 
 @needs_namespaces
-@unittest.skipUnless(platform.machine() == "x86_64", "squall patches the vDSO only on x86-64")
+@needs_x86_64
 class ClockCase(Case):
     def waiting(self, *arguments, first="sleep: 1ms", **keys):
         """A scenario that lasts until the node has done its work."""

@@ -4,9 +4,11 @@
 
 #include <fcntl.h>
 #include <grp.h>
+#include <linux/capability.h>
 #include <linux/fs.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
@@ -61,6 +63,8 @@ class WithoutRoot : public AsOnLinux {
   void SetUp() override {
     AsOnLinux::SetUp();
     if (::chown(base_.path().c_str(), kUser + 1, kGroup + 7) != 0) GTEST_SKIP() << "it needs root";
+    if (::prctl(PR_CAPBSET_READ, CAP_SYS_PTRACE) != 1)
+      GTEST_SKIP() << "inspecting another user's process needs CAP_SYS_PTRACE: add --privileged";
   }
 };
 

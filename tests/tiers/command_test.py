@@ -5,7 +5,7 @@ import shutil
 import signal
 import subprocess
 
-from kit import HARNESS_ERROR, SQUALL, Case
+from kit import HARNESS_ERROR, ROOT, SQUALL, Case
 
 
 class Command(Case):
@@ -28,3 +28,17 @@ class Command(Case):
         self.assertEqual(self.start("true").wait(), 0)
         self.assertEqual(self.start("false").wait(), 8)
         self.assertEqual(self.start("true", env={"PATH": self.folder}).wait(), HARNESS_ERROR)
+
+    def test_the_summary_groups_the_skips_by_cause(self):
+        (self.folder / "tests/tiers").mkdir(parents=True)
+        shutil.copy(ROOT / "tests/tiers/skips.py", self.folder / "tests/tiers")
+        self.start("true").wait()
+        self.write("skip.sh", 'printf "$1"; exit 77')
+        causes = {"a": "SKIPPED: no Go", "b": r"b.cpp:7: Skipped\\nno Go", "c": "SKIPPED: no jq"}
+        self.write("CTestTestfile.cmake", "".join(
+            f'add_test({name} sh skip.sh "{cause}")\n'
+            f"set_tests_properties({name} PROPERTIES SKIP_RETURN_CODE 77)\n"
+            for name, cause in causes.items()))
+        said = subprocess.check_output([self.folder / "bin/squall", "test"], text=True)
+        self.assertRegex(" ".join(said.split()),
+                         "2 no Go [ab] [ab] 1 no jq c 0 passed, 0 failed, 3 skipped$")

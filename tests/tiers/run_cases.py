@@ -30,6 +30,8 @@ def main() -> int | str:
     result = unittest.TextTestRunner(verbosity=2).run(suite)
     if not result.wasSuccessful():
         return 1
+    for _, cause in result.skipped:
+        print("SKIPPED:", cause)
     return SKIPPED if result.skipped else 0
 
 

@@ -11,7 +11,8 @@ function(declare_tests)
   set_property(GLOBAL APPEND_STRING PROPERTY SQUALL_DECLARED_TESTS "${line}\n")
 endfunction()
 
-# Adds a test that passes if its command exits with 0, and skips if it exits with 77:
+# Adds a test that passes if its command exits with 0, and skips if it exits with 77 after a line
+# "SKIPPED: the cause, and its remedy":
 #   squall_command_test(NAME word... [PROPERTIES name value...])
 function(squall_command_test name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "PROPERTIES")
@@ -68,6 +69,7 @@ function(hand_tests_to_ctest)
   set(home ${CMAKE_BINARY_DIR}/tests/tiers)
   get_property(declared GLOBAL PROPERTY SQUALL_DECLARED_TESTS)
   file(GENERATE OUTPUT ${home}/declared.tsv CONTENT "${declared}")
+  configure_file(${CMAKE_CURRENT_FUNCTION_LIST_DIR}/skips.py ${home}/skips.py COPYONLY)
   file(CONFIGURE OUTPUT ${home}/tests.cmake @ONLY CONTENT [[
 set(ENV{SQUALL} "@CMAKE_RUNTIME_OUTPUT_DIRECTORY@/squall")
 set(ENV{CXX} "@CMAKE_CXX_COMPILER@")

@@ -79,5 +79,5 @@ if [[ ${SQUALL_REWRITE-} ]]; then
   cat page.md >"$page"
 else
   diff -u "$page" page.md
-  [[ ! $skipped ]] || { echo "a block needs a tool that is not installed"; exit 77; }
+  [[ ! $skipped ]] || { echo "SKIPPED: a block of the page needs a missing tool"; exit 77; }
 fi

@@ -14,13 +14,13 @@ std::string shortened(std::initializer_list<std::string_view> lines) {
   return text + progress.closing();
 }
 
-TEST(TestProgress, shows_failures_and_skips_with_their_output_and_counts_all) {
+TEST(TestProgress, shows_failures_with_their_output_and_counts_all) {
   EXPECT_EQ(shortened({"    Start 1: a.b", "1/5 Test #1: a.b .......   Passed    0.01 sec",
                        "2/5 Test #3: c .........***Failed    0.20 sec", "c.cpp:7: Failure",
                        "3/5 Test #2: d .........***Skipped   0.00 sec",
                        "4/5 Test #4: e .........***Exception: SegFault  0.10 sec",
                        "5/5 Test #5: f .........***Timeout 300.02 sec"}),
-            "Failed: c\nc.cpp:7: Failure\nSkipped: d\nException: SegFault: e\nTimeout: f\n"
+            "Failed: c\nc.cpp:7: Failure\nException: SegFault: e\nTimeout: f\n"
             "1 passed, 3 failed, 1 skipped\n");
 }
 
