@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Runs .ci/run on each push and pull request, and all tiers once a week.
+# Runs .ci/run on each push and pull request, and once a week all tiers and the other machines.
 name: ci
 on:
   push:
@@ -44,3 +44,33 @@ jobs:
       - name: Run all tiers
         if: github.event_name == 'schedule'
         run: ./squall test --all
+
+  # The README's two commands, as a user runs them. Warnings are no errors here.
+  other-machines:
+    if: github.event_name == 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {runner: ubuntu-24.04, image: "debian:13", options: --init --privileged}
+          - {runner: ubuntu-24.04, image: "debian:testing", options: --init --privileged}
+          - {runner: ubuntu-24.04, image: "debian:12", options: --init}
+          - {runner: ubuntu-24.04-arm, image: "debian:13", options: --init --privileged}
+    runs-on: ${{ matrix.runner }}
+    container:
+      image: ${{ matrix.image }}
+      options: ${{ matrix.options }}
+    timeout-minutes: 90
+    steps:
+      - name: Install git
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+
+      - name: Build, run and test
+        run: |
+          git config --global --add safe.directory "$PWD"
+          ./squall run scenarios/first_light.yaml
+          ./squall test

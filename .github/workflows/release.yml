@@ -1,52 +1,79 @@
 # SPDX-License-Identifier: Apache-2.0
-# Builds the Debian package for a tag such as v0.2.0, and attaches it to that tag's release.
+# Releases the version in CMakeLists.txt, if it has no tag yet and main has passed its tests.
 name: release
 on:
-  push:
-    tags: ["v*"]
+  workflow_run:
+    workflows: [ci]
+    types: [completed]
+    branches: [main]
 permissions:
   contents: read
+concurrency: release
+env:
+  COMMIT: ${{ github.event.workflow_run.head_sha }}
 jobs:
+  version:
+    # The branch of a pull request may be named main too.
+    if: github.event.workflow_run.conclusion == 'success' && github.event.workflow_run.event == 'push'
+    runs-on: ubuntu-24.04
+    outputs:
+      untagged: ${{ steps.find.outputs.untagged }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          ref: ${{ env.COMMIT }}
+
+      - name: Find a version without a tag
+        id: find
+        run: |
+          version=$(grep -oP '^project\(squall VERSION \K[0-9.]+' CMakeLists.txt)
+          tag=$(git ls-remote --tags origin "refs/tags/v$version")
+          if [ -z "$tag" ]; then echo "untagged=$version" >>"$GITHUB_OUTPUT"; fi
+
   package:
+    needs: version
+    if: needs.version.outputs.untagged != ''
     strategy:
       matrix:
         # A package depends on the shared libraries of the system that built it.
-        include:
-          - {image: "debian:12", system: debian12}
-          - {image: "debian:13", system: debian13}
-          - {image: "ubuntu:24.04", system: ubuntu24.04}
-    runs-on: ubuntu-24.04
+        image: ["debian:12", "debian:13", "ubuntu:24.04"]
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
     container: ${{ matrix.image }}
     timeout-minutes: 45
     env:
-      SYSTEM: ${{ matrix.system }}
+      IMAGE: ${{ matrix.image }}
+      VERSION: ${{ needs.version.outputs.untagged }}
     steps:
       # Without git the checkout has no commit, which `squall --version` prints.
       - name: Install git
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
 
       - uses: actions/checkout@v4
+        with:
+          ref: ${{ env.COMMIT }}
 
-      - name: Build, and compare the version with the tag
+      - name: Build
         run: |
           git config --global --add safe.directory "$PWD"
-          ./squall --version | grep -wF "${GITHUB_REF_NAME#v}"
+          ./squall --version | grep -wF "$VERSION"
 
       - name: Make the package
         run: |
           cpack --config build/CPackConfig.cmake -B package
-          mv package/*.deb "squall_${GITHUB_REF_NAME#v}_${SYSTEM}_$(dpkg --print-architecture).deb"
+          system=$(echo "$IMAGE" | tr -d :)
+          mv package/*.deb "squall_${VERSION}_${system}_$(dpkg --print-architecture).deb"
 
       - name: Install it, and run a scenario
         run: apt-get install -y ./*.deb && cd /tmp && squall run --simulate first_light
 
       - uses: actions/upload-artifact@v4
         with:
-          name: ${{ matrix.system }}
+          name: package-${{ strategy.job-index }}
           path: "*.deb"
 
   publish:
-    needs: package
+    needs: [version, package]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -55,8 +82,9 @@ jobs:
         with:
           merge-multiple: true
 
-      - name: Create the release
+      - name: Tag the commit, and create its release
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
-        run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes ./*.deb
+          VERSION: ${{ needs.version.outputs.untagged }}
+        run: gh release create "v$VERSION" --target "$COMMIT" --generate-notes ./*.deb
