@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # An image that holds the Debian package of squall:
-#   podman build -t squall . && podman run --rm -v "$PWD:/work" squall run my_scenario.yaml
+#   docker build -t squall -f Containerfile .
+#   docker run --rm --init --privileged -v "$PWD:/work" squall kinds --verify example
 FROM debian:bookworm AS build
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates dpkg-dev git
 COPY . /source
@@ -9,7 +10,9 @@ RUN SQUALL_BUILD=/build /source/squall --version && cd /build && cpack
 
 FROM debian:bookworm-slim
 COPY --from=build /build/squall_*.deb /tmp/
+# With the packages of the README's two servers.
 RUN apt-get update && apt-get install -y --no-install-recommends /tmp/squall_*.deb \
+  && squall --packages kinds example etcd | xargs apt-get install -y --no-install-recommends \
   && rm -rf /tmp/squall_*.deb /var/lib/apt/lists/*
 WORKDIR /work
 ENTRYPOINT ["squall"]
