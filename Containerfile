@@ -12,7 +12,8 @@ FROM debian:bookworm-slim
 COPY --from=build /build/squall_*.deb /tmp/
 # With the packages of the README's two servers.
 RUN apt-get update && apt-get install -y --no-install-recommends /tmp/squall_*.deb \
-  && squall --packages kinds example etcd | xargs apt-get install -y --no-install-recommends \
+  && squall --packages kinds --verify example etcd \
+    | xargs apt-get install -y --no-install-recommends \
   && rm -rf /tmp/squall_*.deb /var/lib/apt/lists/*
 WORKDIR /work
 ENTRYPOINT ["squall"]
