@@ -96,6 +96,12 @@ unsigned long long& next_instruction_in(Registers& registers) {
 
 }  // namespace
 
+Arguments arguments_of(const seccomp_data& call) {
+  Arguments arguments{};
+  std::ranges::copy(call.args, arguments.begin());
+  return arguments;
+}
+
 unsigned long long& stack_in(Registers& registers) {
 #ifdef __x86_64__
   return registers.rsp;

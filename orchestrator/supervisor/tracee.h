@@ -20,6 +20,7 @@ using Arguments = std::array<std::uint64_t, 6>;
 
 inline constexpr std::string_view kSyscallInstruction = "\x0f\x05";  // of x86-64
 
+Arguments arguments_of(const seccomp_data& call);
 unsigned long long& stack_in(Registers& registers);
 // The syscall `number` with the arguments that are in these registers.
 seccomp_data call_in(const Registers& registers, std::uint64_t number);

@@ -100,9 +100,7 @@ std::optional<std::uint64_t> highest_gap(const std::string& maps, std::uint64_t 
 }
 
 void exec_in_fixed_layout(Tracee& tracee, const seccomp_data& call) {
-  Arguments arguments{};
-  std::ranges::copy(call.args, arguments.begin());
-  if (const std::int64_t result = tracee.call(call.nr, arguments); result != 0)
+  if (const std::int64_t result = tracee.call(call.nr, arguments_of(call)); result != 0)
     return tracee.finish(result);
   Registers entry = tracee.registers();
   const Caller caller(tracee.tid());
@@ -112,17 +110,19 @@ void exec_in_fixed_layout(Tracee& tracee, const seccomp_data& call) {
 }
 
 std::optional<std::uint64_t> fixed_address_for(const Caller& caller, const Arguments& arguments) {
-  constexpr std::uint64_t kPlainFlags =
-      MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_STACK | MAP_DENYWRITE | MAP_POPULATE;
+  constexpr std::uint64_t kPlainFlags = MAP_PRIVATE | MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE |
+                                        MAP_STACK | MAP_DENYWRITE | MAP_POPULATE;
   constexpr std::uint64_t kMaxBytes = std::uint64_t{1} << 47;
   const auto [hint, size, protection, flags, file, offset] = arguments;
-  if (hint != 0 || size > kMaxBytes || (flags & ~kPlainFlags) != 0) return std::nullopt;
+  const bool is_shared_memory = (flags & MAP_SHARED) != 0 && (flags & MAP_ANONYMOUS) != 0;
+  const bool is_plain = hint == 0 && (flags & ~kPlainFlags) == 0 && !is_shared_memory;
+  if (!is_plain || size < kHugePageBytes || size > kMaxBytes) return std::nullopt;
   return highest_gap(caller.text_of("maps"), in_whole_pages(size));
 }
 
 // The whole mmap would be trapped again, perhaps while a new thread makes its first call. So this
 // maps one page, and lets it grow.
-void map_in_fixed_layout(Tracee& tracee, const Arguments& arguments, std::uint64_t address) {
+std::int64_t map_at(Tracee& tracee, const Arguments& arguments, std::uint64_t address) {
   const auto [hint, size, protection, flags, file, offset] = arguments;
   std::int64_t result = tracee.call(
       SYS_mmap, {address, kMappedPageBytes, protection, flags | MAP_FIXED, file, offset});
@@ -130,7 +130,7 @@ void map_in_fixed_layout(Tracee& tracee, const Arguments& arguments, std::uint64
     result = tracee.call(SYS_mremap, {address, kMappedPageBytes, size, 0});
     if (result < 0) tracee.call(SYS_munmap, {address, kMappedPageBytes});
   }
-  tracee.finish(result);
+  return result;
 }
 
 }  // namespace supervisor

@@ -22,11 +22,12 @@ std::size_t trim_auxiliary_vector(std::span<std::uint64_t> words);
 // The highest place for `size` bytes below the vDSO. `maps` is the text of /proc/PID/maps.
 std::optional<std::uint64_t> highest_gap(const std::string& maps, std::uint64_t size);
 
-// These perform the call at which the tracee is held, and end it. They throw Unreachable.
+// Performs the exec at which the tracee is held, and ends it. Throws Unreachable.
 void exec_in_fixed_layout(Tracee& tracee, const seccomp_data& call);
-void map_in_fixed_layout(Tracee& tracee, const Arguments& arguments, std::uint64_t address);
 
 // Where a call of mmap belongs. Nothing if the program has a say, or no kernel aligns it.
 std::optional<std::uint64_t> fixed_address_for(const Caller& caller, const Arguments& arguments);
+// Returns the result of that call. Throws Unreachable.
+std::int64_t map_at(Tracee& tracee, const Arguments& arguments, std::uint64_t address);
 
 }  // namespace supervisor

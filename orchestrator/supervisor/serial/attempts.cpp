@@ -47,8 +47,7 @@ std::optional<Answer> attempt_in_caller(Tasks& tasks, Thread& thread, const Atte
     progress.is_restarting = true;
     return Answer::hold();
   }
-  Arguments arguments{};
-  std::ranges::copy(thread.request.notification.data.args, arguments.begin());
+  Arguments arguments = arguments_of(thread.request.notification.data);
   std::vector<std::uint64_t> lent;
   const auto lend = [&](std::optional<std::size_t> argument, const SharedOpenFile& file) {
     if (!argument || still_has(thread.caller(), static_cast<int>(arguments.at(*argument)), *file))

@@ -46,6 +46,12 @@ constexpr std::pair<std::string_view, std::string_view> kFixedFiles[] = {
 constexpr std::pair<std::string_view, std::string_view> kFixedProcessEntries[] = {
     {"statm", "100000 10000 1000 1000 0 10000 0\n"},
     {"io", "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\n"},
+    // Prometheus clients publish these, so they are in the size of a server's replies.
+    {"limits",
+     "Limit                     Soft Limit           Hard Limit           Units     \n"
+     "Max processes             unlimited            unlimited            processes \n"
+     "Max open files            65536                65536                files     \n"
+     "Max address space         unlimited            unlimited            bytes     \n"},
     {"cgroup", "0::/\n"},
     {"mounts", "/dev/root / ext4 rw 0 0\n"},
     {"mountinfo", "1 1 8:1 / / rw - ext4 /dev/root rw\n"}};

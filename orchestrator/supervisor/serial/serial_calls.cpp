@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "orchestrator/supervisor/serial/address_layout.h"
 #include "orchestrator/supervisor/serial/attempts.h"
 #include "orchestrator/supervisor/serial/deterministic_syscalls.h"
 #include "orchestrator/supervisor/serial/idle_waits.h"
@@ -113,10 +114,21 @@ Served SerialCalls::serve_file_call(Thread& thread, const TimedCall& call) {
       process.files.clear();
   }
   if (const std::optional<Answer> answer = serve_machine_file(call, random_)) return *answer;
+  if (call.syscall == Syscall::mmap) return serve_shared_mapping(thread, call);
   if (call.syscall != Syscall::open && call.syscall != Syscall::openat) return serve_on_disk(call);
   if (std::optional<Served> served = may_have_fifos_ ? serve_fifo_open(thread, call) : std::nullopt)
     return *std::move(served);
   return opens_for_change(call) ? serve_on_disk(call) : Answer::pass();
+}
+
+Served SerialCalls::serve_shared_mapping(Thread& thread, const TimedCall& call) {
+  Served served = serve_on_disk(call);
+  const auto* const answer = std::get_if<Answer>(&served);
+  if (answer == nullptr || answer->kind != Answer::Kind::pass) return served;
+  const Arguments arguments = arguments_of(call.request.notification.data);
+  const std::optional<std::uint64_t> address = fixed_address_for(call.caller, arguments);
+  Tracee* const tracee = address ? parts_.tasks.try_stop(thread) : nullptr;
+  return tracee != nullptr ? result_of(map_at(*tracee, arguments, *address)) : *answer;
 }
 
 Served SerialCalls::serve_on_disk(const TimedCall& call) {

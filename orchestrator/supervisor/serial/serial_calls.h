@@ -57,6 +57,7 @@ class SerialCalls {
   Served dispatch(Thread& thread, const TimedCall& call);
   Served serve_transfer(Thread& thread, const TimedCall& call);
   Served serve_file_call(Thread& thread, const TimedCall& call);
+  Served serve_shared_mapping(Thread& thread, const TimedCall& call);
   Served serve_on_disk(const TimedCall& call);
   Answer serve_new_code(Thread& thread, const TimedCall& call);
   Answer serve_descriptor_change(const Thread& thread, const TimedCall& call);

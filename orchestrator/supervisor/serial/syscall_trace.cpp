@@ -115,9 +115,8 @@ Answer SyscallTrace::add(Tasks& tasks, Thread& thread, const Answer& answer,
   if (answer.kind == Answer::Kind::pass && can_be_made_under_ptrace(thread) &&
       thread.caller().signals().pending() == 0 && tasks.try_stop(thread) != nullptr) {
     thread.progress = {};
-    Arguments arguments{};
-    std::ranges::copy(thread.request.notification.data.args, arguments.begin());
-    known = result_of(thread.tracee->call(thread.request.notification.data.nr, arguments));
+    const seccomp_data& data = thread.request.notification.data;
+    known = result_of(thread.tracee->call(data.nr, arguments_of(data)));
   }
   unwritten_ += fmt::format("{} {} {} = {}{}\n", time.count(), thread.id, call, result_text(known),
                             digest_of_data(thread, known.value));

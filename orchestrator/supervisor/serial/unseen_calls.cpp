@@ -52,14 +52,13 @@ void name_kernel(Tracee& tracee, std::uint64_t address) {
 
 void serve_unseen_call(const Request& request, Syscall call, const Filter& filter) try {
   const Caller caller(static_cast<pid_t>(request.notification.pid));
-  Arguments arguments{};
-  std::ranges::copy(request.notification.data.args, arguments.begin());
+  const Arguments arguments = arguments_of(request.notification.data);
   if (call == Syscall::getdents) return send_answer(request, list_directory(caller, arguments));
   const std::optional<std::uint64_t> address =
       call == Syscall::mmap ? fixed_address_for(caller, arguments) : arguments[0];
   const std::unique_ptr<Tracee> tracee = address ? Tracee::of_held(request, &filter) : nullptr;
   if (!tracee) return send_answer(request, Answer::pass());
-  if (call == Syscall::mmap) return map_in_fixed_layout(*tracee, arguments, *address);
+  if (call == Syscall::mmap) return tracee->finish(map_at(*tracee, arguments, *address));
   name_kernel(*tracee, *address);
 } catch (const Unreachable&) {  // it has ended, or forbids inspection
   send_answer(request, Answer::pass());
