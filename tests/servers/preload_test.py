@@ -14,8 +14,9 @@ with open(__file__ + ".imports", "a") as file:
     file.write("x")
 starts = []
 """
+# The fork server imports ctypes, whose libffi keeps a descriptor in some distributions.
 REPORT = """
-import helper, json, os, random, socket, sys, threading, time
+import ctypes, helper, json, os, random, socket, sys, threading, time
 thread = threading.Thread(target=helper.starts.append, args=[1])
 thread.start()
 thread.join()
