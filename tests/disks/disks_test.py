@@ -5,7 +5,7 @@ import pathlib
 import subprocess
 
 from kit import (FAIL, HARNESS_ERROR, HERE as KINDS, PASS, ROOT, SQUALL, UNKNOWN, USAGE,
-                 WITH_OWN_MOUNTS, Case, needs_mounts, needs_namespaces)
+                 WITH_OWN_MOUNTS, Case, needs_mounts, needs_namespaces, needs_tracing)
 
 HERE = pathlib.Path(__file__).resolve().parent
 SOME_ENTRIES = "agree: {nodes: 3, times: 5}"
@@ -113,6 +113,7 @@ class Sweeps(Case):
         self.squall(FAIL, "sweep", "--simulate", scenario, says="Without any power loss")
 
 
+@needs_tracing
 class Programs(Case):
     OUTAGE = ("wait_for: {leader: stable}, sleep: 300ms, "
               "{fault: power_loss, target: all, loses: all, restart_after: 0ms}, sleep: 300ms")

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs squall as its user does. SQUALL names the program, CXX the compiler."""
+import ctypes
 import json
 import os
 import pathlib
@@ -29,6 +30,18 @@ def needs_namespaces(case):
 def needs_mounts(case):
     allowed = subprocess.call([*WITH_OWN_MOUNTS, "true"], stderr=subprocess.DEVNULL) == 0
     return unittest.skipUnless(allowed, NO_NAMESPACES)(case)
+
+
+def needs_tracing(case):
+    """Docker withholds pidfd_getfd, by which squall follows a program's files."""
+    pidfd_getfd = 438
+    own = os.pidfd_open(os.getpid())
+    copy = ctypes.CDLL(None).syscall(pidfd_getfd, own, own, 0)
+    os.close(own)
+    if copy >= 0:
+        os.close(copy)
+    return unittest.skipUnless(copy >= 0, "this machine refuses to trace processes: start a "
+                                          "container with --privileged")(case)
 
 
 def needs_x86_64(case):
