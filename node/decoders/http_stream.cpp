@@ -27,6 +27,7 @@ void start_http(HttpState& state, HttpStream::Direction direction, const HttpCal
   llhttp_set_lenient_headers(&state, 1);
   llhttp_set_lenient_keep_alive(&state, 1);
   llhttp_set_lenient_optional_cr_before_lf(&state, 1);
+  llhttp_set_lenient_optional_lf_after_cr(&state, 1);  // 9.2 needs it for a request line with LF
   llhttp_set_lenient_spaces_after_chunk_size(&state, 1);
 }
 
