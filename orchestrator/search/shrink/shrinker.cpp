@@ -168,7 +168,7 @@ void Shrinker::remove_steps() {
 void Shrinker::add_time() {
   Tree longer = tree_;
   std::vector<Tree>& steps = entry(longer, "steps").children;
-  const auto last = duration_from(text_at(steps.back(), "sleep"));
+  const auto last = steps.empty() ? std::nullopt : duration_from(text_at(steps.back(), "sleep"));
   if (!last) steps.push_back({.kind = Tree::Kind::map});
   put(steps.back(), "sleep",
       scalar(scenario::duration_text(last.value_or(Duration{}) + std::chrono::seconds(1))));

@@ -96,8 +96,8 @@ void add_latencies(const Draft& draft, std::vector<Edit>& edits) {
         "{fault: slow_disk, target: all, calls: sync, latency: 8ms, may_not_match: true}"}) {
     edits.push_back({fault, draft});
     std::vector<Draft::Step>& steps = edits.back().draft.steps;
-    steps.insert(steps.begin() + (steps.front().tree.find("while_starting") ? 1 : 0),
-                 {tree_from(fault)});
+    const bool acts_while_starting = !steps.empty() && steps.front().tree.find("while_starting");
+    steps.insert(steps.begin() + (acts_while_starting ? 1 : 0), {tree_from(fault)});
   }
 }
 

@@ -158,7 +158,9 @@ Draft repeated(Draft draft, const scenario::Scenario& failing) {
   // With the same offset, each round would choose the same nodes.
   for (Draft::Step& step : draft.steps)
     drop(step.tree, "random_offset");
-  if (!any_step(disturbs) && draft.steps.front().tree.find("while_starting")) return draft;
+  const bool acts_while_starting =
+      !draft.steps.empty() && draft.steps.front().tree.find("while_starting");
+  if (!any_step(disturbs) && acts_while_starting) return draft;
   if (any_step(has_lasting_fault)) draft.steps.push_back({tree_from("{heal: all}")});
   if (any_step(may_leave_a_node_down)) draft.steps.push_back({tree_from("{restart: all}")});
   if (any_step(disturbs) && scenario::knows_leader(failing)) {

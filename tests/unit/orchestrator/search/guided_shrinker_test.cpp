@@ -118,6 +118,11 @@ TEST_F(GuidedShrinking, keeps_only_what_a_certain_failure_needs) {
   EXPECT_THAT(tries_, testing::Each(Not(HasSubstr("fault: clock"))));
 }
 
+TEST(GuidedEdits, repeat_a_failure_that_came_before_the_first_step) {
+  const scenario::Scenario failing = scenario_of(tree_from(kSoaked)).value();
+  EXPECT_THAT(repeated({tree_from("{version: 1}"), {}}, failing).steps, testing::IsEmpty());
+}
+
 TEST(GuidedEdits, remove_all_requests_of_a_motif_in_one_try) {
   Draft draft{tree_from("{version: 1}"), {}};
   for (const char* step : {"{get: k1}", "{fault: kill, target: n1}", "{wait_for: {leader: one}}",
