@@ -25,6 +25,7 @@ namespace node {
 struct OtherUser {
   uid_t uid = 0;
   gid_t gid = 0;
+  bool is_mapped = false;  // it is root under these ids, in a user namespace of its own
 };
 
 struct ChildPlan {

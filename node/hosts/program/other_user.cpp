@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/program/other_user.h"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <stdexcept>
@@ -33,6 +34,18 @@ bool keep_access_to_files() {
          ::prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, CAP_DAC_OVERRIDE, 0, 0) == 0;
 }
 
+// The first three spare the node a user namespace, in which the other user has no id. The rest let
+// squall become that user, give it its folders, and still signal and trace it.
+bool can_manage_other_users() {
+  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
+  std::array<__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> halves{};
+  if (::syscall(SYS_capget, &header, halves.data()) != 0) return false;
+  return std::ranges::all_of(
+      std::array{CAP_SYS_ADMIN, CAP_NET_ADMIN, CAP_NET_RAW, CAP_SETUID, CAP_SETGID, CAP_SETPCAP,
+                 CAP_CHOWN, CAP_FOWNER, CAP_DAC_OVERRIDE, CAP_KILL, CAP_SYS_PTRACE},
+      [&halves](int capability) { return (halves[0].effective >> capability & 1U) != 0; });
+}
+
 }  // namespace
 
 bool runs_as_root() {
@@ -44,7 +57,7 @@ OtherUser find_user(const std::string& name) {
   passwd* found = nullptr;
   std::array<char, 1 << 14> texts{};
   ::getpwnam_r(name.c_str(), &entry, texts.data(), texts.size(), &found);
-  if (found != nullptr) return {entry.pw_uid, entry.pw_gid};
+  if (found != nullptr) return {entry.pw_uid, entry.pw_gid, !can_manage_other_users()};
   throw std::runtime_error(fmt::format(
       "the kind has 'user: {}', but this machine has no such user; try 'nobody'", name));
 }
@@ -57,7 +70,8 @@ UserChange::UserChange(OtherUser user)
 // libc's set*id() wrappers would signal the parent's threads.
 bool UserChange::enter() const noexcept {
   // Without this bit the change of the user drops all capabilities, and access() ignores them.
-  const bool has_changed = ::prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP) == 0 &&
+  const bool has_changed = !user_.is_mapped &&
+                           ::prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP) == 0 &&
                            ::syscall(SYS_setgroups, 0, nullptr) == 0 &&
                            ::syscall(SYS_setresgid, user_.gid, user_.gid, user_.gid) == 0 &&
                            ::syscall(SYS_setresuid, user_.uid, user_.uid, user_.uid) == 0;

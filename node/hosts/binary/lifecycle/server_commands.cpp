@@ -88,7 +88,7 @@ void ServerCommands::configure(std::vector<raft::NodeId> members) {
   for (const auto& [name, text] : spec_.files)
     folder_.write_config(
         name, has_shared_variable(text) ? site_.as_seen(placeholders_.fill(text)) : fill(text));
-  if (user_) folder_.give_to(user_->uid, user_->gid);
+  if (user_ && !user_->is_mapped) folder_.give_to(user_->uid, user_->gid);
 }
 
 WatchedProcess::Plan ServerCommands::in_work_folder(std::string_view what,
