@@ -12,7 +12,11 @@ using decoders::append_bounded, decoders::HttpStream;
 class HttpExchange final : public Exchange {
  public:
   std::optional<Reply> on_bytes(std::string_view bytes) override { return read(http_.feed(bytes)); }
-  std::optional<Reply> on_close() override { return read(http_.close()); }
+  std::optional<Reply> on_close() override {
+    std::optional<Reply> reply = read(http_.close());
+    if (reply) reply->is_unframed = !reply->has_body_fields();  // JSON shows its own end
+    return reply;
+  }
 
  private:
   std::optional<Reply> read(const std::vector<HttpStream::Event>& events) {

@@ -68,6 +68,7 @@ const Tree* Operation::described() const {
 void Operation::on_reply(const Reply& reply) {
   using enum Outcome::Kind;
   RAFT_ASSERT(!answer_);
+  has_unframed_reply_ = reply.is_unframed;
   if (probe_) {
     probe_->on_reply(reply);
     if (probe_->described() == nullptr) end_probe();
@@ -168,6 +169,7 @@ std::string Operation::answer() const {
   line.add("dest", Tree::of_text(line_.text_at("src")));
   Tree& body = line.add("body", answer_.value());
   if (const Tree* id = line_.find("body.msg_id")) body.add("in_reply_to", *id);
+  if (has_unframed_reply_) body.add("squall_unframed", Tree::of_flag(true));
   return json_of(line) + '\n';
 }
 

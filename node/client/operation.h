@@ -59,6 +59,7 @@ class Operation {
   bool looks_at_members_ = false;  // to see what the reply to the present step has meant
   Backoff backoff_;
   bool has_changed_members_ = false;
+  bool has_unframed_reply_ = false;
   std::optional<Tree> answer_;
 };
 

@@ -23,6 +23,7 @@ struct Reply {
 
   bool is_good = false;  // by its status alone
   Tree fields{Tree::Kind::map};
+  bool is_unframed = false;  // only the close ended it, so a dying server may have cut it short
 };
 
 // A condition is a map of which all must hold, or a list of such maps. Returns the map that holds.

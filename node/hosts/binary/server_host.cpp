@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -108,6 +109,10 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   }
 
   void on_set_process(const SetProcess& set) override {
+    if (set.state >= ProcessState::terminated) {
+      orders_to_end_.insert(set.id);
+      driver_.set_process_ending(true);
+    }
     guarded([&] { lifecycle_.set_process(set); });
   }
 
@@ -273,7 +278,10 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   void on_server_started() override { bootstrap_.on_server_started(); }
   void on_node_ready() override { report_ready(); }
   void on_server_stopped() override { stop(); }
-  void on_process_set(std::uint64_t id) override { on_answer(MachineChanged{id}); }
+  void on_process_set(std::uint64_t id) override {
+    if (orders_to_end_.erase(id) > 0) driver_.set_process_ending(!orders_to_end_.empty());
+    on_answer(MachineChanged{id});
+  }
 
   void on_maintained(Maintained end) override { on_answer(std::move(end)); }
 
@@ -378,6 +386,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   ClientDriver driver_;
   std::optional<WireLog> wire_;
   std::optional<Join> join_if_called_;
+  std::set<std::uint64_t> orders_to_end_;             // whose processes still run
   std::pair<raft::NodeId, raft::Term> named_leader_;  // the last one in the log
   raft::Configuration named_members_;
   bool has_fresh_members_ = false;  // the driver has named them since the last sample

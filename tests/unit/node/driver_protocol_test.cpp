@@ -54,6 +54,26 @@ TEST_F(DriverProtocolTest, MatchesRepliesInAnyOrderAndOnlyOnce) {
   EXPECT_THAT(refusal(reply_line(2, R"("type":"cas_ok")")), HasSubstr("for the second time"));
 }
 
+TEST_F(DriverProtocolTest, AnUnframedReplyCountsUnlessAProcessWasEnding) {
+  const auto has_result = [this](int id, std::string_view more = R"(,"squall_unframed":true)") {
+    const DriverReply read = reply(id, R"("type":"read_ok","value":null)" + std::string(more));
+    return std::holds_alternative<OpResult>(std::get<ClientReply>(read.content).outcome);
+  };
+  const auto ask = [this] { protocol_.request({"c1", 7, {OpKind::get, "k", "", ""}}); };
+  ask();
+  ask();
+  ask();
+  EXPECT_TRUE(has_result(1));
+  protocol_.set_process_ending(true);
+  ask();
+  EXPECT_FALSE(has_result(2));
+  EXPECT_TRUE(has_result(3, ""));
+  protocol_.set_process_ending(false);
+  ask();
+  EXPECT_FALSE(has_result(4));
+  EXPECT_TRUE(has_result(5));
+}
+
 TEST_F(DriverProtocolTest, PassesOnTheFieldsOfAWorkload) {
   EXPECT_THAT(
       protocol_.request({"c1", 1, {OpKind::acquire, "l1", R"({"owner":"o","ttl_ms":9})", ""}}),

@@ -33,7 +33,11 @@ class ClientDriver {
 
   void start(const WatchedProcess::Plan& plan, const AddressBook& addresses);
   // It takes no further requests, and its end is no error.
-  void on_server_stopping() { phase_ = Phase::ending; }
+  void on_server_stopping() {
+    phase_ = Phase::ending;
+    set_process_ending(true);
+  }
+  void set_process_ending(bool is_ending) { protocol_.set_process_ending(is_ending); }
   // Ends the process. The outcome of its open requests stays unknown.
   void drop();
   // From now on it polls the status at this interval, if the kind reports its leader.

@@ -183,7 +183,12 @@ squall::Result<DriverReply> DriverProtocol::read(std::string_view line) {
   }
 }
 
+void DriverProtocol::set_process_ending(bool is_ending) {
+  may_be_cut_up_to_ = is_ending ? UINT64_MAX : std::min(may_be_cut_up_to_, last_id_);
+}
+
 DriverReply DriverProtocol::read_body(const DriverJson& body) {
+  constexpr unsigned kIndeterminateCode = 13;
   const auto id = body.at("in_reply_to").get<std::uint64_t>();
   const auto type = body.at("type").get<std::string>();
   if (id == 0 || id > last_id_) throw BadReply("answers a msg_id that was never sent");
@@ -193,6 +198,10 @@ DriverReply DriverProtocol::read_body(const DriverJson& body) {
   if (entry.empty()) return {};
   const Pending& pending = entry.mapped();
   if (pending.type == "status" && id != status_id_) return {};
+  if (id <= may_be_cut_up_to_ && optional_field(body, "squall_unframed") == true) {
+    return read_error(pending, {{"code", kIndeterminateCode},
+                                {"text", "the reply has no length, and the server was ending"}});
+  }
   if (type == "error") return read_error(pending, body);
   if (type != fmt::format("{}_ok", pending.type))
     throw BadReply(fmt::format("answers {0} with neither {0}_ok nor error", pending.type));

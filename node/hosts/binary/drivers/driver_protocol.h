@@ -59,6 +59,9 @@ class DriverProtocol {
   squall::Result<DriverReply> read(std::string_view line);
   // Forgets all requests, and returns answers that leave their outcome unknown.
   std::vector<FromNode> abandon();
+  // Says whether a fault is ending a process of the server. The requests that are open at any time
+  // during that get no result from a reply that only the close of its connection has ended.
+  void set_process_ending(bool is_ending);
 
  private:
   struct Pending {
@@ -82,6 +85,7 @@ class DriverProtocol {
   bool driver_cancels_ = false;
   std::uint64_t last_id_ = 0;
   std::uint64_t status_id_ = 0;
+  std::uint64_t may_be_cut_up_to_ = 0;
   std::uint64_t forgotten_up_to_ = 0;  // a later msg_id that is not pending has had its answer
 };
 
