@@ -230,7 +230,8 @@ int run(engine::RunOptions options) {
     if (baseline.exit_code < engine::kSignalled) stopped.runs.push_back(baseline.record);
     return write_junit(options.junit, stopped, skipped, console);
   }
-  const engine::SuiteResult result = engine::run_rounds(*files, options, style, console);
+  const engine::SuiteResult result =
+      engine::run_rounds(*files, skipped.size(), options, style, console);
   if (options.annotate) {
     report::Stream& out = options.json ? report::standard_error() : report::standard_output();
     for (const engine::RunRecord& record : result.runs)

@@ -189,9 +189,9 @@ class Rounds {
     });
   }
 
-  SuiteResult run_all() const {
-    const Suite suite{std::bind_front(&Rounds::plan, this),
-                      std::bind_front(&Rounds::perform, this)};
+  SuiteResult run_all(std::size_t skipped) const {
+    const Suite suite{std::bind_front(&Rounds::plan, this), std::bind_front(&Rounds::perform, this),
+                      skipped};
     if (plan(1) || options_.quiet) return run_suite(suite, options_, style_);
     // A simulated library could end this process, even with exit code 0.
     const bool loads_library = options_.simulate && scenario::kinds_of(files_[0].scenario) !=
@@ -298,9 +298,10 @@ void print_caveats(const std::vector<ScenarioFile>& files, const SuiteResult& re
 
 }  // namespace
 
-SuiteResult run_rounds(const std::vector<ScenarioFile>& files, const RunOptions& options,
-                       const report::ConsoleStyle& style, report::ConsoleLog& console) {
-  SuiteResult result = Rounds(files, options, style).run_all();
+SuiteResult run_rounds(const std::vector<ScenarioFile>& files, std::size_t skipped,
+                       const RunOptions& options, const report::ConsoleStyle& style,
+                       report::ConsoleLog& console) {
+  SuiteResult result = Rounds(files, options, style).run_all(skipped);
   if (result.runs.size() > 1) print_caveats(files, result, console);
   BrokenRules seen;
   for (const RunRecord& run : result.runs)

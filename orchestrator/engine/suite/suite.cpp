@@ -235,8 +235,9 @@ class RunningSuite {
 
   std::string score() const {
     const std::uint64_t known = known_among(result_.runs);
-    return fmt::format("{} of {} passed{}", passed_, result_.runs.size(),
-                       known == 0 ? "" : ", " + evidence::count(known, "known failure"));
+    return fmt::format("{} of {} passed{}{}", passed_, result_.runs.size(),
+                       known == 0 ? "" : ", " + evidence::count(known, "known failure"),
+                       suite_.skipped == 0 ? "" : fmt::format("; {} skipped", suite_.skipped));
   }
   void print(Colour colour, std::string_view line) {
     console_.prose(console_.coloured(colour, line) + "\n");

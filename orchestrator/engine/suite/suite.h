@@ -46,6 +46,7 @@ struct Suite {
   std::function<std::optional<RunRecord>(std::uint64_t task)> plan;
   // Performs a run and prints its report.
   std::function<RunRecord(std::uint64_t task, RunProgress* progress)> perform;
+  std::size_t skipped = 0;  // scenarios that get no run
 };
 
 struct SuiteResult {
@@ -76,7 +77,8 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
                                                          std::vector<SkippedScenario>& skipped);
 
 // Prints each run, and then the caveats of the kinds that failed. Precondition: there is a file.
-SuiteResult run_rounds(const std::vector<ScenarioFile>& files, const RunOptions& options,
-                       const report::ConsoleStyle& style, report::ConsoleLog& console);
+SuiteResult run_rounds(const std::vector<ScenarioFile>& files, std::size_t skipped,
+                       const RunOptions& options, const report::ConsoleStyle& style,
+                       report::ConsoleLog& console);
 
 }  // namespace engine
