@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/page.h"
 #include "orchestrator/engine/verify/verify.h"
 #include "orchestrator/report/wrap.h"
@@ -32,6 +33,20 @@ std::string missing_classes(const scenario::NodeKind& kind) {
   return {};
 }
 
+std::string where_it_runs(const scenario::NodeKind& kind) {
+  const char* const both = "on processes and simulated";
+  if (!kind.program().argument.empty())  // its program is still to be named
+    return scenario::runs_in_simulator(kind) ? both : "on processes";
+  scenario::Scenario plain;
+  plain.cluster.settings.kind = kind;
+  std::string missing = engine::why_not_here(plain, false);
+  if (missing.empty()) missing = missing_classes(kind);
+  if (!missing.empty()) return "not here: " + missing;
+  if (!scenario::runs_in_simulator(kind)) return "on processes";
+  missing = engine::why_not_here(plain, true);
+  return missing.empty() ? both : "on processes; not simulated: " + missing;
+}
+
 std::string kind_text(const scenario::NodeKind& kind) {
   std::string text =
       report::indented(kind.name + (kind.description.empty() ? "" : ": ") + kind.description, 0);
@@ -40,12 +55,7 @@ std::string kind_text(const scenario::NodeKind& kind) {
     text += fmt::format("  {:12}{}\n", name,
                         report::hanging(fmt::format("{}", fmt::join(words, ", ")), 14));
   };
-  std::string missing =
-      kind.program().argument.empty() ? scenario::why_unavailable(kind, false) : "";
-  if (missing.empty()) missing = missing_classes(kind);
-  row("runs", {!missing.empty()                    ? "not here: " + missing
-               : scenario::runs_in_simulator(kind) ? "on processes and simulated"
-                                                   : "on processes"});
+  row("runs", {where_it_runs(kind)});
   row("package", kind.packages);
   row("speaks", {std::string(kind.speaks.name)});
   row("settings", kind.settings);
