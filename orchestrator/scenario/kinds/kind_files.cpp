@@ -346,9 +346,14 @@ std::size_t colon_after_kind(const std::string& source, const std::filesystem::p
 // The first one that a process of the kind needs; empty if all are there.
 std::string missing_program(const NodeKind& kind) {
   if (!kind.speaks.is_installed) return {};
-  if (!is_program(kind.command.front())) return kind.command.front();
+  const auto is_missing = [&kind](const std::string& name) {
+    const bool is_in_state = !name.starts_with('/') && name.find('/') != std::string::npos;
+    const bool setup_may_create_it = is_in_state && !kind.server().spec.setup.empty();
+    return !setup_may_create_it && !is_program(name);
+  };
+  if (is_missing(kind.command.front())) return kind.command.front();
   for (const node::ServerProcess& process : kind.server().spec.processes) {
-    if (!process.command.empty() && !is_program(process.command.front()))
+    if (!process.command.empty() && is_missing(process.command.front()))
       return process.command.front();
   }
   return {};
