@@ -331,6 +331,8 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
            "--nodes starts more nodes.";
   }
   if (run.exit_code == kHarnessError) return {};
+  if (run.reason.check == "faults_took_effect")
+    return "The nodes sent each other nothing during the fault. Do they form one cluster?";
   const std::string_view on_client =
       kind.server().has_client ? client_advice_for(verify_step, kind, run) : "";
   return std::string(on_client.empty() ? verify_step.advice : on_client);
