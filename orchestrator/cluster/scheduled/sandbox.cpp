@@ -212,6 +212,13 @@ bool prepare_deterministic_exec() noexcept {
     limit.rlim_cur = limit.rlim_max;
     ::setrlimit(RLIMIT_CPU, &limit);
   }
+  // It sizes the stacks of threads, and so moves all later mappings. CI runners raise it.
+  if (rlimit limit{}; ::getrlimit(RLIMIT_STACK, &limit) == 0) {
+    constexpr rlim_t kUsualStackSize = 8 << 20;
+    limit.rlim_cur = std::min(kUsualStackSize, limit.rlim_max);
+    ::setrlimit(RLIMIT_STACK, &limit);
+  }
+  ::umask(S_IWGRP | S_IWOTH);
   return ::personality(ADDR_NO_RANDOMIZE) >= 0;
 }
 

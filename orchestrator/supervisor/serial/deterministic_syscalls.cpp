@@ -52,6 +52,7 @@ constexpr std::pair<std::string_view, std::string_view> kFixedProcessEntries[] =
      "Max processes             unlimited            unlimited            processes \n"
      "Max open files            65536                65536                files     \n"
      "Max address space         unlimited            unlimited            bytes     \n"},
+    {"schedstat", "0 0 0\n"},
     {"cgroup", "0::/\n"},
     {"mounts", "/dev/root / ext4 rw 0 0\n"},
     {"mountinfo", "1 1 8:1 / / rw - ext4 /dev/root rw\n"}};
@@ -147,7 +148,8 @@ std::optional<Answer> serve_path(const TimedCall& call, std::size_t argument,
   const std::string path = call.caller.read_path(call.argument(argument)).value_or("");
   // The JVM names a file there after its PID, which many nodes share. It can do without.
   if (path.starts_with("/tmp/hsperfdata_")) return Answer::error(EACCES);
-  for (const char* of_machine : {"/sys/fs/cgroup/", "/sys/block/", "/proc/pressure/"}) {
+  for (const char* of_machine :
+       {"/sys/fs/cgroup/", "/sys/block/", "/sys/class/net/", "/proc/pressure/"}) {
     if (path.starts_with(of_machine)) return Answer::error(ENOENT);
   }
   if (call.syscall == Syscall::mkdir || !(path.starts_with("/proc/") || path.starts_with("/sys/")))
