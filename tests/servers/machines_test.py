@@ -109,11 +109,15 @@ http.server.HTTPServer(("", 7000), Handler).serve_forever()
 class CutReplies(ClockCase, ToyCase):
     def test_a_reply_without_a_length_that_a_fault_cuts_short_is_no_stale_read(self):
         self.write("server.py", SERVER.format(code=UNFRAMED_STORE))
+        store = {"command": [*PYTHON, "{here}/server.py"], "ready": {"port": 7000}}
+        guard = {"command": ["sh", "-c", "echo up; exec sleep 1000"], "ready": {"text": "up"}}
         kind = self.kind(
-            speaks="ip", command=[*PYTHON, "{here}/server.py"], ready={"port": 7000}, time_scale=1,
+            speaks="ip", processes={"store": store, "guard": guard}, time_scale=1,
             ignores=["all"], client={"port": 7000, "read": {"http": "GET /{key}"},
                                      "write": {"http": "PUT /{key}", "body": "{value}"}})
         steps = ("put: {key: k1, value: one}, {repeat: {times: 3, steps: "
-                 "[sleep: 500ms, {fault: terminate, target: n1}, restart: n1]}}")
+                 "[sleep: 520ms, {fault: kill, target: n1, process: store, restart_after: 0ms}]}}, "
+                 "sleep: 1s")
         rest = "workload: {clients: 1, keys: 1, mix: {read: 100}}"
         self.squall(PASS, "run", "--simulate", self.scenario(kind, steps, rest, "nodes: 1"))
+        self.assertIn("the reply has no length", self.text_of("nodes/n1.jsonl"), "none was cut")
