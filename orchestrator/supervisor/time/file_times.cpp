@@ -2,6 +2,7 @@
 #include "orchestrator/supervisor/time/file_times.h"
 
 #include <array>
+#include <sstream>
 
 #include <linux/openat2.h>
 #include <sys/syscall.h>
@@ -75,6 +76,14 @@ Nanos nanos_of_stamp(const statx_timestamp& stamp) {
   return std::chrono::seconds(stamp.tv_sec) + Nanos(stamp.tv_nsec);
 }
 
+// In the user namespace of a server with `user`, root has that user's ids.
+std::uint32_t id_of_root(const Caller& caller, const std::string& map) {
+  std::uint32_t inside = 0;
+  std::uint32_t outside = 0;
+  std::istringstream(caller.text_of(map)) >> inside >> outside;
+  return outside == 0 ? inside : 0;
+}
+
 Answer serve_stat(const TimedCall& call, Timestamps& timestamps) {
   const Subject subject = subject_of(call);
   if (!may_be_recent(call, subject, timestamps)) return Answer::pass();
@@ -89,6 +98,10 @@ Answer serve_stat(const TimedCall& call, Timestamps& timestamps) {
                            nanos_of_stamp(extended.stx_ctime), nanos_of_stamp(extended.stx_btime)};
   const FileStamps own = timestamps.of_file(file->id(), kernels, call.now.wall());
   FileStatus status = file->status();
+  if (const uid_t owner = status.st_uid == 0 ? id_of_root(call.caller, "uid_map") : 0; owner != 0) {
+    status.st_uid = extended.stx_uid = owner;
+    if (status.st_gid == 0) status.st_gid = extended.stx_gid = id_of_root(call.caller, "gid_map");
+  }
   const auto replace = [](Nanos before, Nanos after, statx_timestamp& stamp, timespec& plain) {
     if (before == after) return;
     plain = timespec_of(after);
