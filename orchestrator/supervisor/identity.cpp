@@ -42,6 +42,7 @@ long set_groups(const std::vector<gid_t>& groups) {
 
 ActingAs::ActingAs(const Identity& identity) {
   if (own().identity.capabilities == 0 || identity == own().identity) return;
+  ::prctl(PR_GET_PDEATHSIG, &death_signal_);
   has_other_groups_ = identity.groups != own().identity.groups;
   if (has_other_groups_) checked(set_groups(identity.groups), "take the groups of a node");
   is_changed_ = true;
@@ -58,8 +59,9 @@ ActingAs::~ActingAs() {
   ::setfsuid(identity.user);
   ::setfsgid(identity.group);
   if (has_other_groups_) set_groups(identity.groups);
-  // The kernel has reset this for the whole process.
+  // The kernel resets these two when an id changes.
   ::prctl(PR_SET_DUMPABLE, own().is_dumpable);
+  ::prctl(PR_SET_PDEATHSIG, death_signal_);
   errno = error;
 }
 

@@ -31,6 +31,7 @@ class ActingAs {
  private:
   bool is_changed_ = false;
   bool has_other_groups_ = false;
+  int death_signal_ = 0;
 };
 
 }  // namespace supervisor
