@@ -67,7 +67,7 @@ std::string container_remedy(const Surroundings& around) {
 std::string permission_remedy(const Lacks& lacks, const Surroundings& around) {
   using enum Facility;
   const bool needs_namespaces = lacks_any(lacks, {namespaces, mounts});
-  const bool is_refused = needs_namespaces || lacks_any(lacks, {fixed_addresses, ptrace}) ||
+  const bool is_refused = needs_namespaces || lacks_any(lacks, {filtered_syscalls, ptrace}) ||
                           (lacks_any(lacks, {seccomp}) && !is_kernel_too_old(lacks, around));
   if (!is_refused) return {};
   if (around.container != Container::none) return container_remedy(around);
@@ -81,7 +81,8 @@ std::string permission_remedy(const Lacks& lacks, const Surroundings& around) {
   if (lacks_any(lacks, {ptrace}) && around.restricts_ptrace)
     settings.emplace_back("kernel.yama.ptrace_scope=1");
   if (!settings.empty()) return fmt::format("run `sudo sysctl {}`", fmt::join(settings, " "));
-  if (!around.is_root && !lacks_any(lacks, {seccomp, fixed_addresses})) return "run squall as root";
+  if (!around.is_root && !lacks_any(lacks, {seccomp, filtered_syscalls}))
+    return "run squall as root";
   return "run squall outside the sandbox that withholds this, or give it all capabilities and "
          "no seccomp filter";
 }

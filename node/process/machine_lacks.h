@@ -17,8 +17,8 @@ enum class Facility : std::uint8_t {
   veth,
   packet_sockets,
   mounts,
-  fixed_addresses,  // personality(ADDR_NO_RANDOMIZE)
-  seccomp,          // with user notification
+  filtered_syscalls,  // such as personality(), which Docker restricts
+  seccomp,            // with user notification
   ptrace,
   clock_patch,  // squall cannot replace the clock on this processor, or in this kernel's vDSO
 };

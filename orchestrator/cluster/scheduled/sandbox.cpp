@@ -27,6 +27,7 @@
 #include "node/protocol/protocol.h"
 #include "node/protocol/way_in.h"
 #include "orchestrator/evidence/harness_error.h"
+#include "orchestrator/supervisor/supervisor.h"
 
 namespace cluster {
 namespace {
@@ -169,7 +170,10 @@ node::Lacks probe_mounts() {
   const pid_t child = clone_process(sandbox_namespaces(node::NamespaceSetup()) & ~CLONE_NEWNET);
   SandboxReport report{.failed = "make a node's mount namespace", .error = errno};
   if (child == 0) {
-    report = {.failed = mount_own_proc(), .error = errno};
+    report.failed = mount_own_proc();
+    if (report.failed == nullptr && ::sethostname("n1", 2) != 0) report.failed = "name a node";
+    if (report.failed == nullptr && ::chroot("/") != 0) report.failed = "enter a node's root";
+    report.error = errno;
     ::_exit(::write(reports.writer.get(), &report, sizeof report) < 0 ? 1 : 0);
   }
   reports.writer = proxy::Descriptor();
@@ -183,13 +187,29 @@ node::Lacks probe_mounts() {
       report.failed, report.error)};
 }
 
+// With these arguments, a kernel that receives the call answers with another error.
+void add_filtered_syscalls(node::Lacks& lacks) {
+  constexpr std::pair<const char*, long> kNeeded[] = {{"setns", SYS_setns},
+                                                      {"close_range", SYS_close_range},
+                                                      {"pidfd_send_signal", SYS_pidfd_send_signal},
+                                                      {"ptrace", SYS_ptrace}};
+  for (const auto& [name, number] : kNeeded) {
+    const int error = ::syscall(number, -1, 0, 0, 0) < 0 ? errno : 0;
+    // An old kernel lacks them too, and has its own remedy.
+    if (error == EPERM || (error == ENOSYS && supervisor::supervisor_lacks().empty()))
+      lacks.push_back(
+          node::lack_of(node::Facility::filtered_syscalls, fmt::format("call {}", name), error));
+  }
+}
+
 node::Lacks probe_sandbox() {
   constexpr unsigned long kQuery = 0xffff'ffff;
   node::Lacks lacks = probe_mounts();
   const int own = ::personality(kQuery);
   if (::personality(ADDR_NO_RANDOMIZE) < 0)
-    lacks.push_back(node::lack_of(node::Facility::fixed_addresses, "turn ASLR off", errno));
+    lacks.push_back(node::lack_of(node::Facility::filtered_syscalls, "turn ASLR off", errno));
   ::personality(static_cast<unsigned>(own));
+  add_filtered_syscalls(lacks);
   return lacks;
 }
 

@@ -20,7 +20,7 @@ std::string advice_on(std::initializer_list<Facility> facilities, const Surround
 TEST(MachineLacks, a_container_gets_one_flag_for_all_that_it_withholds) {
   using enum Facility;
   EXPECT_EQ(advice_on({}, {}), "");
-  EXPECT_THAT(advice_on({namespaces, fixed_addresses, ptrace},
+  EXPECT_THAT(advice_on({namespaces, filtered_syscalls, ptrace},
                         {Surroundings::Container::docker, "6.1.0", true}),
               AllOf(HasSubstr("thing 0"), HasSubstr("thing 1"), HasSubstr("thing 2"),
                     testing::EndsWith("`docker run --privileged`")));
