@@ -52,7 +52,8 @@ class Lacks(ToyCase):
         for keys, skipped in (({"package": "squall-test-db"}, 1), ({}, 0)):
             self.scenario(self.server(version_command=["false"], **keys), "sleep: 1ms",
                           ONLY_CRASHES, "nodes: 1")
-            self.squall(None, "run", "own.yaml", "s.yaml", "--junit", "all.xml")
+            said = self.squall(None, "run", "own.yaml", "s.yaml", "--junit", "all.xml")
+            self.assertEqual(said.count("; 1 skipped"), skipped)
             self.assertEqual((self.folder / "all.xml").read_text().count("<skipped"), skipped)
 
     def test_a_program_that_the_setup_creates_is_not_missing(self):
@@ -76,7 +77,8 @@ class OtherUser(ClockCase, ToyCase):
     def test_a_root_without_a_capability_still_runs_a_server_as_another_user(self):
         if os.getuid() != 0:
             self.skipTest("this needs root")
-        kind = self.server("assert os.getuid() != 0; open('file', 'w')", user="nobody")
+        kind = self.server("open('file', 'w'); assert os.getuid() == os.stat('file').st_uid != 0",
+                           user="nobody")
         scenario = self.scenario(kind, "{fault: kill, target: n1}, restart: n1", ONLY_CRASHES,
                                  "nodes: 1")
         for dropped, flags in (("setpcap", []), ("kill", []), ("sys_admin", ["--simulate"]),
@@ -86,6 +88,24 @@ class OtherUser(ClockCase, ToyCase):
                     ["setpriv", f"--bounding-set=-{dropped}", SQUALL, "run", *flags, scenario],
                     cwd=self.folder, text=True, capture_output=True, timeout=120)
                 self.assertEqual(done.returncode, PASS, done.stdout + done.stderr)
+
+    def test_a_killed_squall_leaves_no_worker_that_has_acted_as_that_user(self):
+        kind = self.server("open('file', 'w')", user="nobody")
+        scenario = self.scenario(kind, "mark: begun, sleep: 5m",
+                                 "workload: {}\ntime_limit: 1h", "nodes: 1")
+        with subprocess.Popen([SQUALL, "run", "--simulate", "--json", scenario], cwd=self.folder,
+                              stdout=subprocess.PIPE, text=True) as squall:
+            next(line for line in squall.stdout if '"step"' in line)
+            squall.kill()
+            self.assertNotIn('"run_ended"', squall.stdout.read())  # until its last writer ends
+
+    def test_a_root_that_cannot_chroot_is_told_so_before_the_run(self):
+        if os.getuid() != 0:
+            self.skipTest("this needs root")
+        listed = subprocess.check_output(
+            ["setpriv", "--bounding-set=-sys_chroot", SQUALL, "kinds", self.server()],
+            cwd=self.folder, text=True)
+        self.assertIn("not simulated", listed)
 
 
 UNFRAMED_STORE = """

@@ -192,7 +192,7 @@ class Rounds {
   SuiteResult run_all(std::size_t skipped) const {
     const Suite suite{std::bind_front(&Rounds::plan, this), std::bind_front(&Rounds::perform, this),
                       skipped};
-    if (plan(1) || options_.quiet) return run_suite(suite, options_, style_);
+    if (plan(1) || options_.quiet || skipped > 0) return run_suite(suite, options_, style_);
     // A simulated library could end this process, even with exit code 0.
     const bool loads_library = options_.simulate && scenario::kinds_of(files_[0].scenario) !=
                                                         std::vector{&scenario::default_kind()};

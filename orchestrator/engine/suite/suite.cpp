@@ -220,7 +220,7 @@ class RunningSuite {
     if (!options_.is_brief) print_tables();
     if (has_stopped_time_ && !options_.until_fail && suite_.plan(started_))
       console_.warn("The other runs were left out, because the program stops virtual time.");
-    console_.json(summary_json(result_.runs));
+    console_.json(summary_json(result_.runs, suite_.skipped));
   }
 
   void print_tables() {

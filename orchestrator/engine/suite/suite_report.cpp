@@ -265,12 +265,12 @@ std::uint64_t known_among(const RunRecords& runs) {
   return static_cast<std::uint64_t>(std::ranges::count_if(runs, is_known));
 }
 
-std::string summary_json(const RunRecords& runs) {
+std::string summary_json(const RunRecords& runs, std::size_t skipped) {
   std::string text;
   proxy::JsonLine json(text);
   json.field("event", "summary").field("runs", runs.size());
   json.field("passed", std::ranges::count_if(runs, &RunRecord::passed));
-  json.field("known", known_among(runs)).begin_array("scenarios");
+  json.field("known", known_among(runs)).field("skipped", skipped).begin_array("scenarios");
   const auto add = [&json](std::string_view name, const Spread& spread) {
     json.begin_object(name)
         .field("mean", spread.mean())

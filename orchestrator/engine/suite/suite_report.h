@@ -85,7 +85,7 @@ std::string statistics_table(const RunRecords& runs);
 std::string failures_table(const RunRecords& runs);
 std::uint64_t known_among(const RunRecords& runs);
 // The contents of both tables as one line of JSON.
-std::string summary_json(const RunRecords& runs);
+std::string summary_json(const RunRecords& runs, std::size_t skipped);
 // A test case for each run. `fail` is a failure, a harness error an error, and a run without a
 // decision or with a known failure is skipped, as is each of `skipped`.
 std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>& skipped = {},
