@@ -11,7 +11,8 @@ import signal
 import subprocess
 import unittest.mock
 
-from kit import HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces
+from kit import (HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces,
+                 needs_x86_64)
 
 TICKER = pathlib.Path(SQUALL).parent.parent / "tests/debugging/ticker"
 TOY = ROOT / "tests/servers/toy"
@@ -68,6 +69,7 @@ class DebugCase(Case):
 
 
 class Commands(DebugCase):
+    @needs_x86_64
     def test_a_command_has_the_files_the_server_and_the_faults_of_the_moment(self):
         self.record()
         self.write("ask.py", ASKS)

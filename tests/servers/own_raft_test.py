@@ -9,7 +9,7 @@ import shutil
 import signal
 import subprocess
 
-from kit import FAIL, HERE, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces
+from kit import FAIL, HERE, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces, needs_x86_64
 
 EXAMPLE = ROOT / "node/adapters/example"
 PROTO = str(EXAMPLE / "example.proto")
@@ -72,6 +72,7 @@ class Transports(OwnRaft):
     def each(self, framing, encoding, clients):
         self.passes_and_shows_its_bug(self.transport(framing, encoding, clients), framing, encoding)
 
+    @needs_x86_64
     def test_grpc_with_protobuf(self):
         self.passes_and_shows_its_bug("example", "grpc", "protobuf")
 
@@ -97,6 +98,7 @@ class Transports(OwnRaft):
 
 
 class WithoutClient(OwnRaft):
+    @needs_x86_64
     def test_a_wire_that_is_not_decoded_accuses_nobody(self):
         mute = ["sh", "-c", "while read -r piece; do echo; done"]
         kind = self.transport(client=None, wire={"port": 7001, "decoder": mute})
@@ -113,6 +115,7 @@ class WithoutClient(OwnRaft):
         for exit_code, steps in (PASS, "sleep: 1s"), (USAGE, "wait_for: {leader: none}"):
             self.squall(exit_code, "validate", self.scenario(kind, steps, "needs: [check_quorum]"))
 
+    @needs_x86_64
     def test_a_thread_that_died_is_quoted(self):
         kind = self.transport(environment={"QUIRK": "thread_dies"})
         steps = "{fault: partition, isolate: all}, put: {key: k, value: v, timeout: 100ms}"
@@ -121,6 +124,7 @@ class WithoutClient(OwnRaft):
 
 
 class StaleReads(OwnRaft):
+    @needs_x86_64
     def test_steps_demand_no_more_than_the_kind_promises(self):
         steps = """wait_for: {leader: one, as: old}, put: {key: x, value: one},
             {fault: partition, id: cut, isolate: old},
@@ -142,11 +146,13 @@ class BadInput(OwnRaft):
         self.squall(USAGE, "run", "--simulate", "--kind", self.transport(*transport, **keys),
                     "lab/re_election", says=says)
 
+    @needs_x86_64
     def test_a_broken_proto(self):
         self.write("raft.proto", 'syntax = "proto3";\nmessage Vote { uint64 term = 1 }\n')
         self.refuses(r"raft.proto:2:\d+", wire={"port": 7001, "proto": "raft.proto"})
         self.refuses("gone.proto", wire={"port": 7001, "proto": "gone.proto"})
 
+    @needs_x86_64
     def test_a_wrong_method_or_field_of_the_client(self):
         for read, says in [({"grpc": "Fetch"}, "Fetch.*Store/Get"),
                            ({"grpc": "Get", "body": {"name": "{key}"}}, "name.*key, value"),
@@ -167,6 +173,7 @@ class BadInput(OwnRaft):
         self.refuses("gzip", "length_prefix", "json", environment={"QUIRK": "gzip"})
         self.refuses("`proto:", "http", "protobuf", wire={"port": 7001})
 
+    @needs_x86_64
     def test_tls_and_unknown_bytes(self):
         for greeting, says in [(r"\x16\x03\x01", "TLS"), (r"\xc1\xfehello", "hello")]:
             code = ("import socket, sys, time; s = socket.create_server(('', 7001)); "
@@ -176,6 +183,7 @@ class BadInput(OwnRaft):
             self.refuses(says, client=None, ready={"port": 7001},
                          command=["/usr/bin/python3", "-Sc", code, "{first_address}"])
 
+    @needs_x86_64
     def test_a_request_that_times_out_is_indeterminate(self):
         kind = self.transport(client={"port": 7002, "timeout": "50ms", **CLIENTS["http"]})
         steps = ("{mark: old, nodes: leader}, {fault: partition, isolate: old}, "
