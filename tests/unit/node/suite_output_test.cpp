@@ -147,7 +147,32 @@ TEST(SuiteOutput, TwoTestsOfJestMayShareATitle) {
               "<testsuites name='jest tests'><testsuite><testcase name='a'><failure/></testcase>"
               "<testcase name='a'/></testsuite></testsuites>")
               .cases),
-      "a failed;a passed;");
+      "a failed;a (2) passed;");
+}
+
+TEST(SuiteOutput, ANamesakeInAnotherFileIsNoRetry) {
+  const auto outcomes_with = [](const std::string& file) {
+    return outcomes_of(
+        junit_report_of("<testsuite><testcase name='a' file='x.js'><failure/></testcase>"
+                        "<testcase name='a' file='" +
+                        file + "'/></testsuite>")
+            .cases);
+  };
+  EXPECT_EQ(outcomes_with("x.js"), "a passed;");
+  EXPECT_EQ(outcomes_with("y.js"), "a failed;a (y.js) passed;");
+}
+
+TEST(SuiteOutput, TwoFailuresOfTapMayShareATitle) {
+  EXPECT_EQ(outcomes_of(after_printing("not ok 1 - a\nnot ok 2 - a\n1..2\n").take_results()),
+            "a failed;a (2) failed;");
+}
+
+TEST(SuiteOutput, WhatATestOfPytestPrintsIsNoResult) {
+  SuiteOutput output;
+  for (const char* line : {"1..1", "not ok 1 - a", R"({"Action":"fail","Package":"p","Test":"T"})"})
+    output.on_text(line, 0);
+  output.on_end(SuiteOutput::End::passed);
+  EXPECT_FALSE(output.has_failure());
 }
 
 TEST(SuiteOutput, AQuietCargoNamesItsFailureWithItsOutput) {

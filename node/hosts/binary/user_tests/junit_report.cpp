@@ -106,6 +106,7 @@ class JunitReading {
   // A test that was cut off may have been about to fail, so only a failure counts.
   TestCases finish() {
     if (open_ && is_failure(*open_)) end_case();
+    tell_namesakes_apart();
     return std::move(cases_);
   }
 
@@ -114,7 +115,8 @@ class JunitReading {
  private:
   struct Suite {
     std::string name;
-    std::multimap<std::string, std::size_t> failures;  // their places in `cases_`
+    // By file and name: their places in `cases_`.
+    std::multimap<std::pair<std::string, std::string>, std::size_t> failures;
   };
 
   void begin_case(const char** attributes) {
@@ -126,6 +128,9 @@ class JunitReading {
                  .took_us = test_duration_us(decimal_at_start(xml_attribute(attributes, "time")))};
     if (status == "disabled" || status == "notrun") open_->outcome = TestCase::Outcome::skipped;
     may_fail_ = false;
+    file_ = xml_attribute(attributes, "file");
+    // `node --test` gives each test this class, and names no file.
+    if (group == "test" && suites_.back().name != "pytest") has_namesakes_ = true;
   }
 
   void end_case() {
@@ -136,21 +141,43 @@ class JunitReading {
     test.output = without_colours(test.output);
     if (may_fail_) test.outcome = TestCase::Outcome::skipped;
     auto& failures = suites_.back().failures;
-    if (test.outcome == TestCase::Outcome::passed && failures.contains(test.name) &&
+    const std::pair identity(file_, test.name);
+    if (test.outcome == TestCase::Outcome::passed && failures.contains(identity) &&
         !has_namesakes_) {
       test.is_retry = true;
-      while (const auto attempt = failures.extract(test.name))
+      while (const auto attempt = failures.extract(identity))
         cases_.at(attempt.mapped()) = test;
       return;
     }
     const std::size_t place = cases_.size();
     hold_test(cases_, test);
-    if (is_failure(test) && place < cases_.size()) failures.emplace(test.name, place);
+    if (place == cases_.size()) return;
+    if (is_failure(test)) failures.emplace(identity, place);
+    places_[test.name].emplace_back(place, file_);
+  }
+
+  // The first failure keeps the plain name, which a list of known failures may have.
+  void tell_namesakes_apart() {
+    for (auto& [name, all] : places_) {
+      std::ranges::stable_partition(
+          all, [this](const auto& one) { return is_failure(cases_[one.first]); });
+      for (std::size_t i = 1; i < all.size(); ++i) {
+        const auto& [place, file] = all[i];
+        if (file != all.front().second && !file.empty()) {
+          cases_[place].name += fmt::format(" ({})", file);
+        } else if (has_namesakes_) {
+          cases_[place].name += fmt::format(" ({})", i + 1);
+        }
+      }
+    }
   }
 
   std::vector<Suite> suites_{1};  // the open ones; the first stands for the document
   TestCases cases_;
   std::optional<TestCase> open_;
+  std::string file_;  // of the open test
+  // By name: the place in `cases_` and the file of each test.
+  std::map<std::string, std::vector<std::pair<std::size_t, std::string>>> places_;
   bool may_fail_ = false;
   bool has_namesakes_ = false;
 };

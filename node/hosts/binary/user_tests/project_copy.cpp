@@ -33,8 +33,12 @@ bool is_python_environment(const fs::path& folder) {
   return has_any_file(folder, {"pyvenv.cfg", "conda-meta"});
 }
 
-bool is_cargo_target(const fs::path& folder) {
-  return has_any_file(folder, {"CACHEDIR.TAG"}) && has_any_file(folder, {".rustc_info.json"});
+// Cargo, Meson and others tag the folder of their products as a cache.
+bool is_tagged_build_folder(const fs::path& folder) {
+  constexpr std::array kUsualNames{"target", "build", "builddir", "out", "bin", "dist"};
+  return has_any_file(folder, {"CACHEDIR.TAG"}) &&
+         (has_any_file(folder, {".rustc_info.json", "build.ninja", "CMakeCache.txt"}) ||
+          std::ranges::count(kUsualNames, folder.filename().native()) > 0);
 }
 
 // Runners look upwards for their settings, and a Go module may replace one with `../api`. So the
@@ -98,7 +102,7 @@ void ProjectCopy::list(const fs::path& folder) {
                           is_inside ? target.lexically_relative(original.parent_path()) : target});
     } else if (fs::is_directory(original)) {
       if (is_python_environment(original)) list_environment(path);
-      if (is_cargo_target(original)) list_cargo_products(path);
+      if (is_tagged_build_folder(original)) list_products(path);
       if (!is_left_out(original)) list(path);
     } else if (fs::is_regular_file(original) && ::access(original.c_str(), R_OK) == 0) {
       entries_.push_back({Entry::Type::file, path, {}, fs::last_write_time(original)});
@@ -125,15 +129,14 @@ void ProjectCopy::list_environment(const fs::path& folder) {
 }
 
 // The programs that tests may run, without the gigabytes that they were built from.
-void ProjectCopy::list_cargo_products(const fs::path& folder) {
+void ProjectCopy::list_products(const fs::path& folder) {
   constexpr std::array kIntermediate{"deps", "build", "incremental", ".fingerprint", "doc", "tmp"};
   entries_.push_back({Entry::Type::folder, folder});
   for (const fs::path& original : children_of_folder(root_ / folder)) {
     const fs::path path = folder / original.filename();
     if (fs::is_symlink(original) || ::access(original.c_str(), R_OK | X_OK) != 0) continue;
     if (fs::is_directory(original)) {
-      if (std::ranges::count(kIntermediate, original.filename().native()) == 0)
-        list_cargo_products(path);
+      if (std::ranges::count(kIntermediate, original.filename().native()) == 0) list_products(path);
     } else if (fs::is_regular_file(original) &&
                product_bytes_ + fs::file_size(original) <= kMaxProjectBytes) {
       entries_.push_back({Entry::Type::file, path, {}, fs::last_write_time(original)});

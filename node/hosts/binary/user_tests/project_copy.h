@@ -36,7 +36,7 @@ class ProjectCopy {
   };
   void list(const std::filesystem::path& folder);
   void list_environment(const std::filesystem::path& folder);
-  void list_cargo_products(const std::filesystem::path& folder);
+  void list_products(const std::filesystem::path& folder);
   bool is_left_out(const std::filesystem::path& folder) const;
 
   const std::filesystem::path root_;

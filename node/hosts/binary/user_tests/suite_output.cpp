@@ -17,6 +17,11 @@ std::string SuiteOutput::on_line(const std::string& line, std::uint64_t now_us) 
   return line;
 }
 
+std::string SuiteOutput::on_text(const std::string& line, std::uint64_t now_us) {
+  plain_.on_line(without_colours(line), now_us);
+  return line;
+}
+
 // A report has settled its own retries, and knows less about a failure that was seen as it
 // happened.
 void SuiteOutput::on_report(TestCases cases) {

@@ -20,6 +20,8 @@ class SuiteOutput {
 
   // Returns the line as people should read it; empty if it is only for programs.
   std::string on_line(const std::string& line, std::uint64_t now_us);
+  // For the output of a runner that prints neither TAP nor Go's events, though its tests may.
+  std::string on_text(const std::string& line, std::uint64_t now_us);
   void on_report(TestCases cases);
   // Call it after the last line and report.
   void on_end(End end);

@@ -59,6 +59,11 @@ std::optional<std::uint64_t> tap_plan_in(std::string_view line) {
                                                                           : std::nullopt;
 }
 
+// "ok  <tab>shop/store<tab>3.010s"
+bool is_summary_of_go(std::string_view line) {
+  return line.starts_with("ok  \t");
+}
+
 // "t/store.t .... "
 bool is_heading_of_prove(std::string_view line) {
   const std::size_t dots = line.rfind(" ..");
@@ -77,7 +82,7 @@ void TapStream::on_line(std::string_view line, std::uint64_t now_us) {
   constexpr std::size_t kIndentOfSubtest = 4;
   constexpr std::size_t kMaxDepth = 32;
   const std::size_t indent = line.find_first_not_of(' ');
-  if (indent == line.npos || is_summary_of_prove(line)) return;
+  if (indent == line.npos || is_summary_of_prove(line) || is_summary_of_go(line)) return;
   const std::string_view text = line.substr(indent);
   const bool ends_yaml = indent < yaml_indent_ || (indent == yaml_indent_ && text == "...");
   if (ends_yaml) yaml_indent_.reset();
@@ -89,7 +94,14 @@ void TapStream::on_line(std::string_view line, std::uint64_t now_us) {
       indent == 0 || (has_subtests_ && indent % kIndentOfSubtest == 0 && depth < kMaxDepth);
   if (auto test = may_be_test ? tap_test_in(text, tests_ + 1) : std::nullopt) {
     close_test();
-    if (depth == 0) ++tests_;
+    if (depth == 0) {
+      ++tests_;
+      // TAP names no file. The first failure keeps the plain title, as in a JUnit report.
+      Namesakes& earlier = namesakes_[test->name];
+      const bool is_first_failure = is_failure(*test) && !std::exchange(earlier.has_failure, true);
+      if (++earlier.count > 1 && !is_first_failure)
+        test->name += fmt::format(" ({})", earlier.count);
+    }
     test->ended_us = now_us;
     // The run may end at any time, so a failure comes at once, and again with its diagnostics.
     if (is_tap_ && is_failure(*test) && depth == 0 && subtests_.empty()) hold_test(results_, *test);

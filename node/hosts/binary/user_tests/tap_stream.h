@@ -6,6 +6,7 @@
 //   not ok 1 - store                 only sums up its subtests, and has no result of its own
 #pragma once
 
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -24,13 +25,19 @@ class TapStream {
   bool is_incomplete() const { return is_tap_ && (has_bailed_out_ || planned_ != tests_); }
 
  private:
+  struct Namesakes {
+    unsigned count = 0;
+    bool has_failure = false;
+  };
+
   bool is_summary_of_prove(std::string_view line) const;
   void on_diagnostic(std::string_view text);
   void close_test();
   void collect_subtests(std::size_t depth, TestCase parent);
 
   TestCases results_;
-  std::optional<TestCase> open_;  // its diagnostics may follow
+  std::map<std::string, Namesakes> namesakes_;  // by title
+  std::optional<TestCase> open_;                // its diagnostics may follow
   std::size_t open_depth_ = 0;
   std::vector<TestCases> subtests_;  // by the depth of their parent, which comes after them
   std::optional<std::size_t> yaml_indent_;

@@ -120,8 +120,12 @@ void TestProcesses::kill_all() {
 
 bool TestProcesses::read_from(Running& one, raft::Time now) {
   const std::string prefix = fmt::format("{} #{}: ", one.name, one.id);
+  const bool prints_only_text =
+      one.runner == "pytest" || one.runner == "unittest" || one.runner == "cargo";
   for (const std::string& printed : one.process.read().log_lines) {
-    const std::string line = one.suite.on_line(printed, static_cast<std::uint64_t>(now.count()));
+    const auto now_us = static_cast<std::uint64_t>(now.count());
+    const std::string line =
+        prints_only_text ? one.suite.on_text(printed, now_us) : one.suite.on_line(printed, now_us);
     if (line.empty()) continue;
     one.tail.add(line + '\n');
     log_(prefix + line, prefix.size());
