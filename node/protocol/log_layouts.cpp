@@ -48,7 +48,8 @@ std::optional<LogLevel> level_of_token(std::string_view token, std::string_view 
   for (const std::string_view opening : {"[", "<", "(", "level="}) {
     if (word.starts_with(opening)) word.remove_prefix(opening.size());
   }
-  word = word.substr(0, word.find_first_of("]>):"));
+  const bool has_scope = word.ends_with("):");  // as in Zig's "error(replica):"
+  word = word.substr(0, word.find_first_of(has_scope ? "(" : "]>):"));
   const bool stands_out = word != token || after.starts_with('\t') || after.starts_with('|') ||
                           after.starts_with(" error:") || has_no_lower_case(word);
   return stands_out ? log_level_from(word) : std::nullopt;
@@ -119,10 +120,23 @@ constexpr auto kLogLayouts = std::to_array<LogLayout>({
     {"systemd", "<([0-7])>", "<3>cannot open the log", LogLevel::error, level_by_priority},
     {"Erlang", "=([A-Z]+) REPORT=", "=ERROR REPORT==== 2-Jan-2030::03:04:05.000006 ===",
      LogLevel::error, log_level_from},
+    {"Erlang", "=SUPERVISOR REPORT=", "=SUPERVISOR REPORT==== 2-Jan-2030::03:04:05.000006 ===",
+     LogLevel::error},
+    {"Erlang",
+     "=PROGRESS REPORT=", "=PROGRESS REPORT==== 2-Jan-2030::03:04:05.000006 ===", LogLevel::info},
+    {".NET", R"(([0-9][^a-z]* )?fail: [^ ]+\[[0-9]+])", "fail: Raft.Node[0]", LogLevel::error},
+    {".NET", R"(([0-9][^a-z]* )?(dbug|trce): [^ ]+\[[0-9]+])", "dbug: Raft.Node[0]",
+     LogLevel::debug},
     {"hclog, zap, slog, log4j, tracing, spdlog, syslog and others", "",
      "03:04:05.006 [raft apply thread] ERROR a.b.Node - failed", LogLevel::error, level_after_head},
     {"Java", "Exception in thread ", "Exception in thread \"main\" java.io.IOException: full",
      LogLevel::error},
+    {".NET", "Unhandled [Ee]xception[.:] ", "Unhandled exception. System.IO.IOException: full",
+     LogLevel::error},
+    {"Elixir", R"(\*\* \([A-Za-z.]+\) )", "** (MatchError) no match of right hand side",
+     LogLevel::error},
+    {"Ruby", R"([^ ]+\.rb:[0-9]+:in .*\([A-Z][A-Za-z:]*\)$)",
+     "log.rb:7:in 'append': full (IOError)", LogLevel::error},
     {"Python", R"(Traceback \(most recent)", "Traceback (most recent call last):", LogLevel::error},
     {"Rust", "thread '.* panicked at ",
      "thread 'main' panicked at src/main.rs:2:5:", LogLevel::error},

@@ -12,6 +12,7 @@ namespace {
 TEST(LogRecord, FindsTheLevelOfUsualFormats) {
   for (const char* line : {
            "2000-01-01 00:00:00.000000 W | rafthttp: lost the connection",
+           "2000-01-01 00:00:00.000Z warning(replica): 0: slow",
            "raft2000/01/01 00:00:00 WARN: stepped down",
            "[7] 2000/01/01 00:00:00.000000 [WRN] Waiting for routing",
            "2000-01-01T00:00:00Z|00004|reconnect|WARN|connection dropped",
