@@ -480,11 +480,8 @@ async def perform(driver: Driver, body: Json, client: str = "") -> Json:
         case "action":
             await driver.action(body["name"])
         case "status":
-            try:
-                async with asyncio.timeout(STATUS_SECONDS):
-                    return await driver.status()
-            except TROUBLE:
-                return {"leader": None}
+            async with asyncio.timeout(STATUS_SECONDS):
+                return await driver.status()
         case "change_members":
             await driver.change_members(
                 *(body.get(part) or [] for part in ("voters", "learners", "remove")))

@@ -84,6 +84,7 @@ class Etcd(Driver):
         super().__init__(init)
         self.http = Http(self.address, 2379)
         self.members: dict[str, Json] = {}
+        self.names_by_url: dict[str, str] = {}
         self.members_expire = 0.0
         self.last_status: Json = {}
         self.is_status_confirmed = False  # since it was last asked for
@@ -258,7 +259,7 @@ class Etcd(Driver):
                 async for line in self.http.lines("POST /v3/maintenance/snapshot", "{}"):
                     result_of(parse(line))
             case "step_down":
-                voters = (await self.status())["voters"]
+                voters = (await self.status()).get("voters", [])
                 others = [voter for voter in voters if voter != self.name]
                 if not others:
                     raise Failure(IMPOSSIBLE, "there is no other voter")
@@ -270,11 +271,13 @@ class Etcd(Driver):
         return f"{PEER_SCHEME}://{name if PEERS_BY_NAME else self.addresses[name]}:2380"
 
     async def list_members(self) -> dict[str, Json]:
-        # A member that has not started yet has no name, only its URL.
-        names = {self.peer_url(name): name for name in self.addresses}
+        # A member that has not started yet has no name, only its URL. One that has moved keeps its
+        # old URL.
+        self.names_by_url |= {self.peer_url(name): name for name in self.addresses}
         answer = await harmless(self.call("cluster/member/list", {}, ""))
-        self.members = {names[url]: member for member in answer.get("members", [])
-                        for url in member["peerURLs"] if url in names}
+        self.members = {
+            member.get("name") or self.names_by_url.get(member["peerURLs"][0], ""): member
+            for member in answer.get("members", [])}
         self.members_expire = time.monotonic() + MEMBERS_SECONDS
         return self.members
 
@@ -295,9 +298,10 @@ class Etcd(Driver):
         raft = parse(content.partition(b'\n"raft.status":')[2].partition(b"\n")[0].rstrip(b","))
         names = {f"{int(member['ID']):x}": name for name, member in self.members.items()}
         learners = {name for name, member in self.members.items() if member.get("isLearner")}
-        self.last_status = {"leader": names.get(raft["lead"]), "term": raft["term"],
-                            "voters": sorted(self.members.keys() - learners),
-                            "learners": sorted(learners)}
+        self.last_status = {"leader": names.get(raft["lead"]) or None, "term": raft["term"]}
+        if self.members.keys() <= self.addresses.keys():  # a list without one member would be wrong
+            self.last_status |= {"voters": sorted(self.members.keys() - learners),
+                                 "learners": sorted(learners)}
         return self.last_status
 
     async def change_members(self, voters: list[str], learners: list[str],
