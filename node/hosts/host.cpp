@@ -347,7 +347,9 @@ void Host::log_role(raft::Role role, raft::Term term, const Position& last, cons
   log_applied();
   const raft::Role from = std::exchange(status_.role, role);
   status_.term = term;
-  auto text = line("role_changed", "becomes ", raft::name_of(role), " in term ", term.value);
+  auto text = evidence_.knows_role()
+                  ? line("role_changed", "becomes ", raft::name_of(role), " in term ", term.value)
+                  : line("role_changed", "has an unknown role in term ", term.value);
   text.field("from_role", raft::name_of(from));
   add_fields(text, details != nullptr ? details : R"({"reason":"unreported"})");
   add_position(text, last);

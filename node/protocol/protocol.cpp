@@ -287,6 +287,8 @@ std::string encode_one(const Status& status) {
   }
   if (!status.key.empty()) writer.field("key", status.key).field("value", status.value);
   if (!status.awaits.empty()) writer.field("awaits", status.awaits);
+  if (status.last_known_role)
+    writer.field("last_known_role", raft::name_of(*status.last_known_role));
   if (status.leads) writer.field("leads", *status.leads);
   if (status.received_bytes) writer.field("received_bytes", *status.received_bytes);
   return writer.finish();
@@ -473,6 +475,8 @@ Status read_status(Reader& in) {
     status.voted_for = name.empty() ? raft::NodeId{} : node_from_name(name);
     if (!status.voted_for) in.fail("voted_for is not a node");
   }
+  if (in.has("last_known_role"))
+    status.last_known_role = in.one_of("last_known_role", raft::Role::leader);
   if (in.has("leads")) status.leads = in.texts("leads");
   if (in.has("log_term")) status.log_term = raft::Term{in.number("log_term")};
   if (in.has("log_bytes")) {

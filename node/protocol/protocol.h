@@ -193,6 +193,8 @@ struct Status {
   std::optional<std::uint64_t> received_bytes{};  // of an incomplete snapshot, if `id` is set
   // Of a server with several Raft groups: the queues or groups that it leads.
   std::optional<std::vector<std::string>> leads{};
+  // Only while the driver cannot ask its server: the role in the last answer.
+  std::optional<raft::Role> last_known_role{};
 };
 
 // Makes these nodes voters or learners, or removes them. Other members keep their role. A repeated

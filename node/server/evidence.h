@@ -81,6 +81,7 @@ class Evidence {
     bool role = true;
   };
   void set_known(Known known) { known_ = known; }
+  bool knows_role() const { return known_.role; }
   // Writes the event's whole line, or passes the event to the sink.
   void record(const StepFacts& step, FrequentEvent&& event);
   // `sink` must outlive this object.

@@ -6,8 +6,11 @@ namespace run {
 node::Status PolledRoles::numbered(node::Status status) {
   Leadership& own = latest_[status.node];
   const bool leads = status.role == raft::Role::leader;
-  if (leads && own.incarnation != status.incarnation) own = {status.incarnation, ++term_};
-  if (!leads) own.incarnation = 0;
+  const bool may_have_been_replaced = own.was_unasked && own.term != term_;
+  if (leads && (own.incarnation != status.incarnation || may_have_been_replaced))
+    own = {status.incarnation, ++term_};
+  own.was_unasked = status.last_known_role == raft::Role::leader;
+  if (!leads && !own.was_unasked) own.incarnation = 0;
   status.term = status.leader == raft::NodeId{} ? term_ : latest_[status.leader].term;
   const bool names_members = !status.configuration.voters.empty();
   knows_members_ |= leads && names_members;

@@ -22,6 +22,7 @@ class PolledRoles {
   struct Leadership {
     std::uint32_t incarnation = 0;  // 0: it has ended
     raft::Term term;
+    bool was_unasked = false;  // its driver could not ask it, which does not end it
   };
 
   std::map<raft::NodeId, Leadership> latest_;

@@ -324,12 +324,23 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     cause_ = MessageCause{};  // unknown
     status_.leader = status.leader;
     status_.leads = status.leads;
+    const bool was_unasked_leader = status_.last_known_role == raft::Role::leader;
+    status_.last_known_role = status.is_answer
+                                  ? std::nullopt
+                                  : std::optional(status_.last_known_role.value_or(status_.role));
     status_.configuration = status.configuration.value_or(raft::Configuration{});
     const raft::Term term = std::max(status_.term, status.term);
     // A server that names no leader may be a candidate.
     evidence_.set_known({.term = term != raft::Term{}, .role = status.leader != raft::NodeId{}});
-    log_role(status.leader == status_.node ? raft::Role::leader : raft::Role::follower, term, {},
-             nullptr);
+    const bool leads = status.leader == status_.node;
+    const char* details = nullptr;
+    if (!status.is_answer && status_.role == raft::Role::leader) {
+      details = R"({"reason":"unanswered"})";
+    } else if (was_unasked_leader && leads && term == status_.term) {
+      details = R"({"reason":"answered"})";
+      status_.role = raft::Role::leader;  // it has been no follower in between
+    }
+    log_role(leads ? raft::Role::leader : raft::Role::follower, term, {}, details);
     has_fresh_members_ = status.configuration.has_value();
     if (spec_.tells_terms) log_named_leader(status.leader, status.term);
     if (status.configuration || status.leader != raft::NodeId{})

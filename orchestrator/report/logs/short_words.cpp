@@ -34,7 +34,8 @@ struct ShortWords {
   std::string operator()(const evidence::TermAdvanced&) const {
     return fmt::format("term {}", event.term.value);
   }
-  std::string operator()(const evidence::RoleChanged&) const {
+  std::string operator()(const evidence::RoleChanged& e) const {
+    if (e.reason == "unanswered") return "role unknown";
     if (!event.has_role) return "no leader";
     if (event.term == raft::Term{} && event.role != raft::Role::pre_candidate)  // it reports none
       return event.role == raft::Role::leader ? "LEADER" : raft::name_of(event.role);

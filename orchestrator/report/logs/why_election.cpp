@@ -92,7 +92,8 @@ class Election {
           asks || (node_event.role == raft::Role::candidate && node_event.term == term_);
     }
     if (changed && before_ && before_->end.empty() && node_event.node == before_->node &&
-        changed->from_role == raft::Role::leader) {
+        changed->from_role == raft::Role::leader && changed->reason != "unanswered" &&
+        changed->reason != "answered") {
       before_->end =
           fmt::format("It stepped down at {}: {}.", clock_text(narrator_.since_start(event)),
                       changed->reason == "unreported" ? "the kind does not report why"

@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "orchestrator/run/faults/partitions.h"
 #include "orchestrator/run/interpreter_output.h"
@@ -31,7 +32,13 @@ struct ConditionResult {
   Expectation::About about = Expectation::About::time;
   std::optional<raft::NodeId> leader{};  // found by a leader condition, or by an event
   raft::Duration span{};                 // the time before now that was judged
+  bool is_undecided = false;             // as in Expectation
 };
+
+inline ConditionResult undecided(std::string observed) {
+  return {
+      .observed = std::move(observed), .about = Expectation::About::scenario, .is_undecided = true};
+}
 
 // Judges nodes only by their answers to status request number `request`; with kLatestReports by
 // their latest reports, whether they were asked for them or not.

@@ -108,6 +108,17 @@ ConditionResult judge(const scenario::LeaderCondition& c, const Facts& facts) {
     append(observed, leadership_text(*status, facts));
     if (!leader || facts.status(*leader)->term < status->term) leader = node;
   }
+  // A node whose driver cannot ask it may still lead, or follow.
+  for (const raft::NodeId node : facts.view.connected()) {
+    const node::Status* status = facts.status(node);
+    if (status == nullptr || !status->last_known_role) continue;
+    const bool may_lead = !leader && status->last_known_role == raft::Role::leader;
+    const bool may_follow =
+        leader && c.kind == LeaderKind::stable && contains(facts.connected_members(), node);
+    if (may_lead || may_follow)
+      return undecided(
+          fmt::format("the driver of {} cannot ask its server", node::node_name(node)));
+  }
   if (!leader) return {c.kind == LeaderKind::none, "no connected node leads"};
   if (c.kind == LeaderKind::none) return {false, observed, About::time, leader};
   const std::string others =

@@ -160,9 +160,9 @@ void Coverage::on_node(const evidence::NodeEvent& event) {
   node.unsynced |= decision_of(event);
   if (const auto* applied = std::get_if<evidence::Applied>(&detail)) {
     commits_ = std::max(commits_, applied->commit_index.value);
-  } else if (std::holds_alternative<evidence::RoleChanged>(detail)) {
+  } else if (const auto* changed = std::get_if<evidence::RoleChanged>(&detail)) {
     if (event.role == raft::Role::candidate) ++activity_["elections"];
-    if (event.role == raft::Role::leader) ++activity_["terms"];
+    if (event.role == raft::Role::leader && changed->reason != "answered") ++activity_["terms"];
   }
 }
 

@@ -64,7 +64,8 @@ void ServerEvents::on_node(const evidence::NodeEvent& event) {
   }
   if (const auto* members = std::get_if<evidence::NamedMembers>(&detail))
     on_members(servers_[{event.node, ""}], *members);
-  if (std::holds_alternative<evidence::RoleChanged>(detail) && event.role == raft::Role::leader)
+  const auto* changed = std::get_if<evidence::RoleChanged>(&detail);
+  if (changed != nullptr && event.role == raft::Role::leader && changed->reason != "answered")
     ++polled_leaders_;
   const auto* started = std::get_if<evidence::Started>(&detail);
   const auto* noticed = std::get_if<evidence::Noticed>(&detail);

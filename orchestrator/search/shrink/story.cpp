@@ -113,7 +113,7 @@ void Story::on_node(const evidence::NodeEvent& event) {
   };
   if (const auto* changed = std::get_if<evidence::RoleChanged>(&event.detail)) {
     if (event.role == raft::Role::leader) {
-      does(changed->reason == "unreported"
+      does(changed->reason == "unreported" || changed->reason == "answered"
                ? "leads"
                : fmt::format("wins term {} with a log up to index {}", event.term.value,
                              changed->log_index.value));

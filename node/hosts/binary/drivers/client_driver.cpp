@@ -107,7 +107,7 @@ void ClientDriver::ask_status() {
   if (!watches_status_ || !serves() || awake_ < status_due_at_) return;
   if (status_asked_at_) {
     if (awake_ - *status_asked_at_ < kDriverStatusTimeout) return;
-    owner_.on_status({});
+    owner_.on_status({.is_answer = false});
   }
   status_due_at_ = awake_ + status_interval_;
   if (owner_.skips_poll()) return;

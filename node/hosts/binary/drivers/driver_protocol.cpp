@@ -237,7 +237,7 @@ DriverReply DriverProtocol::read_error(const Pending& pending, const DriverJson&
     facts.detail = text.is_string() ? text.get<std::string>() : text.dump();
     error += ": " + facts.detail;
   }
-  if (pending.type == "status") return {DriverStatus{}, error, facts};
+  if (pending.type == "status") return {DriverStatus{.is_answer = false}, error, facts};
   if (pending.type == "replica") return {DriverSample{{pending.id}}, error, facts};
   if (pending.type == "action")
     return {Maintained{pending.id, Maintained::Outcome::failed, error}, error, facts};

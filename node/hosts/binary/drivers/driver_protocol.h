@@ -24,6 +24,7 @@ struct DriverStatus {
   raft::Term term{};      // 0: not reported
   std::optional<raft::Configuration> configuration{};
   std::optional<std::vector<std::string>> leads{};  // queues or groups
+  bool is_answer = true;  // false: the driver could not ask, so nothing is known
 };
 
 // The content of the local replica at a position of the replicated history.
