@@ -125,9 +125,7 @@ void note_ruling(const CheckResult& result, Ledger& ledger) {
     const Rule* rule = find_rule(excused.rule);
     if (rule == nullptr) continue;
     count_once(*rule);
-    const std::string cause = excused.fault.empty() ? "" : ": " + excused.fault;
-    ledger.allow(*rule, fmt::format("a violation by the excuse {}{}", excused.excuse, cause),
-                 excused.count);
+    ledger.allow(*rule, "a violation that " + excused.cause_text() + " may explain", excused.count);
   }
 }
 
@@ -157,6 +155,7 @@ CheckResult Check::finish(std::string name, const Ending& ending) {
   note_ruling(result, ledger_);
   result.ledger = ledger_.entries();
   result.judged = findings.judged;
+  result.effects = findings.effects;
   for (const LedgerEntry& entry : result.ledger)
     result.judged = std::max(result.judged, entry.judged);
   return result;

@@ -43,6 +43,7 @@ class Expectations final : public Check {
         if (!impossible_.empty()) return;
         impossible_ = std::move(unmet.account);
         obstacle_ = expectation->observed;
+        is_undecided_ = expectation->is_undecided;
         return;
     }
   }
@@ -52,7 +53,10 @@ class Expectations final : public Check {
         having_seen(fmt::format("{} judged", evidence::count(seen_, "expectation")));
     ledger().count(kUnmet, seen_);
     conclusion.applies = seen_ > 0;
-    if (!impossible_.empty()) {
+    if (is_undecided_) {
+      conclusion.unknown = fmt::format("A limit could not be judged. {}.", impossible_);
+      conclusion.gist = fmt::format("a limit could not be judged: {}.", obstacle_);
+    } else if (!impossible_.empty()) {
       conclusion.unknown = fmt::format("The scenario could not go on. {}.", impossible_);
       conclusion.gist = fmt::format("impossible step: {}.", obstacle_);
     }
@@ -63,6 +67,7 @@ class Expectations final : public Check {
   std::string impossible_;                          // the first one about the scenario
   std::string obstacle_;                            // its `observed` text
   std::optional<std::vector<std::string>> checks_;  // each reports the waits for its own rules
+  bool is_undecided_ = false;
   std::uint64_t seen_ = 0;
 };
 

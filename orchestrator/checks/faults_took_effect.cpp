@@ -11,6 +11,7 @@
 #include <iterator>
 #include <map>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
@@ -62,6 +63,7 @@ class FaultsTookEffect final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
     const auto* started = std::get_if<evidence::FaultStarted>(&event.detail);
+    if (started) note_start(*started);
     if (started && started->may_not_match) may_not_match_.insert(started->id);
     if (started && started->traits().acts_on == squall::ActsOn::connections)
       resets_.on_started(*started, event.at);
@@ -94,6 +96,7 @@ class FaultsTookEffect final : public Check {
       if (!message->rule.empty() && !adds_up) alone_.clear();
     } else if (const auto* total = std::get_if<evidence::RuleTotal>(&event.detail)) {
       matched_[total->rule] = total->matched;
+      if (total->affected > 0) affecting_.insert(total->rule);
       if (total->affected == 0 && alone_.contains(total->rule)) idle_.insert(total->rule);
     }
   }
@@ -102,6 +105,8 @@ class FaultsTookEffect final : public Check {
     Conclusion conclusion;
     const std::map<std::string, bool> resets = resets_.met_connections();
     conclusion.applies = !matched_.empty() || !resets.empty() || !of_names_.empty();
+    for (const std::string& rule : affecting_)
+      count_effects_of(rule);
     std::uint64_t effective = 0;
     for (const auto& [rule, matched] : matched_) {
       if (matched.value_or(0) > 0 && !idle_.contains(rule)) {
@@ -112,6 +117,7 @@ class FaultsTookEffect final : public Check {
     }
     for (const auto& [id, met_any] : resets) {
       if (met_any) ++effective;
+      if (met_any) count_effects_of(id);
       if (met_any || may_not_match_.contains(id) || !conclusion.unknown.empty()) continue;
       conclusion.unknown = fmt::format(
           "the fault '{}' met no open connection, so it tested nothing; `may_not_match: true` "
@@ -121,6 +127,7 @@ class FaultsTookEffect final : public Check {
     for (const NameFault& one : of_names_) {
       const bool has_met = has_met_lookup(one);
       if (has_met) ++effective;
+      if (has_met) count_effects_of(one.fault.id);
       if (has_met || one.fault.may_not_match || !conclusion.unknown.empty()) continue;
       conclusion.unknown = fmt::format(
           "the fault '{}' changed no lookup, so it tested nothing. The kind may not use {{host}}, "
@@ -128,6 +135,7 @@ class FaultsTookEffect final : public Check {
           "`may_not_match: true` allows this",
           one.fault.id);
     }
+    conclusion.effects = effects_;
     conclusion.judged = matched_.size() + resets.size() + of_names_.size();
     conclusion.saw = fmt::format("{} of {} met messages", effective,
                                  evidence::count(conclusion.judged, "link fault"));
@@ -141,6 +149,25 @@ class FaultsTookEffect final : public Check {
     raft::Time to = raft::Time::max();
     bool has_moved = false;  // one of its targets, in that time
   };
+
+  // A fault of a process takes effect if it has a target. Those of disks have their own check.
+  void note_start(const evidence::FaultStarted& fault) {
+    const squall::FaultTraits traits = fault.traits();
+    const bool needs_proof = fault.rule || traits.acts_on == squall::ActsOn::connections ||
+                             traits.acts_on == squall::ActsOn::names;
+    if (fault.swizzle_phase > 1) return;
+    if (needs_proof) {
+      ++unproven_[fault.id][fault.word()];
+    } else if (!traits.touches_disk() && !fault.targets.empty()) {
+      ++effects_[fault.word()];
+    }
+  }
+
+  // A loop starts a fault again and again under one id, and the proof is for all of them.
+  void count_effects_of(const std::string& id) {
+    for (const auto& [name, count] : std::exchange(unproven_[id], {}))
+      effects_[name] += count;
+  }
 
   // A notice does not name the record, so it may be that of another fault.
   bool has_changed_record(const NameFault& one, node::RecordState state) const {
@@ -179,6 +206,9 @@ class FaultsTookEffect final : public Check {
 
   std::map<std::string, std::optional<std::uint64_t>> matched_;  // nullopt: no rule_total so far
   Resets resets_;
+  std::map<std::string, FaultCounts> unproven_;  // by id
+  FaultCounts effects_;
+  std::set<std::string> affecting_;  // the rules that changed the fate of a message
   std::vector<NameFault> of_names_;
   std::set<std::string> may_not_match_;
   std::set<std::string> alone_;  // no message was dropped, held or damaged since they began

@@ -146,9 +146,13 @@ class Judge::Impl final : public evidence::Observer {
     for (const NamedCheck& c : checks_)
       result.checks.push_back(conclude(c));
     result.verdict = overall(result.checks);
-    for (const NamedCheck& c : mandatory_)
-      add(result, conclude(c));
-    std::string problem = unsound.empty() ? facts_.cut_short(result.verdict) : unsound;
+    FaultCounts effects;
+    for (const NamedCheck& c : mandatory_) {
+      CheckResult mandatory = conclude(c);
+      effects.merge(mandatory.effects);
+      add(result, std::move(mandatory));
+    }
+    std::string problem = unsound.empty() ? facts_.cut_short(result) : unsound;
     if (problem.empty()) problem = first_of(of_nodes_);
     if (!unknown_check_.empty()) {
       add(result, {"checks", Verdict::unknown, {}, unknown_check_, {}});
@@ -167,6 +171,7 @@ class Judge::Impl final : public evidence::Observer {
     }
     facts_.fill(result);
     result.operations = operations_of(replay_);
+    result.operations.effects = std::move(effects);
     // It may have reached its aim in traffic that squall could not read.
     const WireCoverage& wire = result.operations.wire;
     if (wire.undecoded > 0 || (wire.messages == 0 && !wire.is_absent()))

@@ -66,6 +66,7 @@ struct Result {
   std::string system{};         // for people: "etcd 3.4.23"; empty for squall-node
   std::vector<Clue> why{};      // in the order of time
   bool is_not_reached = false;  // it is unknown only because it has missed a premise or a point
+  std::string ended{};          // the reason in the run_ended line; empty without one
 };
 
 enum class Depth : std::uint8_t {

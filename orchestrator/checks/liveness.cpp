@@ -136,9 +136,11 @@ class Liveness final : public Check {
       for (const Rule* rule : {&kNoLeader, &kNoAnswer, &kNoCommit})
         suspend(*rule, {}, "votes may split for ever with these election timeouts");
     }
-    conclusion.saw =
-        fmt::format("{} with a connected quorum, {}, the slowest after {}", seconds(connected_),
-                    evidence::count(elections_, "election"), seconds(slowest_));
+    conclusion.saw = seconds(connected_) + " with a connected quorum";
+    // An election is timed only if a quorum was connected from its start.
+    if (elections_ > 0)
+      conclusion.saw += fmt::format(", {} timed, the slowest after {}",
+                                    evidence::count(elections_, "election"), seconds(slowest_));
     return conclusion;
   }
 

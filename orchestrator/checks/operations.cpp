@@ -6,40 +6,65 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/replay/blame.h"
 #include "orchestrator/replay/replay.h"
 
 namespace checks {
 namespace {
 
+constexpr double kNotableDifference = 0.5;  // seconds
+
+double as_seconds(raft::Duration time) {
+  return std::chrono::duration<double>(time).count();
+}
+
+// By fault, the longest outage that it fills.
+using Harms = std::map<const replay::Incidents::Fault*, raft::Duration>;
+
+Outage longest_outage_of(const replay::RequestClass& of, const replay::Replay& run, Harms& harms) {
+  const replay::Incidents& incidents = run.incidents();
+  const replay::OutageBounds bounds =
+      run.service().bounds(of, {raft::Time::min(), raft::Time::max()}, incidents.service_grace());
+  const auto blamed = replay::blamed_faults(incidents, bounds.seen, bounds.possible);
+  Outage worst{.of = std::string(of.name), .queue = of.queue};
+  if (of.at != raft::NodeId{}) worst.node = node::node_name(of.at);
+  for (std::size_t i = 0; i < bounds.seen.size(); ++i) {
+    const replay::Outage& gap = bounds.seen[i];
+    const replay::Incidents::Fault* const fault = blamed[i];
+    harms[fault] = std::max(harms[fault], gap.length());
+    if (worst.seconds >= as_seconds(gap.length())) continue;
+    worst.seconds = as_seconds(gap.length());
+    worst.from = as_seconds(gap.from - incidents.start());
+    worst.fault = fault == nullptr ? "" : fault->name;
+    if (fault != nullptr && !fault->targets.empty()) worst.fault += " of " + fault->targets;
+  }
+  for (const replay::Outage& gap : bounds.possible)
+    worst.max_seconds = std::max(worst.max_seconds, as_seconds(gap.length()));
+  worst.is_unended = bounds.is_unended;
+  if (worst.is_unended)
+    worst.unended_from = as_seconds(bounds.seen.back().from - incidents.start());
+  return worst;
+}
+
 void measure_outages(const replay::Replay& run, Operations& operations) {
-  using Seconds = std::chrono::duration<double>;
-  using replay::Incidents;
-  const Incidents& incidents = run.incidents();
-  const std::vector<Incidents::Fault>& faults = incidents.faults();
-  const replay::Interval always{raft::Time::min(), raft::Time::max()};
-  std::vector<raft::Duration> longest(faults.size());
+  Harms harms;
   for (const replay::RequestClass& of : run.service().classes()) {
-    Outage worst{.of = std::string(of.name), .queue = of.queue};
-    for (const replay::Outage& gap : run.service().outages(of, always, incidents.service_grace())) {
-      // Its first request may have been in flight when the fault struck.
-      const raft::Time struck_by = std::min(gap.to, gap.from + Incidents::kLogDelay);
-      const auto begun = static_cast<std::size_t>(
-          std::ranges::upper_bound(faults, struck_by, {}, &Incidents::Fault::from) -
-          faults.begin());
-      if (begun > 0) longest[begun - 1] = std::max(longest[begun - 1], gap.length());
-      if (worst.seconds >= Seconds(gap.length()).count()) continue;
-      worst.seconds = Seconds(gap.length()).count();
-      worst.from = Seconds(gap.from - incidents.start()).count();
-      if (begun == 0) continue;
-      const Incidents::Fault& fault = faults[begun - 1];
-      worst.fault = fault.name + (fault.targets.empty() ? "" : " of " + fault.targets);
+    Outage worst = longest_outage_of(of, run, harms);
+    double max_of_class = worst.max_seconds;
+    for (const replay::RequestClass& at_node : run.service().by_node(of)) {
+      Outage tied = longest_outage_of(at_node, run, harms);
+      max_of_class = std::max(max_of_class, tied.max_seconds);
+      if (tied.seconds > worst.seconds) worst = std::move(tied);
     }
+    const bool is_bound_of_other_node = max_of_class - worst.max_seconds >= kNotableDifference;
+    if (is_bound_of_other_node) worst.node.clear();
+    worst.max_seconds = max_of_class;
     operations.outages.push_back(std::move(worst));
   }
   operations.longest_outage = std::ranges::max(operations.outages, {}, &Outage::seconds);
-  for (std::size_t i = 0; i < faults.size(); ++i)
-    operations.recoveries[faults[i].name].push_back(
-        static_cast<std::uint64_t>(longest[i] / std::chrono::milliseconds(1)));
+  for (const replay::Incidents::Fault& fault : run.incidents().faults())
+    operations.recoveries[fault.name].push_back(
+        static_cast<std::uint64_t>(harms[&fault] / std::chrono::milliseconds(1)));
 }
 
 void count_actions(const replay::Incidents& incidents, Operations& operations) {
@@ -73,15 +98,17 @@ void list_indeterminate(const replay::UnclearReplies& replies, Operations& opera
 
 // Empty if the longest outage has said it all.
 std::string outages_by_class(std::vector<Outage> outages) {
-  constexpr double kNotableDifference = 0.5;
   constexpr std::size_t kMaxClasses = 6;
   std::erase_if(outages, [](const Outage& one) { return one.of == replay::kOperations.name; });
   std::ranges::stable_sort(outages, std::greater(), &Outage::seconds);
-  if (outages.empty() || outages.front().seconds - outages.back().seconds < kNotableDifference)
-    return {};
+  const auto is_like_first = [&outages](const Outage& one) {
+    return outages.front().seconds - one.seconds < kNotableDifference &&
+           one.is_unended == outages.front().is_unended;
+  };
+  if (std::ranges::all_of(outages, is_like_first)) return {};
   std::string text;
   for (const Outage& one : std::span(outages).first(std::min(outages.size(), kMaxClasses)))
-    text += fmt::format("{}{} {:.1f} s", text.empty() ? "" : ", ", one.class_text(), one.seconds);
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", one.class_text(), one.length_text());
   if (outages.size() > kMaxClasses)
     text += fmt::format(", and {} shorter", outages.size() - kMaxClasses);
   return text;
@@ -89,13 +116,27 @@ std::string outages_by_class(std::vector<Outage> outages) {
 
 }  // namespace
 
+std::string Outage::class_text() const {
+  return of + (queue.empty() ? "" : " of " + queue) + (node.empty() ? "" : " at " + node);
+}
+
+std::string Outage::length_text() const {
+  if (is_unended) return fmt::format("at least {:.1f} s", seconds);
+  if (max_seconds - seconds < kNotableDifference) return fmt::format("{:.1f} s", seconds);
+  return fmt::format("{:.1f} to {:.1f} s", seconds, max_seconds);
+}
+
 std::string Outage::text() const {
   constexpr double kResolution = 0.1;
-  if (seconds < kResolution) return "under 0.1 s";
-  const bool is_of_all = of.empty() || of == replay::kOperations.name;
-  return fmt::format("{:.1f} s from {:.1f} s, {}{}", seconds, from,
-                     fault.empty() ? "before any fault" : "after " + fault,
-                     is_of_all ? "" : " (" + class_text() + ")");
+  if (seconds < kResolution && max_seconds < kNotableDifference) return "under 0.1 s";
+  const bool is_of_all = node.empty() && (of.empty() || of == replay::kOperations.name);
+  std::string text = fmt::format("{} from {:.1f} s, {}{}", length_text(), from,
+                                 fault.empty() ? "with no fault in force" : "after " + fault,
+                                 is_of_all ? "" : " (" + class_text() + ")");
+  if (is_unended && unended_from == from) text += "; it never ended";
+  if (is_unended && unended_from != from)
+    text += fmt::format("; the one from {:.1f} s never ended", unended_from);
+  return text;
 }
 
 std::string ActionCount::text(const std::string& name) const {

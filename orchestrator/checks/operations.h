@@ -8,22 +8,31 @@
 #include <string>
 #include <vector>
 
+#include "orchestrator/policy/verdict.h"
+
 namespace replay {
 class Replay;
 }  // namespace replay
 
 namespace checks {
 
+// The longest outage of a class. `seconds` is its lower bound.
 struct Outage {
   double seconds = 0;
   double from = 0;      // since the start of the run
-  std::string fault{};  // the last one that began before it; empty if there is none
+  std::string fault{};  // that fills it; empty if there is none
 
   std::string of{};  // the name of its class: "fetches"
   std::string queue{};
+  std::string node{};  // to which its clients are tied
 
-  std::string class_text() const { return queue.empty() ? of : of + " of " + queue; }
-  std::string text() const;  // "2.1 s from 4.0 s, after kill of n2 (fetches of q1)"
+  double max_seconds = 0;   // the upper bound of all outages of the class, as far as the run went
+  bool is_unended = false;  // this one or a later one of the class
+  double unended_from = 0;
+
+  std::string class_text() const;   // "fetches of q1 at n3"
+  std::string length_text() const;  // "2.1 s", "0.0 to 4.3 s" or "at least 2.1 s"
+  std::string text() const;         // "2.1 s from 4.0 s, after kill of n2 (fetches of q1)"
 };
 
 struct ActionCount {
@@ -64,6 +73,7 @@ struct Operations {
   // By the type of fault: for each one, the longest outage that followed it, in milliseconds.
   std::map<std::string, std::vector<std::uint64_t>> recoveries{};
   std::map<std::string, ActionCount> actions{};
+  FaultCounts effects{};          // the faults that took effect
   bool lacks_assertions = false;  // the kind forbids some, and the servers wrote none
   bool lacks_peer_traffic = false;
   std::string why_not_deterministic{};  // of a simulated run

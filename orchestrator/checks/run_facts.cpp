@@ -85,9 +85,14 @@ std::string RunFacts::contradiction(const std::string& client) const {
   return {};
 }
 
-std::string RunFacts::cut_short(Verdict verdict) const {
+std::string RunFacts::cut_short(const Result& result) const {
   if (!ended_) return {};
-  const bool stopped = ended_->reason == EndReason::violation && verdict != Verdict::fail;
+  const bool stopped = ended_->reason == EndReason::violation && result.verdict != Verdict::fail;
+  for (const CheckResult& check : result.checks) {
+    if (!stopped || check.excused.empty()) continue;
+    return fmt::format("the run was stopped at a violation of {}, which {} may explain",
+                       check.excused.front().rule, check.excused.front().cause_text());
+  }
   const bool cut = ended_->reason == EndReason::time_limit ||
                    ended_->reason == EndReason::interrupted || stopped;
   return cut ? fmt::format("the run was cut short: {}", name_of(ended_->reason)) : "";
@@ -102,6 +107,7 @@ void RunFacts::fill(Result& result) const {
                     .committed = committed_.value};
   for (const auto& [name, test] : tests_)
     result.tests.push_back(test);
+  if (ended_) result.ended = name_of(ended_->reason);
   if (!started_) return;
   result.scenario = started_->scenario;
   result.seed = started_->seed;

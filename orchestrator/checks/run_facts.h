@@ -26,7 +26,7 @@ class RunFacts final : public evidence::Observer {
   std::string contradiction(const std::string& client) const;
   // Why the run ended before its scenario did; empty if it didn't. A run that was stopped at a
   // violation counts as cut short unless its verdict is `fail`.
-  std::string cut_short(Verdict verdict) const;
+  std::string cut_short(const Result& result) const;
 
   const std::optional<evidence::RunStarted>& started() const { return started_; }
   // Sets all fields of the result but the verdict and the checks.

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "orchestrator/evidence/describe.h"
+
 namespace checks {
 
 const char* name_of(Verdict verdict) {
@@ -25,6 +27,10 @@ std::optional<Verdict> verdict_from(std::string_view name) {
     if (name == name_of(v)) return v;
   }
   return std::nullopt;
+}
+
+std::string Excused::cause_text() const {
+  return fault.empty() ? '"' + evidence::words(excuse) + '"' : fault;
 }
 
 Verdict overall(const std::vector<CheckResult>& results) {

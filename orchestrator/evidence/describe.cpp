@@ -135,4 +135,9 @@ std::string sentence_of(const TestEvent& event) {
   return "the client host's " + report.text;
 }
 
+std::string subject_of(const std::vector<raft::NodeId>& nodes) {
+  if (nodes.empty()) return "all nodes have";
+  return names_of_nodes(nodes) + (nodes.size() == 1 ? " has" : " have");
+}
+
 }  // namespace evidence

@@ -49,4 +49,7 @@ std::string in_quotes(std::string_view end, std::uint64_t size);
 // What tells a long value from others: its end, since appends add to that, but not its padding.
 std::string telling_part(std::string_view value, std::size_t bytes);
 
+// "n1 n2 have", "n1 has", or "all nodes have" for an empty list.
+std::string subject_of(const std::vector<raft::NodeId>& nodes);
+
 }  // namespace evidence

@@ -184,6 +184,7 @@ void write(JsonLine& line, const RunStarted& e) {
   if (!e.takes_requests) line.field("takes_requests", false);
   if (!e.points.empty())
     write_array(line, "points", e.points, [](const std::string& id) { return id; });
+  if (!e.clients_at.empty()) write_array(line, "clients_at", e.clients_at, node::node_name);
 }
 void read(Fields& f, RunStarted& e) {
   e.scenario = f.text("scenario");
@@ -200,6 +201,7 @@ void read(Fields& f, RunStarted& e) {
   if (f.has("promises")) e.promises = read_promises(f.nested("promises"));
   if (f.has("takes_requests")) e.takes_requests = f.flag("takes_requests");
   if (f.has("points")) e.points = f.texts("points");
+  if (f.has("clients_at")) e.clients_at = f.nodes("clients_at");
 }
 
 template <class Event>
@@ -318,6 +320,8 @@ void write(JsonLine& line, const FaultStarted& e) {
   if (!e.process.empty()) line.field("process", e.process);
   if (!e.action.empty()) line.field("action", e.action);
   if (e.backed_up_at != Time{}) line.field("backed_up_us", e.backed_up_at.count());
+  if (e.is_freeze) line.field("freeze", true);
+  if (e.swizzle_phase > 0) line.field("swizzle_phase", e.swizzle_phase);
   if (e.rule) {
     line.field("may_not_match", e.may_not_match);
     proxy::append_rule(line, *e.rule);
@@ -336,6 +340,8 @@ void read(Fields& f, FaultStarted& e) {
   if (f.has("process")) e.process = f.text("process");
   if (f.has("backed_up_us")) e.backed_up_at = f.time("backed_up_us");
   if (f.has("action")) e.action = f.text("action");
+  e.is_freeze = f.has("freeze") && f.flag("freeze");
+  if (f.has("swizzle_phase")) e.swizzle_phase = f.number("swizzle_phase");
   if (f.has("may_not_match")) e.may_not_match = f.flag("may_not_match");
   ParameterFields parameters(f);
   if (auto fault = squall::read_fault<proxy::Fault>(parameters, e.fault)) {
@@ -368,9 +374,11 @@ void write(JsonLine& line, const Expectation& e) {
   if (!e.rule.empty()) line.field("rule", e.rule).field("node", node::node_name(e.node));
   if (e.span_us != 0) line.field("span_us", e.span_us);
   if (e.is_premise) line.field("premise", true);
+  if (e.is_undecided) line.field("undecided", true);
 }
 void read(Fields& f, Expectation& e) {
   e.is_premise = f.has("premise") && f.flag("premise");
+  e.is_undecided = f.has("undecided") && f.flag("undecided");
   if (f.has("number")) e.number = static_cast<int>(f.integer("number"));
   e.text = f.text("text");
   e.met = f.flag("met");
@@ -402,8 +410,10 @@ void read(Fields& f, ProbeCommitted& e) {
 
 void write(JsonLine& line, const Converged& e) {
   line.field("log_index", e.log_index.value).field("digest", fmt::format("{:016x}", e.digest));
+  if (!e.nodes.empty()) write_array(line, "nodes", e.nodes, node::node_name);
 }
 void read(Fields& f, Converged& e) {
+  if (f.has("nodes")) e.nodes = f.nodes("nodes");
   e.log_index = f.index("log_index");
   e.digest = f.digest("digest");
 }
@@ -453,9 +463,11 @@ void read(Fields& f, RepliedUnclearly& e) {
 
 void write(JsonLine& line, const ServiceProbed& e) {
   line.field("reads", e.reads).field("asked_us", e.asked_at.count()).field("served", e.served);
+  if (e.node != raft::NodeId{}) line.field("node", node::node_name(e.node));
 }
 void read(Fields& f, ServiceProbed& e) {
   e = {f.flag("reads"), f.time("asked_us"), f.flag("served")};
+  if (f.has("node")) e.node = f.node("node");
 }
 
 void write(JsonLine& line, const LimitExtended& e) {
@@ -558,6 +570,11 @@ const char* name_of(RunEnded::Reason reason) {
       return "interrupted";
   }
   return "";
+}
+
+std::string FaultStarted::word() const {
+  if (swizzle_phase > 0) return "swizzle";
+  return is_freeze ? std::string(node::FreezeTimers::kName) : fault;
 }
 
 squall::FaultTraits FaultStarted::traits() const {

@@ -64,7 +64,8 @@ struct RunStarted {
   node::Promises promises{};  // by which the run is judged
   std::string system{};       // for people: "etcd 3.4.23"; empty for squall-node
   bool takes_requests = true;
-  std::vector<std::string> points{};  // that a pass must reach
+  std::vector<std::string> points{};       // that a pass must reach
+  std::vector<raft::NodeId> clients_at{};  // the nodes to which c1, c2, ... are tied, in turn
 
   bool is_squall_node() const { return kind == "squall-node"; }
   unsigned offers() const;
@@ -147,9 +148,13 @@ struct FaultStarted {
   std::optional<proxy::Rule> rule{};            // of a fault of the network
   bool may_not_match = false;                   // the rule may meet no message
   std::optional<node::MachineFault> machine{};  // of a fault of the nodes' machines
-  std::string process{};      // of a fault that hits only one process of each node
-  std::string action{};       // of a maintenance or a recovery: its name
-  raft::Time backed_up_at{};  // of a recovery from a backup; else 0
+  std::string process{};            // of a fault that hits only one process of each node
+  std::string action{};             // of a maintenance or a recovery: its name
+  raft::Time backed_up_at{};        // of a recovery from a backup; else 0
+  std::uint64_t swizzle_phase = 0;  // from 1. A swizzle is logged as its partitions or holds
+  bool is_freeze = false;  // a server's `freeze_timers` is logged as the `clock` that it is
+
+  std::string word() const;  // by which the scenario has asked for it
 
   // A fault that this release does not know may do anything for as long as it lasts.
   squall::FaultTraits traits() const;
@@ -181,7 +186,8 @@ struct Expectation {
   raft::NodeId node{};
   // The nodes cannot do what this premise asks. Like `line`, it is not part of the evidence.
   bool is_beyond_kind = false;
-  bool is_premise = false;  // it is unmet, and a legal design may avoid it
+  bool is_premise = false;    // it is unmet, and a legal design may avoid it
+  bool is_undecided = false;  // it is a limit, and the run has observed too little to tell
 
   // Before the finish, it says that a cluster of servers serves its first clients.
   bool ends_forming() const { return number == 0 && met && about == About::scenario; }
@@ -197,8 +203,9 @@ struct ProbeCommitted {
 };
 struct Converged {
   static constexpr std::string_view kName = "converged";
-  raft::Index log_index;  // that all nodes have applied
+  raft::Index log_index;  // that the nodes have applied
   std::uint64_t digest = 0;
+  std::vector<raft::NodeId> nodes{};  // that were compared; empty: all
 };
 struct NotConverged {
   static constexpr std::string_view kName = "not_converged";
@@ -233,6 +240,7 @@ struct ServiceProbed {
   bool reads = false;
   raft::Time asked_at{};
   bool served = false;  // by any of them
+  raft::NodeId node{};  // only this one was asked, for the clients that are tied to it
 };
 
 // The finish waits for a server beyond the usual limit, because it is receiving a snapshot.

@@ -2,6 +2,7 @@
 // The result of a check and the verdict on a run.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -49,6 +50,8 @@ struct Excused {
   std::string fault{};     // "the power loss of n2"; empty if the excuse needs no fault
   evidence::Where line{};  // of that fault
   std::uint64_t count = 0;
+
+  std::string cause_text() const;  // the fault, or else the excuse in words
 };
 
 // An excuse, or the extension of a limit, without which a rule would have been broken or unproven.
@@ -72,6 +75,8 @@ struct LedgerEntry {
   }
 };
 
+using FaultCounts = std::map<std::string, std::uint64_t>;  // by the name of the fault: "kill"
+
 struct CheckResult {
   std::string name;
   Verdict verdict = Verdict::unknown;
@@ -87,6 +92,7 @@ struct CheckResult {
   std::vector<CheckResult> further{};
   std::uint64_t judged = 0;  // how many things the check has judged
   std::string gist{};        // a one-line form of `message`, or empty. It is not stored
+  FaultCounts effects{};     // the faults that the check has seen take effect. Nor is this
 };
 
 // `fail` if a check failed; otherwise `unknown` if a check is unknown or none passed.

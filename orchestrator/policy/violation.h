@@ -88,6 +88,7 @@ struct Findings {
   std::uint64_t judged = 0;      // for a check that judges its rules as a whole, or has none
   std::vector<std::pair<const Rule*, std::string>> allowed{};  // see Allowance
   std::string gist{};  // `unknown` in one line, if cutting it would lose the cause
+  FaultCounts effects{};
 };
 
 }  // namespace checks

@@ -76,7 +76,7 @@ void Incidents::begin_fault(const evidence::FaultStarted& fault,
   faults_.push_back(
       {{event.at, lasts ? raft::Time::max() : event.at},
        event.where,
-       fault.action.empty() ? fault.fault : fault.action,
+       fault.action.empty() ? fault.word() : fault.action,
        fault.rule || fault.targets.empty() ? "" : evidence::names_of_nodes(fault.targets),
        lasts,
        !fault.process.empty(),

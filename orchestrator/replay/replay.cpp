@@ -26,6 +26,7 @@ void Replay::on_node(const evidence::NodeEvent& event) {
     committed_.on_applied(event, *applied);
   }
   incidents_.on_node(event);
+  if (event.role == raft::Role::leader) service_.on_leader(event.at);
   const auto* noticed = std::get_if<evidence::Noticed>(&event.detail);
   if (noticed && noticed->what == node::Notice::emptied_disk)
     disks_.on_emptied(event.node, event.at);

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstdlib>
+#include <set>
 #include <utility>
 
 #include "node/protocol/requests.h"
@@ -18,6 +20,36 @@ constexpr std::chrono::milliseconds kQuick{50};
 bool is_of_workload(std::string_view client) {
   const auto is_digit = [](unsigned char letter) { return std::isdigit(letter) != 0; };
   return client.size() > 1 && client[0] == 'c' && std::ranges::all_of(client.substr(1), is_digit);
+}
+
+RequestClass at_node(RequestClass of, raft::NodeId node) {
+  of.at = node;
+  return of;
+}
+
+raft::NodeId node_of_client(const std::string& client, const std::vector<raft::NodeId>& nodes) {
+  if (nodes.empty() || !is_of_workload(client)) return {};
+  return nodes[(std::strtoull(client.c_str() + 1, nullptr, 10) - 1) % nodes.size()];
+}
+
+// Only a transaction's value tells its class, and a register's may be large.
+node::Operation operation_to_classify(const evidence::Operation& invoked) {
+  const std::string value = node::is_of_register(invoked.op) ? "" : invoked.value;
+  return {.kind = invoked.op, .key = invoked.key, .value = value, .expected = {}};
+}
+
+// Its first attempt shows that the outage still went on. A quick retry is only a redirect.
+bool has_failed_first(const Service::Sent& request) {
+  return request.has_succeeded && request.attempts > 1 && request.to - request.from >= kQuick;
+}
+
+std::vector<Wait> waits_among(const std::vector<Service::Sent>& requests) {
+  std::vector<Wait> waits;
+  for (const Service::Sent& one : requests) {
+    const bool has_failed = (!one.has_succeeded && !one.is_open) || has_failed_first(one);
+    if (has_failed || one.to - one.from >= kQuick) waits.push_back({one, has_failed});
+  }
+  return waits;
 }
 
 bool is_of_class(const evidence::AnsweredLate& late, const RequestClass& of) {
@@ -98,7 +130,8 @@ raft::Duration longest_usual_pause(std::span<const Interval> silences, Interval 
 }  // namespace
 
 std::string RequestClass::text() const {
-  return std::string(name) + (queue.empty() ? "" : " of " + queue);
+  return std::string(name) + (queue.empty() ? "" : " of " + queue) +
+         (at == raft::NodeId{} ? "" : " at " + node::node_name(at));
 }
 
 std::optional<RequestClass> read_or_write(const node::Operation& operation) {
@@ -114,17 +147,33 @@ void Service::on_invoke(const evidence::Operation& event) {
   const bool ends_silence = waiting_ == 0 && idle_since_ && event.at - *idle_since_ >= kMinRest;
   if (ends_silence) silences_.push_back({*idle_since_, event.at});
   ++waiting_;
-  // Only a transaction's value tells its class, and a register's may be large.
-  const std::string value = node::is_of_register(event.op) ? "" : event.value;
   std::optional<Open>& open = open_[event.client];
   open.reset();
-  if (auto of = classifier_({.kind = event.op, .key = event.key, .value = value, .expected = {}}))
-    open = {.since = event.at, .of = *std::move(of), .has_clerk = event.node == raft::NodeId{}};
+  if (auto of = classifier_(operation_to_classify(event))) {
+    open = {.since = event.at,
+            .of = *std::move(of),
+            .has_clerk = event.node == raft::NodeId{},
+            .tied_to = node_of_client(event.client, clients_at_)};
+  }
+}
+
+void Service::on_other_client(const evidence::Operation& event) {
+  using Phase = evidence::Operation::Phase;
+  if (event.phase == Phase::invoke) {
+    if (auto of = classifier_(operation_to_classify(event)))
+      asked_by_others_[event.client] = *std::move(of);
+    return;
+  }
+  const auto asked = asked_by_others_.extract(event.client);
+  if (!asked || event.phase != Phase::ok) return;
+  for (const RequestClass& of : {asked.mapped(), kOperations})
+    last_served_others_[of] = last_served_others_[at_node(of, event.node)] = event.at;
 }
 
 void Service::on_operation(const evidence::Operation& event) {
   using Phase = evidence::Operation::Phase;
-  if (!is_precise_ && !is_of_workload(event.client)) return;
+  if (event.phase == Phase::ok) note_service(event.at);
+  if (!is_precise_ && !is_of_workload(event.client)) return on_other_client(event);
   if (event.phase == Phase::invoke) return on_invoke(event);
   if (waiting_ == 1) idle_since_ = event.at;
   if (waiting_ > 0) --waiting_;
@@ -139,16 +188,29 @@ void Service::on_operation(const evidence::Operation& event) {
   request.attempts = open->has_clerk ? 0 : event.attempts;
   request.node = is_mismatch(event) ? raft::NodeId{} : event.node;
   request.is_of_queue = !open->of.queue.empty();
-  for (Series* series : {&series_[open->of], &series_[kOperations]}) {
+  const bool has_waited = !request.has_succeeded || request.to - request.from >= kQuick;
+  if (has_waited && !is_refusal(event)) last_wait_ended_ = event.at;
+  const auto add_to = [&](const RequestClass& of) {
     if (is_refusal(event)) {
-      series->was_refused = true;
+      series_[of].was_refused = true;
     } else {
-      add(*series, request);
+      add(series_[of], request);
     }
+  };
+  for (const RequestClass* of : {&open->of, &kOperations}) {
+    add_to(*of);
+    if (open->tied_to != raft::NodeId{}) add_to(at_node(*of, open->tied_to));
   }
 }
 
 // Merging the quick successes keeps the memory proportional to the faults. A long run is coarser.
+// Whether a request of any class has ended badly since `time.from`, or is open since `time.to`.
+bool Service::has_wait_in(Interval time) const {
+  return last_wait_ended_ > time.from || std::ranges::any_of(open_, [time](const auto& client) {
+           return client.second && client.second->since <= time.to;
+         });
+}
+
 void Service::add(Series& series, const Sent& request) const {
   RAFT_ASSERT(request.from <= request.to);
   constexpr std::size_t kMany = 10'000;
@@ -165,8 +227,11 @@ void Service::add(Series& series, const Sent& request) const {
   const raft::Time waited_since =
       request.from < last.to ? request.from : std::max(request.from, last.served_until());
   const bool is_quick = request.to - waited_since < quick;
-  // Another client may have waited throughout a long silence of this one.
-  const bool is_close = request.to - last.served_until() < std::chrono::seconds(1);
+  // Another request may have waited throughout the silence of these.
+  const raft::Duration silence = request.to - last.served_until();
+  const bool is_close =
+      silence < quick || (silence < std::chrono::seconds(1) &&
+                          !has_wait_in({last.served_until(), request.to - quick}));
   if (!is_precise_ && last.has_succeeded && request.has_succeeded && is_quick && is_close) {
     last.served_for = std::max(last.served_for, request.to - last.to);
   } else {
@@ -175,14 +240,31 @@ void Service::add(Series& series, const Sent& request) const {
 }
 
 void Service::on_fault(const evidence::FaultEvent& event) {
-  if (const auto* late = std::get_if<evidence::AnsweredLate>(&event.detail))
+  if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
+    clients_at_ = started->clients_at;
+  const auto* expectation = std::get_if<evidence::Expectation>(&event.detail);
+  if (expectation != nullptr && expectation->ends_forming()) note_service(event.at);
+  const bool is_early = event.at < first_success_.value_or(raft::Time::max());
+  if (is_early && std::holds_alternative<evidence::FaultStarted>(event.detail))
+    early_faults_.push_back(event.at);
+  if (const auto* late = std::get_if<evidence::AnsweredLate>(&event.detail)) {
     late_answers_.push_back({event.at, *late});
+    if (late->client == evidence::ServiceProbed::kClient)
+      served_probes_[late->reads.value_or(false) ? kReads : kWrites].push_back(event.at);
+  }
   const auto* probe = std::get_if<evidence::ServiceProbed>(&event.detail);
   if (probe == nullptr) return;
-  has_probes_ = true;
-  if (probe->served) return;
-  failed_probes_[probe->reads ? kReads : kWrites].push_back(
+  has_probes_ = has_probes_ || probe->node == raft::NodeId{};
+  const RequestClass of = at_node(probe->reads ? kReads : kWrites, probe->node);
+  if (probe->served) return served_probes_[of].push_back(event.at);
+  failed_probes_[of].push_back(
       failed_request({.from = std::min(probe->asked_at, event.at), .to = event.at}, event.where));
+}
+
+std::optional<raft::Time> Service::first_service() const {
+  const auto fault = std::ranges::lower_bound(early_faults_, first_leader_);
+  if (fault == early_faults_.end()) return first_success_;
+  return std::min(*fault, first_success_.value_or(*fault));
 }
 
 std::vector<RequestClass> Service::classes() const {
@@ -194,7 +276,14 @@ std::vector<RequestClass> Service::classes() const {
       all.push_back(*of);
   }
   for (const auto& [of, series] : series_)
-    if (!of.queue.empty()) all.push_back(of);
+    if (!of.queue.empty() && of.at == raft::NodeId{}) all.push_back(of);
+  return all;
+}
+
+std::vector<RequestClass> Service::by_node(const RequestClass& of) const {
+  std::vector<RequestClass> all;
+  for (const raft::NodeId node : std::set(clients_at_.begin(), clients_at_.end()))
+    all.push_back(at_node(of, node));
   return all;
 }
 
@@ -207,8 +296,11 @@ std::vector<Service::Sent> Service::requests(const RequestClass& of, Interval wi
   }
   // Only a running scenario asks while requests are still open.
   for (const auto& [client, open] : open_) {
-    if (is_precise_ && open && (of == kOperations || open->of == of) && open->since <= within.to)
-      found.push_back(Sent{failed_request({.from = open->since, .to = within.to}, {})});
+    if (!is_precise_ || !open || open->since > within.to) continue;
+    const raft::NodeId at = of.at == raft::NodeId{} ? of.at : open->tied_to;
+    if (of != at_node(kOperations, at) && of != at_node(open->of, at)) continue;
+    found.push_back(Sent{failed_request({.from = open->since, .to = within.to}, {})});
+    found.back().is_open = true;
   }
   return found;
 }
@@ -247,15 +339,67 @@ std::vector<Outage> Service::outages(const RequestClass& of, Interval within,
                                      raft::Duration grace) const {
   std::vector<TimedRequest> timed;
   for (const Sent& one : requests(of, within)) {
-    // Its first attempt shows that the outage still went on. A quick retry is only a redirect.
-    const bool has_failed_first =
-        one.has_succeeded && one.attempts > 1 && one.to - one.from >= kQuick;
-    if (has_failed_first)
+    if (has_failed_first(one))
       timed.push_back(failed_request({.from = one.from, .to = one.from}, one.where));
     timed.push_back(one);
   }
-  return united(clipped(outages_of(std::move(timed), rests(of, grace)), within),
-                outages_by_probes(of, within));
+  std::vector<Outage> seen = united(clipped(outages_of(std::move(timed), rests(of, grace)), within),
+                                    outages_by_probes(at_node(of, {}), within));
+  return of.at == raft::NodeId{} ? seen : united(seen, outages_by_probes(of, within));
+}
+
+std::vector<Interval> Service::clear_times(const RequestClass& of, Interval within,
+                                           raft::Duration grace) const {
+  std::vector<Interval> clear = rests(of, grace);
+  for (const Sent& one : requests(of, within))
+    if (one.has_succeeded) clear.push_back({one.to, one.served_until()});
+  for (const auto& [probed, times] : served_probes_) {
+    if (of != probed && of != at_node(kOperations, probed.at)) continue;
+    for (const raft::Time at : times)
+      clear.push_back({at, at});
+  }
+  return clear;
+}
+
+// Some request is nearly always in flight. So the last outage counts only if it is far longer than
+// the latest requests took.
+bool Service::is_unended(const RequestClass& of, const std::vector<Outage>& outages,
+                         Interval within) const {
+  constexpr std::size_t kLatest = 9;
+  constexpr int kTimesUsual = 4;
+  if (outages.empty()) return false;
+  const Outage& last = outages.back();
+  const auto others = last_served_others_.find(of);
+  if (others != last_served_others_.end() && others->second >= last.to) return false;
+  std::vector<raft::Duration> latencies;
+  const std::vector<Sent> all = requests(of, {raft::Time::min(), within.to});
+  for (auto one = all.rbegin(); one != all.rend() && latencies.size() < kLatest; ++one) {
+    if (!one->has_succeeded) continue;
+    if (one->served_until() >= last.to) return false;
+    latencies.push_back(one->to - one->from);
+  }
+  std::ranges::sort(latencies);
+  const raft::Duration usual = latencies.empty() ? kQuick : latencies[(latencies.size() - 1) / 2];
+  return last.length() > std::max<raft::Duration>(2 * kQuick, kTimesUsual * usual);
+}
+
+OutageBounds Service::bounds(const RequestClass& of, Interval within, raft::Duration grace) const {
+  within.from = std::max(within.from, first_service().value_or(within.from));
+  OutageBounds bounds{.seen = outages(of, within, grace)};
+  const RequestClass of_all = at_node(kOperations, of.at);
+  const std::vector<Sent> all = requests(of_all, within);
+  // Before the first request and after the last one, no client would have asked.
+  Interval asking{.from = within.to, .to = within.from};
+  for (const Sent& one : all) {
+    asking.from = std::min(asking.from, std::max(one.from, within.from));
+    asking.to = std::max(asking.to, std::min(one.served_until(), within.to));
+  }
+  bounds.possible = united(
+      bounds.seen, unobserved_outages(clear_times(of, within, grace), waits_among(all), asking));
+  bounds.is_unended = is_unended(of, bounds.seen, within);
+  bounds.is_unbounded = bounds.is_unended || !first_service() ||
+                        is_unended(of_all, outages(of_all, within, grace), within);
+  return bounds;
 }
 
 std::optional<raft::Time> Service::last_success(const RequestClass& of, raft::Time by) const {

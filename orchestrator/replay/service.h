@@ -6,13 +6,14 @@
 // an outage, the run asks with probes (run/service_probe.h). They can prove one, but never end one.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "orchestrator/evidence/run_events.h"
-#include "orchestrator/replay/outages.h"
+#include "orchestrator/replay/outage_bounds.h"
 
 namespace replay {
 
@@ -21,8 +22,9 @@ struct RequestClass {
   std::string_view noun;  // "write"
   bool reads = false;
   std::string queue{};  // if each has a class of its own
+  raft::NodeId at{};    // only the requests of the clients that are tied to this node
 
-  std::string text() const;  // "fetches of q1"
+  std::string text() const;  // "fetches of q1", "writes at n3"
   friend auto operator<=>(const RequestClass&, const RequestClass&) = default;
 };
 // This one has the requests of all others. It shows an outage in which a client alternates.
@@ -40,6 +42,7 @@ class Service {
     std::uint64_t attempts = 1;  // 0: the kind's own clerk has retried, unseen
     raft::NodeId node{};         // of the latest attempt; 0: the outcome holds for all nodes
     bool is_of_queue = false;
+    bool is_open = false;
   };
   struct Series {
     std::vector<Sent> requests;      // in the order of their ends
@@ -53,12 +56,20 @@ class Service {
 
   void on_operation(const evidence::Operation& event);
   void on_fault(const evidence::FaultEvent& event);
+  void on_leader(raft::Time at) { first_leader_ = std::min(first_leader_, at); }
 
   bool has_clients() const { return !open_.empty(); }
   // Those that a client or a failed probe has used, the broadest first.
   std::vector<RequestClass> classes() const;
+  // The class once more for each node to which clients are tied.
+  std::vector<RequestClass> by_node(const RequestClass& of) const;
+  // The end of the start-up: the first success. If a fault strikes a cluster that has a leader
+  // before that, it is that fault.
+  std::optional<raft::Time> first_service() const;
   // What the clients saw, and what the probes proved beyond that. `grace` is the service grace.
   std::vector<Outage> outages(const RequestClass& of, Interval within, raft::Duration grace) const;
+  // The same without the start-up, and with what the clients may have missed.
+  OutageBounds bounds(const RequestClass& of, Interval within, raft::Duration grace) const;
   std::optional<raft::Time> last_success(const RequestClass& of,
                                          raft::Time by = raft::Time::max()) const;
 
@@ -75,6 +86,7 @@ class Service {
     raft::Time since{};
     RequestClass of;
     bool has_clerk = false;
+    raft::NodeId tied_to{};
   };
   struct LateAnswer {
     raft::Time at{};
@@ -82,7 +94,14 @@ class Service {
   };
 
   void on_invoke(const evidence::Operation& event);
+  bool has_wait_in(Interval time) const;
   void add(Series& series, const Sent& request) const;
+  void note_service(raft::Time at) { first_success_ = std::min(at, first_success_.value_or(at)); }
+  void on_other_client(const evidence::Operation& event);
+  std::vector<Interval> clear_times(const RequestClass& of, Interval within,
+                                    raft::Duration grace) const;
+  bool is_unended(const RequestClass& of, const std::vector<Outage>& outages,
+                  Interval within) const;
 
   Classifier classifier_;
   bool is_precise_;
@@ -91,9 +110,19 @@ class Service {
   std::map<RequestClass, std::vector<TimedRequest>> failed_probes_;
   std::vector<LateAnswer> late_answers_;
   bool has_probes_ = false;
+  std::map<RequestClass, std::vector<raft::Time>> served_probes_;
+  std::vector<raft::NodeId> clients_at_;
+  // The files of a run are read one after the other, so these come in any order.
+  raft::Time first_leader_ = raft::Time::max();
+  std::optional<raft::Time> first_success_;
+  std::vector<raft::Time> early_faults_;  // their starts; sorted
+  // Of the clients that are not measured, such as those of the finish.
+  std::map<std::string, RequestClass> asked_by_others_;
+  std::map<RequestClass, raft::Time> last_served_others_;
 
   // These are about all requests, with or without a class.
   std::size_t waiting_ = 0;
+  raft::Time last_wait_ended_ = raft::Time::min();
   std::optional<raft::Time> idle_since_;
   std::vector<Interval> silences_;  // the long ones
   std::uint64_t invocations_ = 0;   // by the workload

@@ -60,6 +60,8 @@ struct NodeSentence {
     return fmt::format("moves from term {} to term {}", e.from_term.value, event.term.value);
   }
   std::string operator()(const evidence::RoleChanged& e) const {
+    if (e.reason == "unanswered") return "does not answer its driver, so its role is unknown";
+    if (e.reason == "answered") return "answers its driver again, and still leads";
     if (e.reason == "unreported") {  // by a node of another kind
       std::string text =
           event.has_role ? "is " + evidence::words(raft::name_of(event.role)) : "knows no leader";
@@ -296,7 +298,7 @@ struct FaultSentence {
   }
   std::string operator()(const evidence::Converged& e) const {
     if (e.log_index == raft::Index{}) return "the cluster has answered the final reads";
-    return fmt::format("all nodes have applied {} entries", e.log_index.value);
+    return fmt::format("{} applied {} entries", evidence::subject_of(e.nodes), e.log_index.value);
   }
   std::string operator()(const evidence::NotConverged& e) const {
     return fmt::format("NOT converged: {}", e.observed);
@@ -313,7 +315,11 @@ struct FaultSentence {
                        e.reply.request, e.count);
   }
   std::string operator()(const evidence::ServiceProbed& e) const {
-    return fmt::format("{} node serves a {}", e.served ? "a" : "no", e.reads ? "read" : "write");
+    const char* const request = e.reads ? "read" : "write";
+    if (e.node != raft::NodeId{})
+      return fmt::format("{} serves {} {}", node::node_name(e.node), e.served ? "a" : "no",
+                         request);
+    return fmt::format("{} node serves a {}", e.served ? "a" : "no", request);
   }
   std::string operator()(const evidence::LimitExtended& e) const {
     return node::node_name(e.node) + " gets more time, since it is receiving a snapshot";

@@ -62,6 +62,7 @@ Output Interpreter::start(raft::Time now) {
   started.promises = scenario::promises_of(scenario_);
   started.system = origin_.system;
   started.points = scenario_.points;
+  if (scenario_.workload) started.clients_at = scenario_.workload->at;
   started.takes_requests = scenario::offers(scenario_, scenario::can::kRequests);
   context_.record(std::move(started));
   for (raft::NodeId node : context_.view().all()) {
@@ -263,7 +264,7 @@ void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& re
   if (reply.client == evidence::ServiceProbed::kClient && context_.probe())
     return context_.probe()->on_reply(node, reply, false);
   const auto* error = std::get_if<node::ClientError>(&reply.outcome);
-  if (error != nullptr) context_.view().on_error_reply(*error);
+  if (error != nullptr) context_.failed_operations().on_error_reply(*error, context_.now());
   if (context_.wire() != nullptr) context_.wire()->on_reply(node, reply);
   // A read that may be stale needs no quorum, so it shows none.
   const bool counts_reads =

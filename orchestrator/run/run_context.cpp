@@ -76,8 +76,7 @@ std::vector<std::uint64_t> RunContext::random_offsets() {
 
 void RunContext::record(RunEvent event) {
   if (const auto* fault = get_event<FaultStarted>(event)) fault_kinds_[fault->id] = fault->fault;
-  if (const auto* probed = get_event<evidence::ServiceProbed>(event))
-    measurements_.on_fault({{}, now_, {}, *probed});
+  measurements_.on_event(event, now_);
   out_.actions.push_back(Record{std::move(event)});
 }
 
@@ -103,10 +102,12 @@ void RunContext::append(ClientOutput out) {
     if (known_writes_) known_writes_->on_history(event);
     measurements_.on_history(event);
     if (workload_) workload_->on_history(event);
+    if (failed_operations_.is_needed() && workload_ && workload_->has_client(event.client))
+      failed_operations_.on_history(event, view_);
   }
-  count_errors(out);
   std::move(out.history.begin(), out.history.end(), std::back_inserter(out_.history));
   for (Request& request : out.requests) {
+    failed_operations_.on_request(request, view_, now_);
     if (probe_) probe_->on_request(request.to, request.request);
     if (unclear_replies_) unclear_replies_->on_request(request.request);
     if (has_clerks_) {
@@ -151,32 +152,6 @@ void RunContext::change_addresses(const std::function<void(Addresses&)>& change)
   if (!addresses_) return;
   change(*addresses_);
   out_.actions.push_back(PublishAddresses{std::make_shared<node::AddressBook>(addresses_->book())});
-}
-
-// A real client tries each of its nodes once, and passes over one whose port is closed. squall's
-// clients go on, so a success after more attempts is an error too.
-void RunContext::count_errors(const ClientOutput& out) {
-  using Phase = evidence::Operation::Phase;
-  if (!workload_) return;
-  const auto& spec = scenario_.workload.value();
-  for (const evidence::Operation& one : out.history) {
-    if (one.phase == Phase::invoke || !workload_->has_client(one.client)) continue;
-    const bool was_abandoned = abandoning_.erase(one.client) > 0;
-    const bool has_failed = one.phase != Phase::ok && one.error != node::ClientError::mismatch;
-    const bool ran_out_of_nodes = one.attempts > (spec.at.empty() ? scenario_.cluster.nodes : 1);
-    const bool would_pass_over =
-        spec.at.empty() && asked_absent_node_.contains(one.client) && !view_.connected().empty();
-    if (!was_abandoned && (ran_out_of_nodes || (has_failed && !would_pass_over)))
-      view_.on_failed_operation();
-  }
-  for (const Request& request : out.requests) {
-    const raft::Duration cancel_after = request.request.cancel_after;
-    if (cancel_after.count() > 0 && cancel_after < spec.request_timeout)
-      abandoning_.insert(request.request.client);
-    asked_absent_node_.erase(request.request.client);
-    if (!has_clerks_ && (!view_.is_running(request.to) || !view_.at(request.to).ready))
-      asked_absent_node_.insert(request.request.client);
-  }
 }
 
 void RunContext::start(raft::NodeId node) {

@@ -16,6 +16,7 @@
 #include "orchestrator/run/clients/submissions.h"
 #include "orchestrator/run/clients/unclear_replies.h"
 #include "orchestrator/run/clients/workload.h"
+#include "orchestrator/run/conditions/failed_operations.h"
 #include "orchestrator/run/conditions/measurements.h"
 #include "orchestrator/run/faults/addresses.h"
 #include "orchestrator/run/faults/faults.h"
@@ -61,6 +62,8 @@ class RunContext {
   const Clerks& clerks() const { return clerks_; }
   Measurements& measurements() { return measurements_; }
   const Measurements& measurements() const { return measurements_; }
+  FailedOperations& failed_operations() { return failed_operations_; }
+  const FailedOperations& failed_operations() const { return failed_operations_; }
   // Null if the scenario has no workload.
   Workload* workload() { return workload_ ? &*workload_ : nullptr; }
   // Null unless the reads of the kinds may be stale.
@@ -81,6 +84,7 @@ class RunContext {
   // Null unless the run compares the replicas of servers.
   ReplicaSampler* sampler() { return sampler_ ? &*sampler_ : nullptr; }
   raft::Time now() const { return now_; }
+  raft::Time started_at() const { return measurements_.started_at(); }
   void set_now(raft::Time now) { now_ = now; }
 
   // A time limit of the interpreter itself, stretched like those of the scenario.
@@ -200,7 +204,6 @@ class RunContext {
  private:
   void append(ClientOutput out);
   static std::unique_ptr<Addresses> addresses_for(const scenario::Scenario& scenario);
-  void count_errors(const ClientOutput& out);
   bool refuse_for_absent_node(const Request& request);
   void note_write(const Request& request);
   void look_for_lost_writes();
@@ -227,6 +230,7 @@ class RunContext {
   Remembered remembered_;
   Clerks clerks_{scenario_};
   Measurements measurements_{scenario_};
+  FailedOperations failed_operations_{scenario_};
   std::map<std::string, Moment> moments_;
   std::map<const scenario::Step*, int> numbers_;
   std::map<raft::NodeId, const scenario::NodeSettings*> settings_;
@@ -240,8 +244,6 @@ class RunContext {
   Joins joins_{*this};
   std::set<raft::NodeId> disk_may_not_match_;
   std::unique_ptr<Addresses> addresses_ = addresses_for(scenario_);
-  std::set<std::string> asked_absent_node_;  // the clients whose last attempt did
-  std::set<std::string> abandoning_;  // the clients that hang up early on their open operation
   Faults faults_{*this};
   Maintenance maintenance_{*this};
   std::optional<TestRunner> tests_;

@@ -2,6 +2,7 @@
 #include "orchestrator/run/service_probe.h"
 
 #include <algorithm>
+#include <set>
 
 #include "node/protocol/requests.h"
 #include "orchestrator/run/run_context.h"
@@ -21,6 +22,32 @@ bool can_be_probed(const scenario::Scenario& scenario) {
   return scenario::offers(scenario, scenario::can::kRequests) &&
          !scenario::offers(scenario, scenario::can::kApplied) && !scenario::has_clerks(scenario) &&
          (scenario.checks.empty() || std::ranges::count(scenario.checks, "liveness") > 0);
+}
+
+bool limits_outages(const scenario::Scenario& scenario) {
+  const auto has_limit = [](const scenario::Step* step) {
+    return std::ranges::any_of(scenario::conditions_of(*step), [](const auto* condition) {
+      return std::holds_alternative<scenario::GapCondition>(*condition);
+    });
+  };
+  return !scenario.thresholds.availability_gap.empty() ||
+         std::ranges::any_of(scenario::all_steps(scenario.steps), has_limit);
+}
+
+// A limit on outages passes only if the service was seen well within it.
+raft::Duration period_of_probes(const scenario::Scenario& scenario) {
+  constexpr int kProbesPerLimit = 4;
+  constexpr int kMaxSpeedUp = 8;
+  const raft::Duration usual = scenario::promises_of(scenario).service_grace(
+                                   scenario.cluster.settings.raft.election_timeout_max) /
+                               kProbesPerGrace;
+  raft::Duration period = usual;
+  for (const scenario::Threshold& limit : scenario.thresholds.availability_gap) {
+    if (limit.statistic != scenario::Threshold::Statistic::max) continue;
+    period =
+        std::min(period, raft::Duration(static_cast<std::int64_t>(limit.limit)) / kProbesPerLimit);
+  }
+  return std::max(period, usual / kMaxSpeedUp);
 }
 
 // It resembles the workload's requests, since a server may fail only those. Each node gets its own
@@ -54,14 +81,35 @@ ServiceProbe::ServiceProbe(RunContext& run)
     : run_(run),
       can_read_(scenario::offers(run.scenario(), scenario::can::kRead)),
       can_probe_(can_be_probed(run.scenario())),
-      period_(scenario::promises_of(run.scenario())
-                  .service_grace(run.scenario().cluster.settings.raft.election_timeout_max) /
-              kProbesPerGrace) {}
+      period_(period_of_probes(run.scenario())) {
+  const scenario::Scenario& scenario = run.scenario();
+  if (!scenario.workload || !limits_outages(scenario)) return;
+  // A rare class may not have had its first request when an outage begins.
+  if (const workloads::Mix& mix = scenario.workload->mix; scenario.workload->is_of_registers()) {
+    if (mix.read > 0 && can_read_) reads_.kind = node::OpKind::get;
+    if (mix.append > 0) writes_.kind = node::OpKind::append;
+    if (mix.put > 0) writes_.kind = node::OpKind::put;
+  }
+  if (scenario::has_remote_clients(scenario)) return;
+  for (const raft::NodeId node :
+       std::set(scenario.workload->at.begin(), scenario.workload->at.end())) {
+    for (const Requests* all : {&writes_, &reads_})
+      tied_.push_back({.reads = all->reads, .at = node, .kind = all->kind});
+  }
+}
+
+ServiceProbe::Requests* ServiceProbe::tied_to(raft::NodeId node, bool reads) {
+  const auto found = std::ranges::find_if(
+      tied_, [&](const Requests& one) { return one.at == node && one.reads == reads; });
+  return found == tied_.end() ? nullptr : &*found;
+}
 
 void ServiceProbe::set_active(bool is_active) {
   is_active_ = is_active && can_probe_;
   writes_.last_success = run_.now();
   reads_.last_success = run_.now();
+  for (Requests& requests : tied_)
+    requests.last_success = run_.now();
 }
 
 void ServiceProbe::on_request(raft::NodeId node, const node::ClientRequest& request) {
@@ -83,6 +131,7 @@ void ServiceProbe::on_request(raft::NodeId node, const node::ClientRequest& requ
   requests.kind = kind;
   // A queue may be deleted, or have its few replicas on the minority. So a probe must tell.
   if (!node::is_of_queue(kind)) requests.asked[node] = run_.now();
+  if (Requests* tied = tied_to(node, reads)) tied->kind = kind;
 }
 
 void ServiceProbe::on_reply(raft::NodeId node, const node::ClientReply& reply,
@@ -99,6 +148,8 @@ void ServiceProbe::on_reply(raft::NodeId node, const node::ClientReply& reply,
       is_probe ? waited > period_ / kRoundsPerPeriod
                : !has_ended_operation || waited > run_.scenario().workload.value().request_timeout;
   const auto* error = std::get_if<node::ClientError>(&reply.outcome);
+  if (error == nullptr && (sent.is_for_tied || !is_probe)) on_served_tied(node, is_probe, sent);
+  if (sent.is_for_tied) return;
   if (error == nullptr) return on_served(node, reply.client, sent, is_late);
   // The node has worked on such a request, and has turned it down for its content.
   const bool is_rejection =
@@ -132,11 +183,24 @@ void ServiceProbe::on_served(raft::NodeId node, const std::string& client, const
   requests.open_round.reset();
 }
 
+void ServiceProbe::on_served_tied(raft::NodeId node, bool is_probe, const Sent& sent) {
+  Requests* const requests = tied_to(node, sent.reads);
+  if (requests == nullptr) return;
+  if (is_probe) {
+    run_.record(evidence::ServiceProbed{
+        .reads = sent.reads, .asked_at = sent.at, .served = true, .node = node});
+  }
+  requests->last_success = run_.now();
+  requests->open_round.reset();
+}
+
 // While the workload is stopped, the scenario may rely on unchanged logs. So only reads are probed
 // then, and less often.
 std::optional<raft::Time> ServiceProbe::due_at(const Requests& requests) const {
-  const bool is_in_use = requests.kind && run_.workload()->is_at_work();
-  if (!is_active_ || (!is_in_use && !requests.reads)) return std::nullopt;
+  const bool is_in_use =
+      requests.kind && run_.workload() != nullptr && run_.workload()->is_at_work();
+  const bool may_probe_in_rest = requests.reads && requests.at == raft::NodeId{};
+  if (!is_active_ || (!is_in_use && !may_probe_in_rest)) return std::nullopt;
   if (!is_in_use) {
     if (!can_read_) return std::nullopt;
     const raft::Time quiet_until =
@@ -153,7 +217,8 @@ bool ServiceProbe::needs_probe(raft::NodeId node, const Requests& requests) cons
       requests.asked.contains(node) && run_.now() < requests.asked.at(node) + period_ / 2;
   const bool can_answer =
       run_.view().is_running(node) && run_.view().at(node).ready && !run_.faults().is_paused(node);
-  return can_answer && !was_asked;
+  const bool is_meant = requests.at == raft::NodeId{} || requests.at == node;
+  return is_meant && can_answer && !was_asked;
 }
 
 void ServiceProbe::begin_round(Requests& requests) {
@@ -161,8 +226,10 @@ void ServiceProbe::begin_round(Requests& requests) {
   RAFT_ASSERT(requests.reads || requests.kind);  // a probe writes only where the workload does
   // After a rest of the clients, the last round says nothing about the time since.
   if (requests.open_round && run_.now() < *requests.open_round + 2 * period_) {
-    run_.record(evidence::ServiceProbed{
-        .reads = requests.reads, .asked_at = *requests.open_round, .served = false});
+    run_.record(evidence::ServiceProbed{.reads = requests.reads,
+                                        .asked_at = *requests.open_round,
+                                        .served = false,
+                                        .node = requests.at});
     requests.fast_until = run_.now() + 2 * period_;
   }
   requests.open_round = run_.now();
@@ -174,6 +241,7 @@ void ServiceProbe::begin_round(Requests& requests) {
                                     .request = probes_,
                                     .operation = probe_like(kind, requests.reads, node, probes_)};
     on_request(node, probe);
+    open_.at({probe.request, probe.client}).is_for_tied = requests.at != raft::NodeId{};
     run_.send(node, probe);
   }
 }
@@ -181,10 +249,15 @@ void ServiceProbe::begin_round(Requests& requests) {
 void ServiceProbe::run_due() {
   for (Requests* requests : {&writes_, &reads_})
     if (due_at(*requests).value_or(raft::Time::max()) <= run_.now()) begin_round(*requests);
+  for (Requests& requests : tied_)
+    if (due_at(requests).value_or(raft::Time::max()) <= run_.now()) begin_round(requests);
 }
 
 std::optional<raft::Time> ServiceProbe::wake_at() const {
-  return earlier(due_at(writes_), due_at(reads_));
+  std::optional<raft::Time> next = earlier(due_at(writes_), due_at(reads_));
+  for (const Requests& requests : tied_)
+    next = earlier(next, due_at(requests));
+  return next;
 }
 
 }  // namespace run

@@ -2,7 +2,8 @@
 // Gives replay/service.h the evidence that the history lacks, for kinds that are judged by their
 // answers alone. It logs the answers that came too late for their clients. And when nothing has
 // succeeded for a while, it sends a probe to each node that the workload has not asked lately.
-// Probes have their own keys and client, and are not part of the history.
+// Probes have their own keys and client, and are not part of the history. Under a limit on outages,
+// each node to which clients are tied also has rounds of its own.
 //
 // Writes and reads are probed separately. With a period of 1 s:
 //
@@ -17,6 +18,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "node/protocol/protocol.h"
 
@@ -40,6 +42,7 @@ class ServiceProbe {
   // The writes, or the reads.
   struct Requests {
     bool reads = false;
+    raft::NodeId at{};                   // 0: at any node
     std::optional<node::OpKind> kind{};  // that the workload has used last
     raft::Time last_success{};
     std::map<std::string, raft::Time> next_late_line{};  // by `queue_class`: one line a second
@@ -52,10 +55,13 @@ class ServiceProbe {
     raft::Time at{};
     node::OpKind kind{};
     std::string queue_class{};  // empty for other requests
+    bool is_for_tied = false;   // a probe in the round of one node
   };
 
   std::optional<raft::Time> due_at(const Requests& requests) const;
   bool needs_probe(raft::NodeId node, const Requests& requests) const;
+  Requests* tied_to(raft::NodeId node, bool reads);
+  void on_served_tied(raft::NodeId node, bool is_probe, const Sent& sent);
   void begin_round(Requests& requests);
   void on_served(raft::NodeId node, const std::string& client, const Sent& sent, bool is_late);
 
@@ -66,6 +72,7 @@ class ServiceProbe {
   bool is_active_ = false;
   Requests writes_{.reads = false};
   Requests reads_{.reads = true};
+  std::vector<Requests> tied_;
   std::map<std::pair<std::uint64_t, std::string>, Sent> open_;  // by number and client
   std::uint64_t probes_ = 0;
 };

@@ -161,9 +161,4 @@ std::size_t ClusterView::acknowledged_since(raft::NodeId node, raft::Time from) 
   return static_cast<std::size_t>(times.end() - std::lower_bound(times.begin(), times.end(), from));
 }
 
-std::uint64_t ClusterView::error_replies(node::ClientError error) const {
-  const auto found = error_replies_.find(error);
-  return found == error_replies_.end() ? 0 : found->second;
-}
-
 }  // namespace run

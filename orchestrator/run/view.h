@@ -64,8 +64,6 @@ class ClusterView {
   // The part of on_status() that concerns the members.
   void on_configuration(const node::Status& status);
   void on_acknowledged(raft::NodeId node, raft::Time now);
-  void on_error_reply(node::ClientError error) { ++error_replies_[error]; }
-  void on_failed_operation() { ++failed_operations_; }
   // The proxy has seen the message of this watch.
   void on_seen(std::uint64_t watch) { seen_.insert(watch); }
   bool has_seen(std::uint64_t watch) const { return seen_.contains(watch); }
@@ -131,8 +129,6 @@ class ClusterView {
   unsigned applied_by(raft::Index index) const;
   // Counts a million at most.
   std::size_t acknowledged_since(raft::NodeId node, raft::Time from) const;
-  std::uint64_t error_replies(node::ClientError error) const;
-  std::uint64_t failed_operations() const { return failed_operations_; }  // of the workload
   const std::optional<proxy::Sums>& network_totals() const { return network_totals_; }
 
  private:
@@ -155,8 +151,6 @@ class ClusterView {
   std::map<raft::Term, raft::NodeId> leaders_;
   std::map<raft::Term, raft::NodeId> candidates_;
   std::optional<std::string> two_leaders_;
-  std::map<node::ClientError, std::uint64_t> error_replies_;
-  std::uint64_t failed_operations_ = 0;
   std::set<std::uint64_t> seen_;
   std::optional<proxy::Sums> network_totals_;
 };

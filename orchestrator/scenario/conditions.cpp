@@ -256,13 +256,18 @@ void fields(Form& f, AffectedCondition& c) {
 }
 
 void fields(Form& f, ErrorsCondition& c) {
-  f.required("errors", map("errors", [&c](Form& inside) {
-               inside.optional("type",
-                               maybe<node::ClientError>(c.type, [](node::ClientError& type) {
-                                 return word(type, error_names());
-                               }));
-               count_fields(inside, "errors", c.at_least, c.at_most, {"type"});
-             }));
+  f.required(
+      "errors", map("errors", [&c](Form& inside) {
+        inside.optional("type", maybe<node::ClientError>(c.type, [](node::ClientError& type) {
+                          return word(type, error_names());
+                        }));
+        inside.optional("since", moment_id(c.since));
+        inside.optional("at_most_percent", maybe<double>(c.at_most_percent, percent));
+        inside.check(!c.type || !c.at_most_percent, {"type", "at_most_percent"},
+                     "'at_most_percent' is a share of operations, and 'type' counts replies");
+        count_fields(inside, "errors", c.at_least, c.at_most, {"type"},
+                     /*has_other_limit=*/c.at_most_percent.has_value());
+      }));
 }
 
 void fields(Form& f, EventCondition& c) {

@@ -302,12 +302,14 @@ struct AffectedCondition {
   friend bool operator==(const AffectedCondition&, const AffectedCondition&) = default;
 };
 
-// The number of replies with this error that clients received since the run began.
+// The number of replies with this error that clients received.
 struct ErrorsCondition {
   static constexpr std::string_view kWord = "errors";
   std::optional<node::ClientError> type{};  // without it: the workload's failed operations
   unsigned at_least = 0;
   std::optional<unsigned> at_most{};
+  std::string since{};
+  std::optional<double> at_most_percent{};  // of the operations
   friend bool operator==(const ErrorsCondition&, const ErrorsCondition&) = default;
 };
 

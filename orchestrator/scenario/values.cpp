@@ -182,12 +182,13 @@ const std::vector<Name<proxy::MessageType>>& message_names() {
 }
 
 void count_fields(Form& f, std::string_view map, unsigned& at_least,
-                  std::optional<unsigned>& at_most, std::initializer_list<std::string_view> keys) {
+                  std::optional<unsigned>& at_most, std::initializer_list<std::string_view> keys,
+                  bool has_other_limit) {
   constexpr std::uint64_t kMostCount = 1'000'000'000;
   f.optional("at_least", nonzero_number(at_least, 1, kMostCount));
   f.optional("at_most",
              maybe<unsigned>(at_most, [](unsigned& n) { return number(n, 0, kMostCount); }));
-  f.check(at_least > 0 || at_most, keys,
+  f.check(at_least > 0 || at_most || has_other_limit, keys,
           fmt::format("{} needs 'at_least', 'at_most' or both", map));
   f.check(!at_most || at_least <= *at_most, {"at_least", "at_most"},
           "at_least is greater than at_most");

@@ -43,7 +43,8 @@ Value number(raft::Number<Tag>& field, std::uint64_t least, std::uint64_t most) 
 // The keys `at_least` and `at_most` of the map named `map`, of which at least one is required. If
 // both are missing, the error points at the first of `keys` that the file has.
 void count_fields(Form& f, std::string_view map, unsigned& at_least,
-                  std::optional<unsigned>& at_most, std::initializer_list<std::string_view> keys);
+                  std::optional<unsigned>& at_most, std::initializer_list<std::string_view> keys,
+                  bool has_other_limit = false);
 // A number whose field is 0 if the key is absent.
 template <class U>
 Value nonzero_number(U& field, std::uint64_t least, std::uint64_t most) {

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The driver of a store and broker that it keeps in its own memory. It has one scheduled outage:
 from START to END in the simulator's seconds, it refuses or ignores (HOW) the requests whose type
-is in TYPES and whose key is KEY. An empty KEY stands for any."""
+is in TYPES and whose key is KEY. An empty KEY stands for any. With NODE, only the node of
+that name has the outage."""
 import collections
 import itertools
 import json
@@ -19,6 +20,7 @@ def is_out(op):
     now = time.time() - SIMULATED_EPOCH
     return (float(os.environ["START"]) <= now < float(os.environ["END"])
             and op["type"] in os.environ["TYPES"].split(",")
+            and os.environ.get("NODE") == os.environ.get("SELF")
             and os.environ.get("KEY", "") in ("", op.get("key")))
 
 

@@ -70,6 +70,7 @@ class DiskFaultsTookEffect final : public Check {
     if (!fault.traits().touches_disk()) return;
     if (fault.traits().lasts()) return lasting_.push_back({.fault = fault});
     Strike& strike = strikes_.emplace_back();
+    names_of_strikes_.push_back(fault.fault);
     for (const raft::NodeId node : fault.targets) {
       if (!impacts_[node].empty()) strike[node] = impacts_[node].size() - 1;
     }
@@ -126,14 +127,17 @@ class DiskFaultsTookEffect final : public Check {
   Conclusion conclude(const Ending&) override {
     if (lasting_.empty() && strikes_.empty()) return {.applies = false};
     std::uint64_t effective = 0;
-    for (const Strike& strike : strikes_) {
-      const evidence::DiskEvent* miss = miss_of(strike);
+    FaultCounts effects;
+    for (std::size_t i = 0; i < strikes_.size(); ++i) {
+      const evidence::DiskEvent* miss = miss_of(strikes_[i]);
+      if (miss == nullptr && !strikes_[i].empty()) ++effects[names_of_strikes_[i]];
       effective += miss == nullptr ? 1 : 0;
       if (miss == nullptr || miss->may_not_match || !missed_.empty()) continue;
       missed_ = miss->sentence() + " (is the node's data outside its state folder?)";
     }
     for (const auto& [fault, had_effect] : lasting_) {
       effective += had_effect ? 1 : 0;
+      if (had_effect) ++effects[fault.fault];
       if (had_effect || fault.may_not_match || !missed_.empty()) continue;
       missed_ = fmt::format("the fault '{}' affected no call, so it tested nothing", fault.id);
     }
@@ -142,11 +146,13 @@ class DiskFaultsTookEffect final : public Check {
         fmt::format("{} of {} met a disk", effective, evidence::count(all, "disk fault")),
         missed_.empty() ? "" : missed_ + "; `may_not_match: true` allows this");
     conclusion.judged = all;
+    conclusion.effects = std::move(effects);
     return conclusion;
   }
 
   std::vector<Lasting> lasting_;
   std::vector<Strike> strikes_;
+  std::vector<std::string> names_of_strikes_;
   std::map<raft::NodeId, std::vector<Impact>> impacts_;
   std::size_t nodes_ = 0;
   raft::Time first_write_ = raft::Time::max();  // that was acknowledged

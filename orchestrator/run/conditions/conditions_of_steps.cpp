@@ -92,7 +92,15 @@ std::string clause(const scenario::GapCondition& c, const BoundCondition&) {
 ConditionResult judge(const scenario::GapCondition& c, const Facts& facts) {
   const RunContext& run = *facts.bound.run;
   const Measurements::Gaps gaps = run.measurements().gaps({run.moment(c.since)->at, run.now()});
-  return judge_period(percentile_of(gaps.times, 100), c);
+  const raft::Duration seen = percentile_of(gaps.seen, 100);
+  const raft::Duration possible = percentile_of(gaps.possible, 100);
+  const ConditionResult result = judge_period(seen, c);
+  const bool is_refuted = possible < c.at_least || (c.at_most && seen > *c.at_most);
+  if (is_refuted) return result;
+  if (c.at_most && !run.measurements().first_service())
+    return undecided("no request has succeeded yet");
+  if (result.met && judge_period(possible, c).met) return result;
+  return undecided(fmt::format("{}, but {}", result.observed, doubt_text(gaps)));
 }
 
 std::string clause(const scenario::CountCondition& c, const BoundCondition&) {

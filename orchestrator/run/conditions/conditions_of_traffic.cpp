@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Conditions on messages, answers to clients, and events that nodes log.
+#include <algorithm>
+
 #include "orchestrator/run/conditions/condition_rules.h"
 
 namespace run {
@@ -63,15 +65,44 @@ ConditionResult judge(const scenario::AffectedCondition& c, const Facts& facts) 
 }
 
 std::string clause(const scenario::ErrorsCondition& c, const BoundCondition&) {
-  return fmt::format(
-      "clients received {}",
-      quantity(c, c.type ? fmt::format("{} error", node::name_of(*c.type)) : "error"));
+  std::string amount;
+  if (c.at_least > 0 || c.at_most)
+    amount = quantity(c, c.type ? fmt::format("{} error", node::name_of(*c.type)) : "error");
+  if (c.at_most_percent) {
+    amount += fmt::format("{}errors in at most {}% of their operations",
+                          amount.empty() ? "" : ", and ", *c.at_most_percent);
+  }
+  return fmt::format("clients received {}{}", amount, since_text(c.since));
 }
 
 ConditionResult judge(const scenario::ErrorsCondition& c, const Facts& facts) {
-  const std::uint64_t number =
-      c.type ? facts.view.error_replies(*c.type) : facts.view.failed_operations();
-  return {is_within(number, c), fmt::format("clients received {}", number)};
+  const RunContext& run = *facts.bound.run;
+  const raft::Time since = c.since.empty() ? raft::Time::min() : run.moment(c.since)->at;
+  if (c.type) {
+    const std::uint64_t number = run.failed_operations().replies_since(*c.type, since);
+    return {is_within(number, c), fmt::format("clients received {}", number)};
+  }
+  const std::optional<raft::Time> served = run.measurements().first_service();
+  const bool has_limit = c.at_most || c.at_most_percent;
+  if (has_limit && !served) return undecided("no request has succeeded yet");
+  const FailedOperations::Count count = run.failed_operations().since(
+      std::max(since, served.value_or(since)), run.now(), run.started_at());
+  if (has_limit && count.operations == 0) return undecided("the clients began no operation");
+
+  const auto meets = [&](std::uint64_t errors) {
+    const double percent =
+        100 * static_cast<double>(errors) / static_cast<double>(count.operations);
+    return is_within(errors, c) && (!c.at_most_percent || percent <= *c.at_most_percent);
+  };
+  std::string observed = fmt::format("clients received {} in {}", count.failed,
+                                     evidence::count(count.operations, "operation"));
+  const bool is_met = meets(count.failed);
+  if (is_met && meets(count.failed + count.undecided)) return {true, observed};
+  if (count.undecided > 0) observed += fmt::format(", and {} may still fail", count.undecided);
+  if (!count.examples.empty()) observed += ": " + count.examples;
+  const bool may_yet_be_met =
+      count.failed < c.at_least && count.failed + count.undecided >= c.at_least;
+  return is_met || may_yet_be_met ? undecided(observed) : ConditionResult{false, observed};
 }
 
 std::string clause(const scenario::EventCondition& c, const BoundCondition& bound) {

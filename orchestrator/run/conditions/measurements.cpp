@@ -10,6 +10,20 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
+namespace {
+
+// Returns whether one of the outages is the longest so far.
+bool add_lengths(Durations& lengths, const std::vector<replay::Outage>& outages, bool only_longer) {
+  const raft::Duration known = lengths.empty() ? raft::Duration{} : std::ranges::max(lengths);
+  bool has_longest = false;
+  for (const replay::Outage& outage : outages) {
+    if (!only_longer || outage.length() > known) lengths.push_back(outage.length());
+    has_longest = has_longest || outage.length() > known;
+  }
+  return has_longest;
+}
+
+}  // namespace
 
 Measurements::Measurements(const scenario::Scenario& scenario)
     : is_needed_(scenario.thresholds.judge_times()),
@@ -19,7 +33,8 @@ Measurements::Measurements(const scenario::Scenario& scenario)
   for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
     for (const scenario::Condition* condition : scenario::conditions_of(*step)) {
       is_needed_ = is_needed_ || std::holds_alternative<scenario::LatencyCondition>(*condition) ||
-                   std::holds_alternative<scenario::GapCondition>(*condition);
+                   std::holds_alternative<scenario::GapCondition>(*condition) ||
+                   std::holds_alternative<scenario::ErrorsCondition>(*condition);
     }
   }
 }
@@ -35,6 +50,21 @@ void Measurements::on_history(const evidence::Operation& event) {
   if (invoked && event.phase == evidence::Operation::Phase::ok) {
     answers_.push_back({event.at, event.at - invoked.mapped()});
   }
+}
+
+void Measurements::on_event(const RunEvent& event, raft::Time now) {
+  if (get_event<RunStarted>(event) != nullptr) started_at_ = now;
+  if (!is_needed_) return;
+  const auto pass_on = [&](const auto* detail) {
+    if (detail != nullptr) service_.on_fault({{}, now, {}, *detail});
+  };
+  pass_on(get_event<RunStarted>(event));
+  if (get_event<LeaderSeen>(event) != nullptr) service_.on_leader(now);
+  pass_on(get_event<FaultStarted>(event));
+  pass_on(get_event<evidence::Expectation>(event));
+  if (has_remote_clients_) return;
+  pass_on(get_event<evidence::ServiceProbed>(event));
+  pass_on(get_event<evidence::AnsweredLate>(event));
 }
 
 void Measurements::look(const ClusterView& view, raft::Time now) {
@@ -56,26 +86,32 @@ Durations Measurements::latencies(raft::Time from) const {
 Measurements::Gaps Measurements::gaps(replay::Interval within,
                                       const scenario::Threshold& threshold) const {
   Gaps all;
-  raft::Duration longest{};
   bool was_asked = false;
+  const bool selects_all = threshold.of.empty() && threshold.queue.empty();
+  const auto add = [&](const replay::RequestClass& of) {
+    // An outage of all operations is also one of the writes, and must not count again.
+    const bool repeats_others = selects_all || of.at != raft::NodeId{};
+    const replay::OutageBounds bounds = service_.bounds(of, within, grace_);
+    if (add_lengths(all.seen, bounds.seen, repeats_others)) all.longest_of = of.text();
+    if (add_lengths(all.possible, bounds.possible, repeats_others))
+      all.longest_possible_of = of.text();
+    if (bounds.is_unbounded && all.unbounded_of.empty()) all.unbounded_of = of.text();
+  };
   for (const replay::RequestClass& of : service_.classes()) {
     const bool is_selected = (threshold.of.empty() || threshold.of == of.name) &&
                              (threshold.queue.empty() || threshold.queue == of.queue);
     if (!is_selected) continue;
     was_asked = was_asked || !service_.requests(of, within).empty();
-    // An outage of all operations is also one of the writes, and must not count again.
-    const bool has_counted_all = threshold.of.empty() && threshold.queue.empty();
-    const raft::Duration known = has_counted_all ? longest : raft::Duration{};
-    for (const replay::Outage& outage : service_.outages(of, within, grace_)) {
-      if (outage.length() > known) all.times.push_back(outage.length());
-      if (outage.length() > longest) all.longest_of = of.text();
-      longest = std::max(longest, outage.length());
-    }
+    add(of);
+    std::ranges::for_each(service_.by_node(of), add);
   }
-  if (!all.times.empty()) return all;
-  if (was_asked) return {{raft::Duration{}}, {}};
-  if (threshold.of.empty() && threshold.queue.empty()) return {{within.to - within.from}, {}};
-  return {};
+  if (all.seen.empty() && !was_asked) {
+    if (!selects_all) return {};
+    return {{within.to - within.from}, {within.to - within.from}};
+  }
+  if (all.seen.empty()) all.seen.emplace_back();
+  if (all.possible.empty()) all.possible.emplace_back();
+  return all;
 }
 
 Durations Measurements::elections(raft::Time now) const {
@@ -124,6 +160,13 @@ bool is_met(const scenario::Threshold& threshold, double statistic) {
       return statistic > threshold.limit;
   }
   return false;
+}
+
+std::string doubt_text(const Measurements::Gaps& gaps) {
+  return fmt::format(
+      "an outage of {} may have lasted {}, since no client asked while others were stuck or "
+      "failing. More clients, a higher rate or a shorter give_up_after would tell",
+      gaps.longest_possible_of, measured_text(std::ranges::max(gaps.possible)));
 }
 
 std::string measured_text(raft::Duration time) {

@@ -9,6 +9,7 @@
 
 #include "orchestrator/evidence/run_events.h"
 #include "orchestrator/replay/service.h"
+#include "orchestrator/run/interpreter_output.h"
 #include "orchestrator/run/view.h"
 #include "orchestrator/workloads/workload.h"
 
@@ -22,17 +23,21 @@ class Measurements {
   explicit Measurements(const scenario::Scenario& scenario);
 
   void on_history(const evidence::Operation& event);
-  void on_fault(const evidence::FaultEvent& event) {
-    if (is_needed_ && !has_remote_clients_) service_.on_fault(event);
-  }
+  void on_event(const RunEvent& event, raft::Time now);
   // Call after every event, from the first step on.
   void look(const ClusterView& view, raft::Time now);
 
   // Of the operations that succeeded at or after `from`.
   Durations latencies(raft::Time from) const;
+  raft::Time started_at() const { return started_at_; }
+  // As in replay::Service. Only a scenario that judges times or errors asks for it.
+  std::optional<raft::Time> first_service() const { return service_.first_service(); }
   struct Gaps {
-    Durations times;
-    std::string longest_of;  // its class
+    Durations seen{};                   // the lower bound
+    Durations possible{};               // the upper bound, as far as the run has gone
+    std::string longest_of{};           // its class
+    std::string longest_possible_of{};  // likewise
+    std::string unbounded_of{};         // a class whose service has not returned; empty: none
   };
   // The outages of the class and the queue that the threshold names. If it names none and nobody
   // asked, there is one that takes all the time.
@@ -47,6 +52,7 @@ class Measurements {
   };
 
   bool is_needed_;
+  raft::Time started_at_{};
   bool has_remote_clients_;  // a probe does not pass the faults of their links
   raft::Duration grace_;
   replay::Service service_{workloads::class_of, /*precise=*/true};
@@ -62,6 +68,8 @@ raft::Duration percentile_of(Durations times, double percent);
 std::optional<double> statistic_of(const scenario::Threshold& threshold, const Durations& times,
                                    raft::Duration span);
 bool is_met(const scenario::Threshold& threshold, double statistic);
+// Why the bounds of the outages leave a limit open.
+std::string doubt_text(const Measurements::Gaps& gaps);
 // "12.3ms"
 std::string measured_text(raft::Duration time);
 

@@ -58,6 +58,7 @@ void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Durat
   if (run_.wire() && freezes) {
     // A server does all its work by its clock, so that cannot stand still.
     fault.fault = node::SetClock::kName;
+    fault.is_freeze = true;
     fault.machine = node::SetClock{squall::Rate{100'000}};
   }
   if (!fault.process.empty()) return begin_for_process(std::move(fault), duration);

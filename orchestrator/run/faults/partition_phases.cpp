@@ -7,13 +7,16 @@
 namespace run {
 namespace {
 
-FaultStarted started(const scenario::FaultStep& step, const Cut& cut) {
+FaultStarted started(const scenario::FaultStep& step, const Cut& cut,
+                     std::size_t swizzle_phase = 0) {
   const auto* partition = std::get_if<scenario::PartitionFault>(&step.fault);
   proxy::Fault effect = partition ? partition->effect : proxy::Partition{};
   const auto* swizzling = std::get_if<scenario::SwizzleFault>(&step.fault);
   if (swizzling && swizzling->clog) effect = proxy::Hold{};
-  return {step.id, std::string(squall::name_of(effect)), cut.nodes,
-          proxy::Rule{step.id, {.links = cut.links}, effect}, step.may_not_match};
+  FaultStarted fault{step.id, std::string(squall::name_of(effect)), cut.nodes,
+                     proxy::Rule{step.id, {.links = cut.links}, effect}, step.may_not_match};
+  fault.swizzle_phase = swizzle_phase;
+  return fault;
 }
 
 Cut draw(const scenario::PartitionFault& fault, const std::vector<Nodes>& targets,
@@ -59,16 +62,16 @@ Cut cut_off(const Nodes& nodes, const RunContext& context) {
 void go_on_later(const scenario::FaultStep& step, std::vector<Nodes> phases, std::size_t next,
                  RunContext& context) {
   const raft::Time at = context.now() + std::get<scenario::SwizzleFault>(step.fault).interval;
-  context.faults().call_at(at, step.id,
-                           [&step, phases = std::move(phases), next](RunContext& then) {
-                             const Nodes& nodes = phases[next];
-                             if (nodes.empty()) {
-                               then.faults().heal(step.id);
-                               return;
-                             }
-                             then.faults().go_on(started(step, cut_off(nodes, then)), nodes);
-                             go_on_later(step, phases, next + 1, then);
-                           });
+  context.faults().call_at(
+      at, step.id, [&step, phases = std::move(phases), next](RunContext& then) {
+        const Nodes& nodes = phases[next];
+        if (nodes.empty()) {
+          then.faults().heal(step.id);
+          return;
+        }
+        then.faults().go_on(started(step, cut_off(nodes, then), next + 1), nodes);
+        go_on_later(step, phases, next + 1, then);
+      });
 }
 
 // Without a target, a random number of random members.
@@ -96,7 +99,7 @@ std::optional<Nodes> start_partition(const scenario::FaultStep& step,
   std::vector<Nodes> phases = swizzle(nodes, context.random());
   const Cut first = cut_off(phases.front(), context);
   if (first.links.empty()) return std::nullopt;
-  context.faults().begin(started(step, first), phases.front(), step.duration);
+  context.faults().begin(started(step, first, 1), phases.front(), step.duration);
   go_on_later(step, std::move(phases), 1, context);
   return nodes;
 }

@@ -27,6 +27,7 @@ struct StepResult {
   std::string identity{};                // as in Expectation
   bool is_unsupported = false;  // the nodes have answered that they cannot do what the step asks
   bool is_premise = false;
+  bool is_undecided = false;  // as in Expectation
 };
 // The scenario asks for something that cannot happen now, for example to kill a node that is down.
 // This says nothing about the system under test.

@@ -393,7 +393,7 @@ void record_outcome(const StepResult& result, RunContext& context) {
   StepResult outcome = result;
   // squall steers a server only by its clock and its connections, so any step may prove impossible.
   bool is_premise = !outcome.met && outcome.about == Expectation::About::scenario &&
-                    outcome.step != nullptr &&
+                    outcome.step != nullptr && !outcome.is_undecided &&
                     (outcome.is_premise || scenario::is_steered_by_wire(context.scenario()));
   // A leader whose messages were not decoded looks like none.
   if (!outcome.met && scenario::finds_leader_on_wire(context.scenario()) &&
@@ -413,7 +413,8 @@ void record_outcome(const StepResult& result, RunContext& context) {
                              {},
                              {},
                              outcome.is_premise && outcome.is_unsupported,
-                             is_premise});
+                             is_premise,
+                             outcome.is_undecided});
 }
 
 Running begin_steps(std::span<const scenario::Step> steps) {

@@ -230,6 +230,29 @@ StepResult judge_threshold(std::string_view name, const scenario::Threshold& thr
   return {is_met(threshold, *value), text, observed, Expectation::About::time, false, span};
 }
 
+// A limit fails only on both bounds of the outages, and passes only on both.
+StepResult judge_outages(const scenario::Threshold& threshold, Measurements::Gaps gaps,
+                         raft::Duration span) {
+  constexpr std::chrono::hours kForEver{24 * 365};
+  const auto judged = [&](const Durations& times) {
+    return judge_threshold("availability_gap", threshold, times, span);
+  };
+  StepResult result = judged(gaps.seen);
+  if (gaps.seen.empty()) return result;
+  std::string doubt = doubt_text(gaps);
+  if (judged(gaps.possible).met == result.met && !gaps.unbounded_of.empty()) {
+    *std::ranges::max_element(gaps.possible) = kForEver;
+    doubt = fmt::format("an outage of {} had not ended when the steps did", gaps.unbounded_of);
+  }
+  if (judged(gaps.possible).met != result.met) {
+    result = impossible(result.text, fmt::format("{}, but {}", result.observed, doubt));
+    result.is_undecided = true;
+  } else if (!result.met && !gaps.longest_of.empty()) {
+    result.observed += "; the longest is an outage of " + gaps.longest_of;
+  }
+  return result;
+}
+
 }  // namespace
 
 Running begin(const scenario::OperationStep& step, int number, RunContext& context) {
@@ -286,10 +309,8 @@ std::vector<StepResult> judge_thresholds(const RunContext& context) {
   add("latency", all.latency, measured.latencies(began));
   add("throughput", all.throughput, measured.latencies(began));
   for (const scenario::Threshold& threshold : all.availability_gap) {
-    const Measurements::Gaps gaps = measured.gaps({began, context.now()}, threshold);
-    add("availability_gap", std::array{threshold}, gaps.times);
-    if (!outcomes.back().met && !gaps.longest_of.empty())
-      outcomes.back().observed += "; the longest is an outage of " + gaps.longest_of;
+    outcomes.push_back(judge_outages(threshold, measured.gaps({began, context.now()}, threshold),
+                                     context.now() - began));
   }
   return outcomes;
 }

@@ -297,7 +297,11 @@ class RunningFinish final : public RunningStep {
     const raft::NodeId member = context.view().connected(context.view().configuration().voters)[0];
     const node::Status& status = *context.view().at(member).answer;
     if (status.applied_index < probe_index_) return;
-    context.record(Converged{status.applied_index, status.digest});
+    const ClusterView& view = context.view();
+    std::vector<raft::NodeId> compared = view.configuration().members();
+    std::erase_if(compared, [&view](raft::NodeId node) { return view.is_given_up(node); });
+    if (compared.size() == view.all().size()) compared.clear();
+    context.record(Converged{status.applied_index, status.digest, std::move(compared)});
     phase_ = Phase::over;
   }
 

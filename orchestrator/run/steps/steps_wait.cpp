@@ -127,6 +127,7 @@ class RunningWait final : public RunningStep {
     outcome = StepResult{
         result.met, std::move(text), result.observed, result.about, needs_quorum(*bound_.condition),
         result.span};
+    outcome->is_undecided = result.is_undecided;
     if (converging_ && !result.met && converging_->seen()) {
       outcome->observed += "; they were still catching up";
       if (result.about == Expectation::About::time) outcome->about = Expectation::About::scenario;

@@ -39,7 +39,7 @@ TEST_F(LivenessTest, passes_if_a_leader_commits) {
   c.pass(200).ask(1).lead(1).append(1, 1).pass(5).commit(1, 1).log(1, evidence::Persisted{});
   const CheckResult result = c.pass(4000).judge();
   EXPECT_EQ(result.verdict, Verdict::pass) << result.message;
-  EXPECT_EQ(result.saw, "4.2 s with a connected quorum, 1 election, the slowest after 0.2 s");
+  EXPECT_EQ(result.saw, "4.2 s with a connected quorum, 1 election timed, the slowest after 0.2 s");
 }
 
 TEST_F(LivenessTest, fails_if_a_leader_waits_for_its_disk_for_ever) {

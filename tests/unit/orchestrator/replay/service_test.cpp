@@ -78,6 +78,17 @@ TEST(Outages, cover_each_wait_and_no_success) {
   }
 }
 
+TEST(Outages, may_fill_the_time_between_two_successes_if_a_client_was_stuck_in_it) {
+  const auto unobserved = [](replay::Wait wait) {
+    return in_seconds(replay::unobserved_outages(
+        {{at(2), at(2)}, {at(12), at(12)}, {at(20), at(30)}}, {wait}, {at(0), at(40)}));
+  };
+  EXPECT_EQ(unobserved({{at(4), at(4)}, true}), (Seconds{{2, 12}}));
+  EXPECT_EQ(unobserved({{at(4), at(10)}, false}), (Seconds{{2, 12}}));
+  EXPECT_EQ(unobserved({{at(4), at(6)}, false}), (Seconds{{4, 6}}));
+  EXPECT_EQ(unobserved({{at(11), at(22)}, true}), (Seconds{{2, 12}, {12, 20}}));
+}
+
 TEST(Outages, of_one_queue_are_not_excused_by_late_answers_of_another) {
   replay::Service service;
   service.on_fault({{}, at(1), {}, evidence::AnsweredLate{{1}, "c1", false, "publishes of q2"}});
