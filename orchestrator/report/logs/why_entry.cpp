@@ -30,6 +30,7 @@ struct Subject {
   std::uint64_t others = 0;     // entries that the node had at this index before
   bool reports_entries = true;  // the kind says which operation an entry holds
   bool reports_commits = true;
+  std::string preface{};
 };
 
 const LogEntry* entry_at(const evidence::EntriesAppended& appended, raft::Index index) {
@@ -60,10 +61,16 @@ squall::Result<Subject> find(const std::filesystem::path& run, const WhyEntry& q
   Subject subject;
   raft::Index last;                                         // that the node ever had
   std::map<std::uint64_t, evidence::AppliedEntry> applied;  // at this index, by digest
+  std::optional<raft::Index> snapshot;                      // the first that brought it the entry
   each_node_event(run, [&](const NodeEvent& event) {
     if (const auto* apply = std::get_if<evidence::Applied>(&event.detail)) {
       const auto* entry = entry_at(*apply, question.index);
       if (entry) applied.emplace(entry->entry.digest, *entry);
+    }
+    const auto* installed = std::get_if<evidence::SnapshotInstalled>(&event.detail);
+    if (installed && event.node == question.node) {
+      last = std::max(last, installed->last.index);
+      if (!snapshot && installed->last.index >= question.index) snapshot = installed->last.index;
     }
     const auto* appended = std::get_if<evidence::EntriesAppended>(&event.detail);
     if (event.node != question.node || !appended) return;
@@ -73,6 +80,14 @@ squall::Result<Subject> find(const std::filesystem::path& run, const WhyEntry& q
     if (subject.entry && subject.entry->digest != entry->digest) ++subject.others;
     subject.entry = *entry;
   });
+  const bool has_it_committed = subject.entry && applied.contains(subject.entry->digest);
+  if (snapshot && !has_it_committed && !applied.empty()) {
+    if (subject.entry) ++subject.others;
+    subject.entry = applied.begin()->second.entry;
+    subject.preface =
+        fmt::format("{} got entry {} in a snapshot up to entry {}.\n",
+                    node::node_name(question.node), question.index.value, snapshot->value);
+  }
   if (!subject.entry) {
     return squall::Error{fmt::format(
         "{} never appended an entry {}: {}", node::node_name(question.node), question.index.value,
@@ -404,7 +419,7 @@ squall::Result<std::string> explain(const std::filesystem::path& run, const Aske
   Merge merge(run, {.nodes = evidence::RunFolder{run}.logged_nodes()});
   while (const auto event = merge.next())
     life.on_event(*event);
-  return life.text();
+  return subject.preface + life.text();
 }
 
 }  // namespace

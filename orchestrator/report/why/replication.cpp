@@ -108,7 +108,11 @@ void explain_lag(const Stall& stall, NodeId leader, NodeId follower, Clues& clue
   const Found appends = stall.group.since(Time{}, [&](const Message& m) {
     return is_to_it(m) && m.carries_log() && (m.end.index > matched || !m.log_index);
   });
-  const Message& last = appends ? *appends.last : *ahead.first;
+  // The follower may have joined only later.
+  const Found in_stall = stall.group.since(std::max(stall.from, ahead.first->at),
+                                           [&](const Message& m) { return m.left(leader); });
+  if (!appends && !in_stall) return;
+  const Message& last = appends ? *appends.last : *in_stall.first;
   text += appends ? fmt::format("Here {} last sent it {}, {}.", name(leader), last.content(),
                                 fate_of_append(stall, last))
                   : fmt::format("{} has sent it none of the missing entries.", name(leader));
@@ -156,6 +160,7 @@ void explain_no_append(const Stall& stall, NodeId leader, Clues& clues) {
     return m.left(leader) && m.replicates() && m.term == led.term && m.state.last == led.last;
   });
   if (!idle || !stall.is_long_ago(idle.first->at) || stall.trace.groups.size() > 1) return;
+  if (idle.last->at < stall.from) return;  // nothing shows that it led during the stall
   const auto failed = std::ranges::count_if(stall.trace.calls, [&idle](const Call& call) {
     return !call.reads && call.invoked.at > idle.first->at &&
            call.ended.phase != evidence::Operation::Phase::ok;

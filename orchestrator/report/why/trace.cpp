@@ -51,6 +51,9 @@ void Trace::add(const LogEvent& event) {
 
 void Trace::on(const evidence::NodeEvent& event) {
   Machine& machine = machines[event.node];
+  const auto* changed = std::get_if<evidence::RoleChanged>(&event.detail);
+  if (changed != nullptr && changed->reason != "unanswered")
+    machine.has_resigned = machine.says_it_leads && event.role != raft::Role::leader;
   machine.says_it_leads = event.has_role && event.role == raft::Role::leader;
   if (const auto* started = std::get_if<evidence::Started>(&event.detail)) {
     election_timeout = std::max(election_timeout, started->election_timeout_max);

@@ -93,6 +93,7 @@ struct Machine {
   bool is_up = false;
   Time started{};
   bool says_it_leads = false;  // through its driver
+  bool has_resigned = false;   // likewise; the wire does not show that
   std::vector<NodeId> voters;  // as it names them, or else the first ones
 };
 

@@ -110,12 +110,37 @@ const checks::CheckResult* check_to_explain(const checks::Result& result,
   return first != nullptr && first->name == "expectations" && stale != nullptr ? stale : first;
 }
 
+// A limit on a span of time is judged long after its outage. Nothing for any other failure.
+std::optional<Time> time_within_judged_outage(const checks::Result& result,
+                                              const std::filesystem::path& folder,
+                                              evidence::Where failure) {
+  constexpr double kShareOfOutage = 0.75;  // its last part may be the recovery
+  constexpr double kShortestStall = 0.5;   // seconds
+  const checks::Outage outage = result.operations.longest_outage.value_or(checks::Outage{});
+  if (failure.file != evidence::Where::kFaults || outage.seconds < kShortestStall) return {};
+  const std::chrono::duration<double> since_start(outage.from + kShareOfOutage * outage.seconds);
+  const Time within =
+      evidence::start_of(folder) + std::chrono::duration_cast<raft::Duration>(since_start);
+  Merge merge(folder, {.nodes = {}, .network = false});
+  while (const auto event = merge.next(Time::max())) {
+    const auto* fault = std::get_if<const evidence::FaultEvent*>(&*event);
+    if (fault == nullptr || (*fault)->where != failure) continue;
+    const auto* unmet = std::get_if<evidence::Expectation>(&(*fault)->detail);
+    const Time judged_to = (*fault)->at;
+    const bool is_judged = unmet != nullptr && within <= judged_to &&
+                           within >= judged_to - raft::Duration(unmet->span_us);
+    return is_judged ? std::optional(within) : std::nullopt;
+  }
+  return {};
+}
+
 }  // namespace
 
 NodeId Stall::leader() const {
   NodeId found;
   for (const auto& [node, server] : group.servers) {
     if (server.shown.role != raft::Role::leader || !trace.runs(node)) continue;
+    if (trace.machines.at(node).has_resigned) continue;
     std::set<NodeId> reachable;
     for (const auto& [peer, machine] : trace.machines) {
       if (trace.absence_of(peer, node).empty() && group.state_of(peer).term <= server.shown.term)
@@ -154,6 +179,7 @@ Clues clues_for(const checks::Result& result, const std::filesystem::path& folde
   for (const auto& [line, at] : evidence::times_of(folder, check->lines))
     end = std::max(end, at);
   end += evidence::start_of(folder);
+  if (const auto within = time_within_judged_outage(result, folder, failure)) end = *within;
   Trace trace;
   std::optional<int> failed_step;
   Merge merge(folder, {.nodes = evidence::RunFolder{folder}.logged_nodes(), .network = false});
