@@ -49,7 +49,7 @@ int check(const CheckOptions& options) {
   }
   engine::Page page(options.no_color);
   if (options.json) {
-    page.print(report::result_json(result));
+    page.print(report::result_json(result, folder));
   } else {
     page.print(report::full_account(result, folder, page.colour()));
     page.print(fmt::format("\n{}\n{}\n", report::numbers_legend(),

@@ -58,13 +58,6 @@ struct Problem {
   }
 };
 
-// An impossible step, a node that was ended from outside or damaged evidence leaves other checks
-// with nothing to judge. The reader needs the cause.
-std::ptrdiff_t rank_of_unknown(const CheckResult* check) {
-  constexpr std::string_view kCauses[] = {"expectations", "no_crash", "evidence"};
-  return std::find(std::begin(kCauses), std::end(kCauses), check->name) - std::begin(kCauses);
-}
-
 // The failures in the order of their first wrong lines, then the unknown verdicts.
 std::vector<Problem> problems(const checks::Result& result, const std::filesystem::path& folder) {
   std::vector<Problem> found;
@@ -95,7 +88,7 @@ std::vector<Problem> problems(const checks::Result& result, const std::filesyste
   });
   std::vector<const CheckResult*> unknown = with_verdict(result, Verdict::unknown);
   std::stable_sort(unknown.begin(), unknown.end(), [](const CheckResult* a, const CheckResult* b) {
-    return rank_of_unknown(a) < rank_of_unknown(b);
+    return rank_of_unknown(a->name) < rank_of_unknown(b->name);
   });
   for (const CheckResult* check : unknown)
     found.push_back({check});
@@ -320,6 +313,13 @@ std::string full_account(const checks::Result& result, const std::filesystem::pa
     if (excerpts) out += excerpts->text_for(check);
   }
   return result.why.empty() ? out : out + '\n' + clue_rows(result);
+}
+
+// An impossible step, a node that was ended from outside or damaged evidence leaves other checks
+// with nothing to judge. The reader needs the cause.
+std::ptrdiff_t rank_of_unknown(std::string_view check) {
+  constexpr std::string_view kCauses[] = {"expectations", "no_crash", "evidence"};
+  return std::find(std::begin(kCauses), std::end(kCauses), check) - std::begin(kCauses);
 }
 
 Reason reason_for(const checks::Result& result, const std::filesystem::path& folder) {

@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 
 #include "orchestrator/checks/judge.h"
 
@@ -30,5 +31,8 @@ struct Reason {
   std::string where;  // the first wrong line, "nodes/n2.jsonl:15"; empty if there is none
 };
 Reason reason_for(const checks::Result& result, const std::filesystem::path& folder);
+
+// Of the checks that are unknown, that with the lowest rank is the cause.
+std::ptrdiff_t rank_of_unknown(std::string_view check);
 
 }  // namespace report

@@ -401,9 +401,10 @@ ConsoleLog::Line ConsoleLog::line_for(const run::Finishing&) {
 ConsoleLog::Line ConsoleLog::line_for(const run::Converged& converged) {
   if (converged.log_index == raft::Index{})
     return {"the cluster has answered the final reads", Colour::good};
-  return {fmt::format("all nodes have applied {} entries, digest {:016x}",
-                      converged.log_index.value, converged.digest),
-          Colour::good};
+  return {
+      fmt::format("{} applied {} entries, digest {:016x}", evidence::subject_of(converged.nodes),
+                  converged.log_index.value, converged.digest),
+      Colour::good};
 }
 
 ConsoleLog::Line ConsoleLog::line_for(const run::NotConverged& not_converged) {
@@ -422,7 +423,7 @@ ConsoleLog::Line ConsoleLog::line_for(const run::RunEnded& ended) {
     case End::time_limit:
       return {"stopped: time limit reached", Colour::bad};
     case End::violation:
-      return {"stopped: a check failed", Colour::bad};
+      return {"stopped: a rule was broken", Colour::bad};
     case End::interrupted:
       return {"interrupted", Colour::bad};
     default:

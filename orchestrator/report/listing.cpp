@@ -63,6 +63,11 @@ std::string outcome_of(const ListedRun& row, bool colour, std::size_t width) {
   if (row.result->harness_error) return "error";
   const std::string verdict = verdict_text(row.result->verdict, 0, false);
   std::string text = row.result->check.empty() ? verdict : verdict + ' ' + row.result->check;
+  const std::string& ended = row.result->ended;
+  const bool is_cut_short = ended == name_of(evidence::RunEnded::Reason::interrupted) ||
+                            ended == name_of(evidence::RunEnded::Reason::time_limit);
+  if (is_cut_short && row.result->verdict == checks::Verdict::unknown)
+    text = verdict + ", " + evidence::words(ended);
   if (row.result->check.empty() && !row.result->documented.empty()) {
     checks::Amount first = row.result->documented.front();
     first.detail.clear();

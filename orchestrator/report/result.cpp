@@ -14,6 +14,7 @@
 #include "orchestrator/evidence/log_bytes.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/policy/ledger.h"
+#include "orchestrator/report/account.h"
 #include "proxy/wire/json.h"
 
 namespace report {
@@ -95,6 +96,9 @@ void add_outages(proxy::JsonLine& line, const checks::Operations& operations) {
     line.field("seconds", outage.seconds).field("from", outage.from).field("fault", outage.fault);
     line.field("class", outage.of);
     if (!outage.queue.empty()) line.field("queue", outage.queue);
+    if (!outage.node.empty()) line.field("node", outage.node);
+    line.field("max_seconds", outage.max_seconds);
+    if (outage.is_unended) line.field("unended_from", outage.unended_from);
     line.end_object();
   };
   line.begin_object("longest_outage");
@@ -180,13 +184,15 @@ std::string text_of_result(const std::filesystem::path& folder) {
   return text;
 }
 
+// For the results of releases that named no cause.
 std::string deciding_check(json::JsonValue list) {
   std::string unknown;
   for (json::JsonValue check = list.first(); check; check = check.next()) {
     std::string name(check.field("name").text().value_or(""));
     const auto verdict = check.field("verdict").text().value_or("");
     if (verdict == checks::name_of(Verdict::fail)) return name;
-    if (verdict == checks::name_of(Verdict::unknown) && unknown.empty()) unknown = name;
+    const bool is_earlier = unknown.empty() || rank_of_unknown(name) < rank_of_unknown(unknown);
+    if (verdict == checks::name_of(Verdict::unknown) && is_earlier) unknown = name;
   }
   return unknown;
 }
@@ -279,7 +285,7 @@ void add_points(proxy::JsonLine& line, const checks::PointCounts& points) {
   line.end_object();
 }
 
-std::string result_json(const checks::Result& result) {
+std::string result_json(const checks::Result& result, const std::filesystem::path& folder) {
   std::string out;
   proxy::JsonLine line(out);
   line.field("verdict", checks::name_of(result.verdict)).begin_array("checks");
@@ -298,6 +304,8 @@ std::string result_json(const checks::Result& result) {
       .field("cluster", result.cluster)
       .field("run_again", result.run_again)
       .field("commit", result.commit);
+  if (!result.ended.empty()) line.field("ended", result.ended);
+  if (result.verdict != Verdict::pass) line.field("cause", reason_for(result, folder).check);
   if (result.is_not_reached) line.field("not_reached", true);
   add_ledger(line, checks::ledger_of(result.checks));
   add_points(line, result.points);
@@ -305,6 +313,12 @@ std::string result_json(const checks::Result& result) {
   add_test_cases(line, result.tests);
   add_clues(line, result.why);
   add_outages(line, result.operations);
+  if (!result.operations.effects.empty()) {
+    line.begin_object("effects");
+    for (const auto& [fault, count] : result.operations.effects)
+      line.field(fault, count);
+    line.end_object();
+  }
   add_indeterminate(line, result.operations.indeterminate);
   if (result.operations.lacks_peer_traffic) line.field("no_peer_traffic", true);
   if (const std::string& why = result.operations.why_not_deterministic; !why.empty())
@@ -327,7 +341,7 @@ void write_result(const std::filesystem::path& folder, const checks::Result& res
   const std::filesystem::path path = evidence::RunFolder{folder}.result();
   const std::filesystem::path fresh = folder / ".result.json";
   std::ofstream out(fresh, std::ios::binary | std::ios::trunc);
-  out << result_json(result);
+  out << result_json(result, folder);
   out.close();
   std::error_code error;
   if (out) std::filesystem::rename(fresh, path, error);
@@ -350,7 +364,8 @@ std::optional<ResultSummary> read_result(const std::filesystem::path& folder) {
     return summary;
   }
   summary.simulated = record.root().field("cluster").text() == "simulated";
-  summary.check = deciding_check(f.array("checks"));
+  summary.check = f.has("cause") ? f.text("cause") : deciding_check(f.array("checks"));
+  if (f.has("ended")) summary.ended = f.text("ended");
   summary.documented = amounts_in(f.array("checks"));
   evidence::Fields numbers = f.nested("numbers");
   summary.seconds = numbers.real("seconds");

@@ -18,7 +18,8 @@
 namespace report {
 
 // The one line of result.json; docs/reference/evidence.md documents its fields.
-std::string result_json(const checks::Result& result);
+// The logs in `folder` tell which failure came first.
+std::string result_json(const checks::Result& result, const std::filesystem::path& folder = {});
 
 // The amounts of documented behaviour that any check has measured.
 std::vector<checks::Amount> documented_in(const checks::Result& result);
@@ -40,10 +41,11 @@ struct ResultSummary {
   std::string scenario;
   std::uint64_t seed = 0;
   double seconds = 0;
-  std::string check;  // the first check that failed, else the first unknown one; empty after a pass
+  std::string check;           // the first cause, as in reason_for(); empty after a pass
   bool harness_error = false;  // the environment failed, and nothing was judged
   bool simulated = false;
   std::vector<checks::Amount> documented{};  // of all checks
+  std::string ended{};                       // as in checks::Result
 };
 // Empty if the folder has no readable result.json: the run has not finished, or was cut short.
 std::optional<ResultSummary> read_result(const std::filesystem::path& folder);

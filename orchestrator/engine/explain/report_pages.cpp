@@ -25,7 +25,7 @@ std::string result_line_of(const fs::path& folder) {
   std::ifstream file(evidence::RunFolder{folder}.result());
   std::string line;
   if (report::read_result(folder) && std::getline(file, line)) return line;
-  return report::result_json(checks::judge(folder));
+  return report::result_json(checks::judge(folder), folder);
 }
 
 // The picture of any other workload needs the whole history.

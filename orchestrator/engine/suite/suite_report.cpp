@@ -45,6 +45,7 @@ struct Repetitions {
   std::size_t runs = 0;
   std::vector<std::uint64_t> failed_seeds;
   Spread seconds, messages, bytes, commits;
+  bool shows_commits = false;
 
   std::size_t passed() const { return runs - failed_seeds.size(); }
 };
@@ -64,6 +65,7 @@ std::map<std::string, Repetitions> by_path(const RunRecords& runs) {
     same.seconds.add(numbers.seconds);
     same.messages.add(static_cast<double>(numbers.messages));
     same.bytes.add(static_cast<double>(numbers.bytes));
+    same.shows_commits = same.shows_commits || run.figures.shows_commits;
     same.commits.add(static_cast<double>(numbers.committed));
   }
   return all;
@@ -232,7 +234,7 @@ std::string statistics_table(const RunRecords& runs) {
     };
     text += fmt::format(kColumns, name_cell(same.scenario, kName),
                         fmt::format("{}/{}", same.passed(), same.runs), cell(same.seconds, 1),
-                        cell(same.messages, 0), cell(same.commits, 0));
+                        cell(same.messages, 0), same.shows_commits ? cell(same.commits, 0) : "-");
   }
   return text;
 }

@@ -193,7 +193,7 @@ export class Run {
       const items = check.lines.map(itemOf).filter(Boolean);
       const proof = items.filter((one, i) => items.findIndex((other) => same(one, other)) === i);
       return {...check, proof, wrong: proof[0], at: proof.length ? this.spanOf(proof[0]).to : this.duration};
-    }).sort((a, b) => a.at - b.at);
+    }).sort((a, b) => (b.name === this.result.cause) - (a.name === this.result.cause) || a.at - b.at);
     const clues = (this.result.why ?? []).filter(itemOf).map((clue) => ({...itemOf(clue), clue}));
     if (all[0]?.wrong) all[0].proof = [...clues, ...all[0].proof.filter((one) => !clues.some((clue) => same(one, clue)))];
     for (const {proof} of all) proof.sort((a, b) => this.timeOf(a) - this.timeOf(b));

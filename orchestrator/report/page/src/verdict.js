@@ -49,10 +49,22 @@ function allowanceNotes(ledger) {
     (allowed.length > 3 ? `; and ${allowed.length - 3} more` : ""));
 }
 
+const NOTABLE_SECONDS = 0.5;
+
+function lengthOf({seconds, max_seconds: max = seconds, unended_from: unended}) {
+  if (unended !== undefined) return `at least ${seconds.toFixed(1)} s`;
+  return max - seconds < NOTABLE_SECONDS ? `${seconds.toFixed(1)} s` : `${seconds.toFixed(1)} to ${max.toFixed(1)} s`;
+}
+
+function longestOutage(outage) {
+  return outage?.seconds >= 0.1 && `Longest outage: ${lengthOf(outage)} from ${outage.from.toFixed(1)} s` + (outage.node ? ` at ${outage.node}` : "") +
+    (outage.fault && `, after ${outage.fault}`) + (outage.unended_from === undefined ? "" : `; the one from ${outage.unended_from.toFixed(1)} s never ended`);
+}
+
 function outagesByClass(outages) {
   const classes = outages.filter((outage) => outage.class !== "operations").sort((a, b) => b.seconds - a.seconds);
-  return classes.length > 1 && classes[0].seconds >= 0.1 &&
-    `By class: ${classes.map((outage) => `${outage.class}${outage.queue ? ` of ${outage.queue}` : ""} ${outage.seconds.toFixed(1)} s`).join(", ")}`;
+  const nameOf = (outage) => outage.class + (outage.queue ? ` of ${outage.queue}` : "") + (outage.node ? ` at ${outage.node}` : "");
+  return classes.length > 1 && classes[0].seconds >= 0.1 && `By class: ${classes.map((outage) => `${nameOf(outage)} ${lengthOf(outage)}`).join(", ")}`;
 }
 
 export function verdictOf(panel) {
@@ -62,9 +74,9 @@ export function verdictOf(panel) {
     numbers && `${grouped(numbers.messages)} messages`, numbers?.committed > 0 && `${grouped(numbers.committed)} entries committed`];
   const capped = marks.find(({event}) => event === "capped");
   const notes = [result.error, ...data.damage.map((text) => `A log is damaged: ${text}`),
-    ...checks.filter(({verdict}) => verdict === "unknown" && !violations.length).map(({name, message}) => `${name}: ${message}`),
-    result.longest_outage?.seconds >= 0.1 && `Longest outage: ${result.longest_outage.seconds.toFixed(1)} s from ${result.longest_outage.from.toFixed(1)} s` +
-      (result.longest_outage.fault && `, after ${result.longest_outage.fault}`),
+    ...checks.filter(({verdict}) => verdict === "unknown" && !violations.length)
+      .sort((a, b) => (b.name === result.cause) - (a.name === result.cause)).map(({name, message}) => `${name}: ${message}`),
+    longestOutage(result.longest_outage),
     outagesByClass(result.outages ?? []),
     ...suspensionNotes(result.ledger ?? []),
     ...allowanceNotes(result.ledger ?? []),
