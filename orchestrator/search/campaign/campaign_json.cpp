@@ -50,10 +50,12 @@ template <class Io>
 void list_fields(Io& io, Recoveries& r) {
   io("seconds", r.longest.seconds)("from", r.longest.from)("fault", r.longest.fault);
   io.optional("class", r.longest.of).optional("queue", r.longest.queue);
+  io.optional("node", r.longest.node).optional("max_seconds", r.longest.max_seconds);
+  io.optional("unended", r.longest.is_unended).optional("unended_from", r.longest.unended_from);
   io("seed", r.longest_seed)("counts", r.counts)("actions", r.actions);
   io("wire_messages", r.wire.messages)("wire_problem", r.wire.problem);
   io("decoded_bytes", r.wire.decoded)("undecoded_bytes", r.wire.undecoded);
-  io.optional("suspended", r.suspended);
+  io.optional("suspended", r.suspended).optional("effects", r.effects);
 }
 
 template <class Io>

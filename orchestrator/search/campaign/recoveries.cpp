@@ -29,6 +29,7 @@ Recoveries Recoveries::of_run(const checks::Operations& operations, std::uint64_
                  {},
                  operations.actions,
                  operations.wire};
+  run.effects = operations.effects;
   for (const auto& [fault, times] : operations.recoveries) {
     for (const std::uint64_t ms : times) {
       std::uint64_t unit = 100;
@@ -47,6 +48,8 @@ void Recoveries::add(const Recoveries& more) {
     longest_seed = more.longest_seed;
   }
   wire.add(more.wire);
+  for (const auto& [fault, count] : more.effects)
+    effects[fault] += count;
   for (const auto& [reason, rules] : more.suspended) {
     for (const auto& [rule, seeds] : rules)
       suspended[reason][rule] += seeds;
@@ -91,8 +94,21 @@ std::vector<std::string> Recoveries::times_by_fault() const {
   return times;
 }
 
+std::vector<std::string> Recoveries::effects_by_fault() const {
+  std::multimap<std::uint64_t, std::string> by_count;
+  for (const auto& [fault, count] : effects)
+    by_count.emplace(count, fault + ' ' + evidence::grouped(count));
+  std::vector<std::string> items;
+  items.reserve(by_count.size());
+  for (const auto& [count, text] : by_count)
+    items.push_back(text);
+  return items;
+}
+
 std::vector<std::string> Recoveries::facts() const {
   std::vector<std::string> all;
+  if (!effects.empty())
+    all.push_back(fmt::format("took effect: {}", fmt::join(effects_by_fault(), ", ")));
   if (longest.seconds > 0)
     all.push_back(fmt::format("longest outage: {} (seed {})", longest.text(), longest_seed));
   if (!counts.empty())

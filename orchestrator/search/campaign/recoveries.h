@@ -21,6 +21,7 @@ struct Recoveries {
   checks::WireCoverage wire{};
   // By reason and rule: the number of seeds in which the rule was suspended.
   std::map<std::string, std::map<std::string, std::uint64_t>> suspended{};
+  checks::FaultCounts effects{};
 
   static Recoveries of_run(const checks::Operations& operations, std::uint64_t seed);
   void add(const Recoveries& more);
@@ -28,6 +29,8 @@ struct Recoveries {
   bool has_broken_action() const;
   // "kill 0.2/1.4": the median and the worst in seconds. The worst fault comes first.
   std::vector<std::string> times_by_fault() const;
+  // "kill 12". The rarest fault comes first.
+  std::vector<std::string> effects_by_fault() const;
   // For the summary. The notes are what a reader of a pass must not miss.
   std::vector<std::string> facts() const;
   std::vector<std::string> notes() const;

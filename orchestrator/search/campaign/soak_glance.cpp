@@ -103,6 +103,7 @@ std::string glance_at(const Campaign& campaign, const std::vector<std::string>& 
   const Recoveries& recoveries = campaign.recoveries;
   std::string text = glance_list("cluster: ", clusters_that_ran(campaign)) +
                      glance_list("", work_done(campaign.activity)) +
+                     glance_list("took effect: ", recoveries.effects_by_fault()) +
                      glance_list("seconds to recover, median/worst: ", recoveries.times_by_fault());
   if (recoveries.longest.seconds > 0)
     text += glance_line(fmt::format("longest outage: {} (seed {})", recoveries.longest.text(),

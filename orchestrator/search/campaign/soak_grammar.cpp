@@ -2,34 +2,21 @@
 #include "orchestrator/search/campaign/soak_grammar.h"
 
 #include <algorithm>
-#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "node/protocol/process_faults.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
-#include "orchestrator/scenario/meaning.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/search/campaign/trial.h"
+#include "orchestrator/search/grammar/drawn_steps.h"
 #include "orchestrator/search/grammar/motif_loop.h"
+#include "orchestrator/search/grammar/named_faults.h"
 
 namespace search {
 namespace {
-
-void check_fault_words(const Grammar& grammar, const std::vector<std::string>& faults) {
-  const std::vector<std::string>& known = grammar.faults;
-  for (const std::string& fault : faults) {
-    if (std::find(known.begin(), known.end(), fault) != known.end()) continue;
-    const std::string hint = scenario::did_you_mean(fault, {known.begin(), known.end()});
-    throw GrammarError(
-        {},
-        fmt::format("no motif has the fault '{}'{}", fault,
-                    hint.empty() ? fmt::format("; there are {}", fmt::join(known, ", ")) : hint));
-  }
-}
 
 [[noreturn]] void refuse_unknown(std::string_view option, const std::string& word,
                                  const std::vector<std::string_view>& known) {
@@ -40,15 +27,18 @@ void check_fault_words(const Grammar& grammar, const std::vector<std::string>& f
 }
 
 // A fault that this grammar lacks is not an error, so that one command serves several kinds.
+void check_fault_words(std::string_view option, const std::vector<std::string>& faults) {
+  std::vector<std::string_view> known;
+  for (const Motif& plain : plain_faults().motifs)
+    known.emplace_back(plain.name);
+  std::ranges::sort(known);
+  for (const std::string& fault : faults)
+    if (plain_motif_of(fault) == nullptr) refuse_unknown(option, fault, known);
+}
+
 void check_left_out_faults(const Grammar& grammar, const Limits& limits) {
   if (limits.without.empty()) return;
-  std::set<std::string_view> known(grammar.faults.begin(), grammar.faults.end());
-  known.insert(default_grammar().faults.begin(), default_grammar().faults.end());
-  for (const node::ProcessFault& fault : node::kProcessFaults)
-    known.insert(fault.name);
   for (const std::string& fault : limits.without) {
-    if (!known.contains(fault) && !scenario::traits_of_fault(fault))
-      refuse_unknown("--without", fault, {known.begin(), known.end()});
     if (std::ranges::count(limits.faults, fault) > 0)
       throw GrammarError({}, fmt::format("both --faults and --without name '{}'", fault));
   }
@@ -100,14 +90,36 @@ const Grammar& grammar_for(const Limits& limits) {
   const auto* kind = std::get_if<scenario::NodeKind>(&found);
   if (kind == nullptr || kind->has_store()) return default_grammar();
   const bool has_roles = has(*kind, scenario::can::kRoles);
-  const Grammar& fitting = built_in_grammar(kind->speaks.has_own_network ? "servers"
-                                            : kind->has_clerks()         ? "services"
-                                            : has_roles                  ? "programs"
-                                                                         : "blackbox");
-  const bool has_faults = std::ranges::all_of(limits.faults, [&](const std::string& fault) {
-    return std::ranges::count(fitting.faults, fault) > 0;
-  });
-  return has_faults ? fitting : default_grammar();
+  return built_in_grammar(kind->speaks.has_own_network ? "servers"
+                          : kind->has_clerks()         ? "services"
+                          : has_roles                  ? "programs"
+                                                       : "blackbox");
+}
+
+// For a fault that a scenario may name for this cluster, but that would meet nothing; else empty.
+std::string why_in_vain(const Limits& limits, const std::string& fault) {
+  const bool needs_peers =
+      fault == "partition" || fault == "swizzle" || fault == "transfer" || fault == "membership";
+  if (needs_peers && !limits.nodes.empty() && std::ranges::max(limits.nodes) == 1)
+    return "it needs two nodes";
+  if (fault != "long_reordering" || limits.kind.empty()) return {};
+  const auto found = scenario::find_kind(limits.kind);
+  const auto* kind = std::get_if<scenario::NodeKind>(&found);
+  return kind != nullptr && kind->speaks.has_own_network
+             ? "it delays replies, and a server's packets are none; use `reorder`"
+             : "";
+}
+
+std::string why_not_drawn(const Grammar& grammar, Limits limits, const std::string& fault) {
+  if (limits.spares_disks && is_disk_fault(fault)) return "this soak draws no disk faults";
+  if (std::ranges::count(limits.without, fault) > 0) return "this machine does not allow it";
+  limits.without.clear();
+  if (draws_faults(grammar, limits, fault)) return "it needs a fault that --without names";
+  Grammar bolder = grammar;
+  bolder.majority_may_be_down = true;
+  if (!grammar.majority_may_be_down && draws_faults(bolder, limits, fault))
+    return fmt::format("the grammar '{}' keeps a majority up", grammar.name);
+  return need_of_fault(fault);
 }
 
 }  // namespace
@@ -121,13 +133,36 @@ Grammar soak_grammar(const std::string& file, const Limits& limits) {
                              : read_grammar(scenario::parse_yaml_file(file),
                                             std::filesystem::path(file).parent_path());
   if (!built_in) check_grammar(grammar, 4, limits.kind);
-  check_fault_words(grammar, limits.faults);
+  check_fault_words("--faults", limits.faults);
+  check_fault_words("--without", limits.without);
   check_left_out_faults(grammar, limits);
   check_workloads(grammar, limits);
   check_upgrade(grammar, limits);
-  if (!limits.faults.empty() && !draws_faults(grammar, limits))
-    throw GrammarError({}, "none of these faults applies to this cluster");
   return grammar;
+}
+
+NamedFaults named_faults(const Grammar& grammar, const Limits& limits) {
+  NamedFaults named;
+  std::vector<std::string> reasons;
+  for (const std::string& fault : limits.faults) {
+    Limits alone = limits;
+    alone.faults = {fault};
+    alone.length.reset();
+    alone.upgrade_from.clear();
+    const std::string in_vain = why_in_vain(limits, fault);
+    if (in_vain.empty() && draws_faults(grammar, alone, fault)) {
+      named.drawn.push_back(fault);
+      continue;
+    }
+    reasons.push_back(fmt::format(
+        "{}: {}", fault, in_vain.empty() ? why_not_drawn(grammar, alone, fault) : in_vain));
+    named.warnings.push_back("warning: --faults: this soak cannot inject " + reasons.back());
+  }
+  if (named.drawn.empty() && !limits.faults.empty()) {
+    throw GrammarError({}, fmt::format("none of these faults applies to this cluster. {}",
+                                       fmt::join(reasons, "; ")));
+  }
+  return named;
 }
 
 std::string long_run_text(const Grammar& grammar, const Limits& limits) {

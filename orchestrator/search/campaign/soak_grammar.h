@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "orchestrator/search/grammar/generator.h"
 
@@ -11,6 +12,13 @@ namespace search {
 // Reads the file or, if its name is empty, takes the built-in grammar for the kind. Throws
 // GrammarError.
 Grammar soak_grammar(const std::string& file, const Limits& limits);
+
+struct NamedFaults {
+  std::vector<std::string> drawn{};
+  std::vector<std::string> warnings{};  // one for each of the others
+};
+// Sorts the words of --faults. Throws GrammarError if the soak can inject none of them.
+NamedFaults named_faults(const Grammar& grammar, const Limits& limits);
 
 // What a long run leaves out and why, as lines; empty for a short one.
 std::string long_run_text(const Grammar& grammar, const Limits& limits);

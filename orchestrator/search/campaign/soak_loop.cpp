@@ -91,6 +91,10 @@ class Soak {
       : options_(options), grammar_(grammar), console_(console) {
     drop_disk_faults_if_needed();
     drop_clock_faults_if_needed();
+    named_ = named_faults(grammar, options_.limits);
+    options_.limits.faults = named_.drawn;
+    for (const std::string& warning : named_.warnings)
+      console_.warn(warning);
     campaign_.id = campaign_id(options_, grammar);
     campaign_.commit = options.commit;
     // After the id, which the shards of a campaign share.
@@ -144,6 +148,7 @@ class Soak {
     const int verdict = summarize(
         campaign_, options_.coverage, console_,
         {.has_totals = campaign_.seeds > 0 || !is_one_run(), .has_details = options_.details});
+    console_.prose(faults_without_effect_text(campaign_, named_.drawn));
     if (!unchecked.empty()) console_.prose(report::indented(unchecked, 0));
     if (!doubt_.empty()) console_.prose(report::indented(doubt_, 0));
     if (is_one_run() && campaign_.seeds > 0 && verdict != engine::kFail)
@@ -204,7 +209,7 @@ class Soak {
 
   void on_interrupted(std::uint64_t seed, const Trial& trial) {
     status_.erase();
-    console_.prose(interrupted_text(seed, trial));
+    console_.prose(interrupted_text(seed, trial, options_.details));
     console_.json(soaked_json(seed, trial));
     if (!trial.folder.empty() && failed_out_of_turn_.empty()) last_kept_ = trial.folder;
   }
@@ -613,6 +618,7 @@ class Soak {
   StatusLines status_{options_.json};
   raft::Time began_ = proxy::monotonic_now();
   raft::Time saved_at_ = began_;
+  NamedFaults named_;
   Campaign campaign_;
   SoakOutcome outcome_{campaign_, ""};
   std::optional<bool> reports_written_;      // nothing before the attempt

@@ -12,6 +12,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/meaning.h"
 #include "orchestrator/search/campaign/soak_glance.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
@@ -248,6 +249,9 @@ std::string totals_json(const Campaign& campaign) {
         seeds != campaign.workloads.end())
       line.field(workload, seeds->second);
   }
+  line.end_object().begin_object("effects");
+  for (const auto& [fault, count] : campaign.recoveries.effects)
+    line.field(fault, count);
   line.end_object();
   line.begin_array("failures");
   for (const Group& group : campaign.groups) {
@@ -313,11 +317,25 @@ std::string one_run_status(const TrialProgress& running, raft::Duration length) 
                      evidence::count(activity["operations"], "operation"));
 }
 
-std::string interrupted_text(std::uint64_t seed, const Trial& trial) {
+std::string interrupted_text(std::uint64_t seed, const Trial& trial, bool has_details) {
   Campaign alone;
   alone.add({seed}, trial);
+  const std::vector<std::string> served = under_faults_facts(alone.activity);
+  const std::string glance = glance_at(alone, notes_of(alone)) +
+                             (served.empty() ? "" : report::indented(served.front(), 2));
   return fmt::format("\nseed {} was interrupted after {}\n{}{}{}", seed, stopwatch(trial.seconds),
-                     trial.account, facts_and_reach(alone), reading_text(trial.folder));
+                     trial.account, has_details ? facts_and_reach(alone) : glance,
+                     reading_text(trial.folder));
+}
+
+std::string faults_without_effect_text(const Campaign& campaign, std::vector<std::string> faults) {
+  // The other words are steps, whose effects are not counted.
+  std::erase_if(faults, [&campaign](const std::string& fault) {
+    return !scenario::traits_of_fault(fault) || campaign.recoveries.effects.contains(fault);
+  });
+  if (faults.empty() || campaign.seeds == 0) return {};
+  return report::indented(
+      fmt::format("warning: {} never took effect; run more seeds", fmt::join(faults, ", ")), 2);
 }
 
 std::string reading_text(const std::string& folder) {

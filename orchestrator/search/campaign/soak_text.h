@@ -33,7 +33,9 @@ std::vector<std::string> soak_status(const Campaign& campaign, const TrialProgre
 // "0:12:07 of 8:00:00, 85 restarts, 7,210 operations", for a single seed.
 std::string one_run_status(const TrialProgress& running, raft::Duration length);
 // What a run survived until a signal ended it.
-std::string interrupted_text(std::uint64_t seed, const Trial& trial);
+std::string interrupted_text(std::uint64_t seed, const Trial& trial, bool has_details);
+// A warning that names those of the faults that took no effect in any seed, or nothing.
+std::string faults_without_effect_text(const Campaign& campaign, std::vector<std::string> faults);
 // The commands that show a kept run.
 std::string reading_text(const std::string& folder);
 

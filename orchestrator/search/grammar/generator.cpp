@@ -14,6 +14,7 @@
 #include "orchestrator/search/grammar/draw.h"
 #include "orchestrator/search/grammar/drawn_steps.h"
 #include "orchestrator/search/grammar/motif_loop.h"
+#include "orchestrator/search/grammar/named_faults.h"
 #include "orchestrator/search/grammar/openings.h"
 #include "orchestrator/search/grammar/workloads.h"
 
@@ -23,7 +24,8 @@ namespace {
 using Words = std::set<std::string>;
 
 constexpr unsigned kMotifAttempts = 5000;
-constexpr unsigned kSwarmAttempts = 20;  // then any motif will do
+constexpr unsigned kAttemptsWithNamedFaults = 300;  // then the plain motifs serve
+constexpr unsigned kSwarmAttempts = 20;             // then any motif will do
 constexpr std::size_t kMostMotifs = 1000;
 constexpr std::uint64_t kMaxNodes = 1000;  // only bounds the drawing: the reader has the real limit
 
@@ -141,7 +143,8 @@ class Generator {
       : grammar_(grammar),
         limits_(limits),
         plan_(std::move(plan)),
-        drawer_(grammar.rules, plan_.frame) {
+        drawer_(grammar.rules, plan_.frame),
+        plain_drawer_(plain_faults().rules, plan_.frame) {
     drawer_.let(grammar.let);
     leave_out_faults();
   }
@@ -159,8 +162,10 @@ class Generator {
       for (const std::uint64_t motif : std::span(plan_.motifs).subspan(add_opening(root) ? 1 : 0))
         add_motif(motif);
     }
+    Tree last = draw_steps(drawer_, grammar_.last);
+    if (!limits_.length) add_faults_of_turn(last);
     ++motifs_;
-    add(draw_steps(drawer_, grammar_.last));
+    add(std::move(last));
     put(root, "steps", std::move(steps_));
     if (is_long(limits_.length)) bound_growth(root, grammar_.is_built_in);
     if (!limits_.start_date.empty()) put(root, "start_date", scalar(limits_.start_date));
@@ -250,6 +255,11 @@ class Generator {
       change_workload(entry(root, "workload"), workload, drawer_.draw(*changes));
     for (const Motif& motif : grammar_.motifs)
       weights_.push_back(applies(motif, workload, kind, limits_.workloads) ? motif.weight : 0);
+    for (const std::string& fault : limits_.faults) {
+      const Motif* plain = plain_motif_of(fault);
+      if (plain != nullptr && applies(*plain, workload, kind, {})) named_.push_back(plain);
+    }
+    if (!kind.actions.empty()) plain_drawer_.set_actions(kind.actions);
     if (std::ranges::max(weights_) == 0)
       throw GrammarError(
           {}, fmt::format("no motif applies to this kind with the workload {}", workload));
@@ -279,7 +289,8 @@ class Generator {
     return drawer.draw({.kind = Tree::Kind::sequence, .children = {pattern}});
   }
 
-  bool is_within_limits(const Tree& steps, Words& few) const {
+  // A plain motif may need other steps, such as the removal of a node before its wipe.
+  bool is_within_limits(const Tree& steps, Words& few, bool is_plain = false) const {
     if (!grammar_.majority_may_be_down && !ends_few(steps, few)) return false;
     const bool names_faults = !limits_.faults.empty() || !limits_.without.empty();
     if (!names_faults && !limits_.spares_disks && !needs_every_node_) return true;
@@ -293,7 +304,7 @@ class Generator {
     if (needs_every_node_ && std::ranges::any_of(faults, damages_files)) return false;
     if (limits_.spares_disks && std::ranges::any_of(faults, is_disk_fault)) return false;
     if (limits_.spares_disks && awaits_a_disk_call(steps)) return false;
-    if (limits_.faults.empty()) return true;
+    if (limits_.faults.empty() || is_plain) return true;
     for (const std::string& allowed : limits_.faults)
       faults.erase(allowed);
     return faults.empty();
@@ -313,7 +324,13 @@ class Generator {
       steps_.children.clear();
       if (values_ > kMostValues) break;
     }
-    if (slept_ == slept_before)
+    for (const Motif* plain : missing_in({.kind = Tree::Kind::sequence, .children = motifs})) {
+      add_plain(*plain);
+      if (!steps_.children.empty()) motifs.push_back(steps_);
+      // A short loop might never choose it.
+      std::ranges::move(std::exchange(steps_.children, {}), std::back_inserter(before.children));
+    }
+    if (slept_ == slept_before && limits_.faults.empty())
       throw GrammarError({}, "--length needs motifs that take time; add `between: [sleep: 1s]`");
     steps_ = std::move(before);
     steps_.children.push_back(loop_over(std::move(motifs)));
@@ -335,7 +352,9 @@ class Generator {
   void add_motif(std::uint64_t seed) {
     ++motifs_;
     raft::Random attempts(seed);
-    for (unsigned attempt = 0; attempt < kMotifAttempts; ++attempt) {
+    const unsigned max_attempts =
+        limits_.faults.empty() ? kMotifAttempts : kAttemptsWithNamedFaults;
+    for (unsigned attempt = 0; has_own_motifs_ && attempt < max_attempts; ++attempt) {
       Drawer drawer = drawer_.with_seed(attempts.next());
       const bool keeps_focus = attempt < kSwarmAttempts && !focus_.empty();
       const Motif& motif = grammar_.motifs[drawer.pick(keeps_focus ? focus_ : weights_)];
@@ -351,7 +370,52 @@ class Generator {
       add(std::move(steps));
       return add(draw_steps(drawer, grammar_.between));
     }
-    throw GrammarError({}, "no motif keeps within --faults, --without and most_down");
+    if (limits_.faults.empty()) throw GrammarError({}, why_no_motif());
+    has_own_motifs_ = false;
+    if (named_.empty()) return;
+    // The grammar's last steps may damage another node.
+    const Motif& plain = *named_[attempts.below(named_.size())];
+    if (!damages_files(plain.name)) add_plain(plain);
+  }
+
+  std::string why_no_motif() const {
+    if (!limits_.without.empty()) return "--without leaves no fault that applies to this cluster";
+    if (limits_.spares_disks) return "all faults of the grammar need a disk that squall can fail";
+    return grammar_.majority_may_be_down
+               ? "no fault of the grammar applies to this cluster"
+               : "all faults of the grammar may end a majority, which needs `most_down: all`";
+  }
+
+  std::vector<const Motif*> missing_in(const Tree& steps) const {
+    Words drawn;
+    collect_faults(steps, drawn);
+    std::vector<const Motif*> missing = named_;
+    std::erase_if(missing, [&](const Motif* plain) { return drawn.contains(plain->name); });
+    return missing;
+  }
+
+  // Consecutive seeds take the named faults in turn, so that ten of them have all.
+  void add_faults_of_turn(Tree last) {
+    constexpr std::size_t kPerSeed = 4;
+    Words few = small_targets();
+    std::erase_if(last.children, [&](const Tree& step) { return !is_within_limits(step, few); });
+    const std::vector<const Motif*> missing =
+        missing_in({.kind = Tree::Kind::sequence, .children = {steps_, std::move(last)}});
+    const std::size_t turns = (named_.size() + kPerSeed - 1) / kPerSeed;
+    for (std::size_t i = 0; i < named_.size(); ++i) {
+      if (i % turns == plan_.turn % turns && std::ranges::count(missing, named_[i]) > 0)
+        add_plain(*named_[i]);
+    }
+  }
+
+  void add_plain(const Motif& plain) {
+    Tree steps = draw_steps(plain_drawer_, plain.steps);
+    if (Words few = small_targets(); !is_within_limits(steps, few, /*is_plain=*/true)) return;
+    if (has_mixed_versions_ && changes_any_member(steps)) return;
+    ++motifs_;
+    put(steps.children.front(), "name", free_text(plain.name));
+    append(std::move(steps));
+    append(draw_steps(plain_drawer_, plain_faults().between));
   }
 
   // A motif strikes the old version, and another one after the upgrade of each node.
@@ -411,6 +475,9 @@ class Generator {
   const Limits& limits_;
   const Plan plan_;
   Drawer drawer_;
+  Drawer plain_drawer_;
+  std::vector<const Motif*> named_;  // the plain motifs of --faults
+  bool has_own_motifs_ = true;       // within --faults
   std::vector<std::uint64_t> weights_;
   std::vector<std::uint64_t> focus_;  // the weights of the chosen motifs; empty: all may occur
   Words left_out_;                    // faults
@@ -437,7 +504,8 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
   Tree root = Generator(grammar, limits, plan_of(grammar, lineage)).draw(lineage.back());
   // The grammar was written for other nodes than these, so a refusal is no mistake in it.
   // A step that --without has removed may have set an id, which a later step uses.
-  const bool is_changed = !limits.nodes.empty() || !limits.kind.empty() || !limits.without.empty();
+  const bool is_changed = !limits.nodes.empty() || !limits.kind.empty() ||
+                          !limits.without.empty() || !limits.faults.empty();
   const bool adapts = entry(root, "cluster").find("kind") || is_changed;
   scenario::ReadResult read = scenario::read_scenario_tree(root, grammar.name);
   // A misspelt key must not vanish with the steps that the grammar's own kind lacks.
@@ -491,15 +559,15 @@ std::optional<scenario::Error> mistake_in(const scenario::Document& grammar,
   }
 }
 
-bool draws_faults(const Grammar& grammar, const Limits& limits) {
-  constexpr std::uint64_t kSample = 50;
-  for (std::uint64_t seed = 1; seed <= kSample; ++seed) {
+bool draws_faults(const Grammar& grammar, const Limits& limits, const std::string& fault) {
+  const std::uint64_t sample = fault.empty() ? 50 : 10;
+  for (std::uint64_t seed = 1; seed <= sample; ++seed) {
     Tree root = Generator(grammar, limits, plan_of(grammar, {seed})).draw(seed);
     while (drop_refused(root)) {
     }
     Words faults;
     collect_faults(entry(root, "steps"), faults);
-    if (!faults.empty()) return true;
+    if (fault.empty() ? !faults.empty() : faults.contains(fault)) return true;
   }
   return false;
 }

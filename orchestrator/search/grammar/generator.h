@@ -15,7 +15,7 @@ namespace search {
 
 // The user's wishes, which override the grammar. Empty fields leave the choice to it.
 struct Limits {
-  // Only motifs with these faults; `membership` and `transfer` count as faults.
+  // These faults and no others; `membership` and `transfer` count as faults.
   std::vector<std::string> faults{};
   std::vector<unsigned> nodes{};     // one of these sizes; all nodes are voters
   std::optional<unsigned> rate{};    // operations per second
@@ -51,7 +51,8 @@ void check_grammar(Grammar grammar, unsigned times, const std::string& kind = {}
 std::optional<scenario::Error> mistake_in(const scenario::Document& grammar,
                                           const std::string& file);
 
-// Whether any fault remains in a sample of scenarios, within the limits and on their kind.
-bool draws_faults(const Grammar& grammar, const Limits& limits);
+// Whether the fault, or else any, remains in a sample of scenarios, within the limits and on their
+// kind.
+bool draws_faults(const Grammar& grammar, const Limits& limits, const std::string& fault = {});
 
 }  // namespace search

@@ -68,7 +68,8 @@ TEST(GrammarFile, mistakes_are_reported_at_their_place) {
       {"motifs: {m: {steps: {one_of: []}}}", "2:22: 'one_of' takes a list"},
       {"motifs: {m: {steps: $nod}}", "2:21: no variable or rule is named 'nod'"},
       {"rules: {a: [$a]}\nmotifs: {m: {steps: $a}}", "2:13: rules nest more than"},
-      {"motifs: {m: {steps: {fault: kill, target: all}}}", "1:1: no motif keeps within"},
+      {"motifs: {m: {steps: {fault: kill, target: all}}}",
+       "1:1: all faults of the grammar may end a majority"},
   };
   for (const auto& [text, start] : cases) {
     const auto mistake = mistake_in(scenario::parse_yaml("grammar: g\n" + text, "f"), "f");
