@@ -103,8 +103,8 @@ class Packages(unittest.TestCase):
                 self.assertEqual((script.wait(), held_by_the_build.read()), (143, ""))
 
     def test_a_killed_compiler_is_told_from_an_error(self):
-        for said, is_killed in (("c++: fatal error: Killed signal terminated program cc1plus", True),
-                                ("a.cpp:1:1: error: expected unqualified-id", False)):
+        killed = "c++: fatal error: Killed signal terminated program cc1plus"
+        for said, is_killed in (killed, True), ("a.cpp:1:1: error: expected an id", False):
             self.write("bin/cmake", f'#!/bin/sh\n[ "$1" != --build ] || ! echo "{said}"\n')
             done = subprocess.run(["checkout/squall", "ls"], cwd=self.home, text=True,
                                   capture_output=True,

@@ -136,7 +136,7 @@ for line in sys.stdin:
 class UnaskedLeader(ClockCase, ToyCase):
     def test_a_leader_whose_driver_cannot_ask_it_is_neither_there_nor_gone(self):
         self.write("mute.py", SILENT_ON_STATUS)
-        kind = self.server(driver=[*PYTHON, "{here}/mute.py", "{shared}"], operations=["put"],
+        kind = self.server(driver=[*PYTHON, "{here}/mute.py", "{shared}"],
                            evidence=["leader", "terms"])
         for leader in "none", "one":
             steps = ("wait_for: {leader: one}, run: {command: [touch, '{shared}/mute']}, "
@@ -147,7 +147,7 @@ class UnaskedLeader(ClockCase, ToyCase):
 
     def test_it_is_not_elected_again_when_its_driver_can_ask_again(self):
         self.write("mute.py", SILENT_ON_STATUS)
-        kind = self.server(driver=[*PYTHON, "{here}/mute.py", "{shared}"], operations=["put"],
+        kind = self.server(driver=[*PYTHON, "{here}/mute.py", "{shared}"],
                            evidence=["leader", "terms"])
         steps = ("wait_for: {leader: one}, run: {command: [touch, '{shared}/mute']}, sleep: 1s, "
                  "run: {command: [rm, '{shared}/mute']}, sleep: 1s")
