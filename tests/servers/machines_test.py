@@ -112,7 +112,8 @@ UNFRAMED_STORE = """
 import http.server, pathlib
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_PUT(self):
-        pathlib.Path(self.path[1:]).write_bytes(self.rfile.read(int(self.headers["Content-Length"])))
+        value = self.rfile.read(int(self.headers["Content-Length"]))
+        pathlib.Path(self.path[1:]).write_bytes(value)
         self.send_response(200)
         self.end_headers()
     def do_GET(self):

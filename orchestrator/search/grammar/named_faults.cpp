@@ -21,7 +21,8 @@ motifs:
   delay: {steps: {fault: delay, latency: 20ms..200ms, with: [$links, $lasting]}}
   loss: {steps: {fault: loss, percent: 10..60, with: [$links, $lasting]}}
   duplicate: {steps: {fault: duplicate, percent: 30..100, with: [$links, $lasting]}}
-  reorder: {steps: {fault: reorder, percent: 30..80, latency: 30ms..300ms, with: [$links, $lasting]}}
+  reorder:
+    steps: {fault: reorder, percent: 30..80, latency: 30ms..300ms, with: [$links, $lasting]}
   corrupt: {steps: {fault: corrupt, percent: 10..30, with: [$links, $lasting]}}
   bandwidth: {steps: {fault: bandwidth, bytes_per_second: 2000..20000, with: [$links, $lasting]}}
   limit_data: {steps: {fault: limit_data, bytes: 200..1000, with: [$links, $lasting]}}
