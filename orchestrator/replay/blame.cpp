@@ -17,7 +17,7 @@ struct Harm : Interval {
 std::vector<Harm> harms_of(const Incidents& incidents) {
   std::vector<Harm> harms;
   for (const Incidents::Fault& fault : incidents.faults())
-    if (!fault.is_negligible) harms.push_back({fault, &fault});
+    if (!fault.is_negligible) harms.push_back({{fault.from, fault.to}, &fault});
   for (const Incidents::Outage& down : incidents.outages()) {
     const auto begun =
         std::ranges::upper_bound(harms, down.from + Incidents::kLogDelay, {}, &Harm::from);

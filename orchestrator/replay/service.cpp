@@ -47,7 +47,8 @@ std::vector<Wait> waits_among(const std::vector<Service::Sent>& requests) {
   std::vector<Wait> waits;
   for (const Service::Sent& one : requests) {
     const bool has_failed = (!one.has_succeeded && !one.is_open) || has_failed_first(one);
-    if (has_failed || one.to - one.from >= kQuick) waits.push_back({one, has_failed});
+    if (has_failed || one.to - one.from >= kQuick)
+      waits.push_back({{one.from, one.to}, has_failed});
   }
   return waits;
 }

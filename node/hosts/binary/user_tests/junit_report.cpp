@@ -159,8 +159,8 @@ class JunitReading {
   // The first failure keeps the plain name, which a list of known failures may have.
   void tell_namesakes_apart() {
     for (auto& [name, all] : places_) {
-      std::ranges::stable_partition(
-          all, [this](const auto& one) { return is_failure(cases_[one.first]); });
+      std::stable_partition(all.begin(), all.end(),
+                            [this](const auto& one) { return is_failure(cases_[one.first]); });
       for (std::size_t i = 1; i < all.size(); ++i) {
         const auto& [place, file] = all[i];
         if (file != all.front().second && !file.empty()) {
