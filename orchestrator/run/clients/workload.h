@@ -45,10 +45,7 @@ class Workload {
   void release(raft::Time now);
   void set_rate(double rate, raft::Time now);
   // The next put of each key that was written so far becomes a read, until one is answered.
-  // A mix without reads gets none.
-  void read_before_next_puts() {
-    if (spec_.mix.read > 0) unread_ = written_;
-  }
+  void read_before_next_puts() { unread_ = written_; }
   // Ends every open operation, as Client::give_up() does.
   void give_up(raft::Time now, ClientOutput& out);
 
