@@ -25,7 +25,7 @@ SIGNS = {
     "etcd/stale_read_after_pause.yaml": "fail no_stale_read.* Stale read",
     "etcd/stop_after_a_peer_moved.yaml": "fail no_crash.hung",
     "nats/compressed_tail.yaml": "fail queue.lost_message",
-    "nats/diverged_replica.yaml": "fail state_machine_safety.* replica of n. has diverged",
+    "nats/diverged_replica.yaml": "fail state_machine_safety.replicas_differ",
     "nats/double_swap.yaml": "fail linearizable",
     "nats/failed_write.yaml": "fail watch.* Watchers disagree",
     "nats/flipped_bit.yaml": r"^(?=.*fail acknowledged_writes_survive).*\.blk` has bit \d of byte",

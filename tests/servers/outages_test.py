@@ -131,8 +131,10 @@ class Outages(ToyCase):
         self.assertEqual(set(self.checks("fail")), {"liveness"})
 
     def test_a_threshold_names_a_class_or_a_queue(self):
-        schedule = Schedule({"type": "queue", "keys": 2, "rate": 10, "ttl": "200ms"}, ["fetches"],
-                            "q1", length=5)
+        # Clients that are stuck in fetches would leave the other classes unobserved.
+        schedule = Schedule({"type": "queue", "keys": 2, "rate": 40, "ttl": "200ms",
+                             "request_timeout": "100ms", "give_up_after": "100ms"},
+                            ["fetches"], "q1", length=5)
         for exit_code, selector in [(FAIL, ""), (FAIL, " for fetches"), (FAIL, " for q1"),
                                     (PASS, " for publishes"), (PASS, " for fetches of q2"),
                                     (UNKNOWN, " for q9"), (USAGE, " for fetching")]:
