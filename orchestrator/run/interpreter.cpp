@@ -41,6 +41,13 @@ Interpreter::Interpreter(const scenario::Scenario& scenario, Origin origin)
   }
 }
 
+void Interpreter::keep_open(bool open) {
+  open_ = open;
+  // The player's steps may have any condition.
+  context_.measurements().set_needed();
+  context_.failed_operations().set_needed();
+}
+
 void Interpreter::add_steps(const std::vector<scenario::Step>& steps) {
   context_.number_steps(steps);
   running_ = begin_steps(steps);

@@ -35,7 +35,7 @@ class Interpreter {
   Output stop(RunEnded::Reason reason, raft::Time now);
 
   // For a Player. While the run is kept open, it waits after its last step instead of finishing.
-  void keep_open(bool open) { open_ = open; }
+  void keep_open(bool open);
   // Since when it waits; nullopt while a step runs.
   std::optional<raft::Time> idle_since() const { return idle_since_; }
   // The steps begin with the next event. Precondition: the run is idle; `steps` outlives it.

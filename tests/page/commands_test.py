@@ -232,6 +232,9 @@ class Play(InFolder):
 
     def test_the_saved_scenario_repeats_a_simulated_run(self):
         self.start("play", "--simulate")
+        self.until(lambda state: "becomes leader" in str(state["data"]["events"]))
+        self.act("do", "wait_for: {errors: {at_most_percent: 100}}")
+        self.until(lambda state: not state["busy"])
         state = self.depose_two_leaders()
         self.assertEqual(state["verdict"], "pass")
         self.assertEqual(self.ask("/report?run=" + state["run"])[0], 200)

@@ -28,6 +28,7 @@ class FailedOperations {
   explicit FailedOperations(const scenario::Scenario& scenario);
 
   bool is_needed() const { return is_needed_; }
+  void set_needed() { is_needed_ = true; }
   // Only of the workload's clients.
   void on_history(const evidence::Operation& event, const ClusterView& view);
   void on_request(const Request& request, const ClusterView& view, raft::Time now);

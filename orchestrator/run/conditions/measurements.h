@@ -22,6 +22,7 @@ class Measurements {
   // Keeps nothing if the scenario judges none of the times, so that a long run does not grow.
   explicit Measurements(const scenario::Scenario& scenario);
 
+  void set_needed() { is_needed_ = true; }
   void on_history(const evidence::Operation& event);
   void on_event(const RunEvent& event, raft::Time now);
   // Call after every event, from the first step on.
