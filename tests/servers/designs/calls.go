@@ -31,7 +31,7 @@ func (n *Node) talkToPeers(l net.Listener) {
 	}
 	for _, p := range n.peers {
 		if newCaller != nil {
-			p.caller = newCaller(p.address + peerPort)
+			p.caller = newCaller(forPeers.of(p.address))
 		}
 	}
 	go serve(l)

@@ -64,7 +64,7 @@ func (n *Node) serveHTTPClients(l net.Listener) {
 		case result.Status == "mismatch":
 			sendJSON(w, http.StatusConflict, object{"error": "mismatch"})
 		case result.Status == "moved":
-			http.Redirect(w, r, "http://"+result.Leader+httpPort+r.URL.RequestURI(),
+			http.Redirect(w, r, "http://"+forHTTP.of(result.Leader)+r.URL.RequestURI(),
 				http.StatusTemporaryRedirect)
 		case result == refused && noLeaderStyle == "404":
 			sendJSON(w, http.StatusNotFound, object{"error": "no leader"})

@@ -24,7 +24,7 @@ func (n *Node) serveLines(l net.Listener) {
 
 // relay refuses only a request that it has not begun to send.
 func relay(address string, command Command, patience time.Duration) (result Result) {
-	c, err := dial(address+linesPort, min(patience, 2*electionMin))
+	c, err := dial(forLines.of(address), min(patience, 2*electionMin))
 	if err != nil {
 		return refused
 	}

@@ -17,14 +17,17 @@ import (
 	"time"
 )
 
-const peerPort, linesPort, httpPort = ":7000", ":7001", ":8000"
-
 var threshold = flag.Int("snapshot-threshold", 50, "entries between two snapshots")
 
 func main() {
 	self := flag.String("address", "127.0.0.1", "this node")
 	peers := flag.String("peers", "", "the other nodes")
+	number := flag.Int("number", -1, "this node, in place of both")
 	flag.Parse()
+	others := split(*peers)
+	if onLoopback || hasNames {
+		*self, others = builtInCluster(*number)
+	}
 	log.SetFlags(0)
 	rejectUnknownSwitches()
 	runtime.GOMAXPROCS(1)
@@ -33,10 +36,13 @@ func main() {
 	}
 	rand.Seed(time.Now().UnixNano() ^ int64(crc32.ChecksumIEEE([]byte(*self))))
 
-	n := newNode(*self, split(*peers))
-	n.talkToPeers(listen(*self + peerPort))
-	go n.serveHTTPClients(listen(*self + httpPort))
-	go n.serveLines(listen(*self + linesPort)) // the last to open, so it shows that all are ready
+	n := newNode(*self, others)
+	n.talkToPeers(listen(forPeers.of(*self)))
+	if joins && !n.restarted {
+		n.join()
+	}
+	go n.serveHTTPClients(listen(forHTTP.of(*self)))
+	go n.serveLines(listen(forLines.of(*self))) // the last to open, so it shows that all are ready
 	go n.syncLoop()
 	n.electionLoop()
 }

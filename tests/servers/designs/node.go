@@ -48,10 +48,11 @@ type progress struct {
 
 type Node struct {
 	sync.Mutex
-	self  string
-	peers []*peer
-	calls int
-	disk  disk
+	self    string
+	peers   []*peer
+	awaited []*peer // the first node's peers, until they join
+	calls   int
+	disk    disk
 
 	term     int
 	vote     string

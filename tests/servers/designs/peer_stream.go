@@ -124,7 +124,7 @@ func (n *Node) hangUp(p *peer, l *link) {
 }
 
 func (n *Node) writeLoop(p *peer, l *link) {
-	c, err := dial(p.address+peerPort, callTimeout)
+	c, err := dial(forPeers.of(p.address), callTimeout)
 	n.Lock()
 	if l.conn = c; err != nil {
 		n.hangUp(p, l)

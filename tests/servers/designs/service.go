@@ -44,8 +44,15 @@ type read struct {
 
 // onClient gives up on a request after the patience of its protocol. A write may commit later.
 func (n *Node) onClient(r Request, patience time.Duration) Result {
+	if r.Op == "join" {
+		return n.admit(r.Value)
+	}
 	answer := make(chan Result, 1)
 	n.Lock()
+	if r.Op == "get" && localReads {
+		defer n.Unlock()
+		return n.execute(r.Command)
+	}
 	known := n.leader
 	if known == n.self && r.Op != "status" {
 		n.submit(r.Command, answer)

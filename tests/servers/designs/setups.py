@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Builds the server, draws its switches, and writes the kind file that its author would write.
 
-A setup is a text such as 'DESIGN=pipeline,mmap PEERS=gob CLIENT=http'. switches.go and bugs.go have
-the variables of the server. Three more are the author's:
+A setup is a text such as 'DESIGN=pipeline,mmap PEERS=gob CLIENT=http'. switches.go, cluster.go and
+bugs.go have the variables of the server. Three more are the author's:
 
   CLIENT    lines or http: the protocol that the kind's client uses
   SNAPSHOT  the entries between two snapshots
   KIND      no_status, no_cas, no_refused: the client leaves that out. states_missing: it repeats
-            the default of `missing`
+            the default of `missing`. no_client: the author has only elections so far
 """
 import fcntl
 import json
@@ -34,6 +34,7 @@ KIND_HABITS = {"no_status": 0.4, "no_cas": 0.3, "no_refused": 0.5, "states_missi
 PEERS = ["lines", "length_prefix", "gob_stream", "one_shot", "http", "http_query", "gob", "jsonrpc"]
 REPLY_STYLES = {"LATE": ["504", "202", "uncommitted", "text"], "NO_LEADER": ["503", "404"],
                 "VALUE": ["field", "string", "text"]}
+ADDRESSES = ["", "", "", "loopback", "loopback,from_zero", "names", "names,from_zero"]
 AUTHORS_VARIABLES = ("CLIENT", "SNAPSHOT", "KIND")
 
 
@@ -64,6 +65,8 @@ def draw(dice: random.Random) -> str:
     if "no_refused" in kind and not {"forward", "redirect"} & set(design):
         kind.remove("no_refused")
     words |= {"DESIGN": ",".join(design), "HABIT": ",".join(habits), "KIND": ",".join(kind)}
+    words["SETUP"] = ",".join(filter(None, [dice.choice(ADDRESSES),
+                                            *some({"joins": 0.1, "local_reads": 0.1})]))
     return " ".join(f"{name}={value}" for name, value in words.items() if value)
 
 
@@ -106,6 +109,27 @@ def wire(peers: str, design: set[str], habits: set[str]) -> dict[str, Any]:
                                         {"success": "reject == false"})}}
 
 
+def with_setup(plain: dict[str, Any], setup: set[str]) -> dict[str, Any]:
+    """The keys for the switches of cluster.go."""
+    if setup & {"loopback", "names"}:
+        plain["command"][-2:] = ["--number={number}"]
+        plain["fixed"]["nodes"] = 5 if "five" in setup else 3
+    if "loopback" in setup:
+        own = {7000: "5005{number}", 7001: "710{number}", 8000: "800{number}"}
+        plain["loopback"] = True
+        for key in plain.keys() & {"ready", "wire", "client"}:
+            plain[key]["port"] = own[plain[key]["port"]]
+    if "names" in setup:
+        plain["hosts"] = "raft-{number}.raft"
+    if "from_zero" in setup:
+        plain["names_from"] = 0
+    if "joins" in setup:
+        plain["starts"] = "joining"
+    if "local_reads" in setup:
+        plain["promises"]["stale"] = ["read"]
+    return plain
+
+
 def kind(setup: str) -> dict[str, Any]:
     """Each of its statements is true of the server without its bugs."""
     words = dict(word.split("=") for word in setup.split())
@@ -128,7 +152,7 @@ def kind(setup: str) -> dict[str, Any]:
         promises["recovers_within"] = "6s"
     if "no_disk" in design:
         promises["survives"] = ["failover"]
-    return {
+    plain = {
         "name": "designs", "speaks": "ip", "inherits": [],
         "command": [str(server()), f"--snapshot-threshold={threshold}", "--address={address}",
                     "--peers={peers:{address}}"],
@@ -137,6 +161,9 @@ def kind(setup: str) -> dict[str, Any]:
         "client": client, "promises": promises, "persists": "no_disk" not in design,
         "fixed": {"snapshot_threshold": threshold, "pre_vote": "pre_vote" in design},
         "time_scale": 7 if "slow_timers" in design or "short_deadline" in habits else 1}
+    if "no_client" in kind_habits:
+        del plain["client"]
+    return with_setup(plain, set(words.get("SETUP", "").split(",")))
 
 
 def write_kind(setup: str, file: pathlib.Path) -> pathlib.Path:

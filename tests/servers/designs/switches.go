@@ -100,7 +100,7 @@ func oneOf(variable string, choices ...string) string {
 
 // rejectUnknownSwitches keeps a misspelt name from testing the default.
 func rejectUnknownSwitches() {
-	for _, variable := range []string{"DESIGN", "PEERS", "HABIT", "LATE", "NO_LEADER", "VALUE", "BUG"} {
+	for _, variable := range []string{"DESIGN", "PEERS", "HABIT", "LATE", "NO_LEADER", "VALUE", "SETUP", "BUG"} {
 		for _, name := range split(os.Getenv(variable)) {
 			if !knownSwitches[variable+"="+name] {
 				log.Fatalf("there is no %s=%s", variable, name)
