@@ -94,7 +94,10 @@ class ServiceMetFaults final : public Check {
     last_fault_ = at;
     const squall::FaultTraits traits = fault.traits();
     if (traits.lasts()) in_force_.insert(fault.id);
-    if (traits.holds_up() && !traits.touches_disk()) holding_up_.emplace(fault.id, at);
+    // A pause in place of a kill may not match. Like that kill, it may last until the finish.
+    const bool is_standby = fault.may_not_match && fault.fault == node::Pause::kName;
+    if (traits.holds_up() && !traits.touches_disk() && !is_standby)
+      holding_up_.emplace(fault.id, at);
   }
   void note(const evidence::FaultEnded& fault, raft::Time at) {
     if (finishing_) return;
@@ -144,7 +147,7 @@ class ServiceMetFaults final : public Check {
     const bool had_clients = first_served_ || served_while_forming || has_tests_;
     if (!are_apart || had_clients) return {};
     return "the nodes never exchanged a packet and served no client, so they were no cluster. Each "
-           "node has a loopback of its own: name its peers by `{address}`, not by 127.0.0.1";
+           "node has a loopback of its own: name its peers by `{address}`, or say `loopback: true`";
   }
 
   std::string lack_of_service() const {

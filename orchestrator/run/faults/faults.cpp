@@ -7,6 +7,7 @@
 
 #include "node/protocol/node_faults.h"
 #include "orchestrator/run/faults/partitions.h"
+#include "orchestrator/run/faults/standby.h"
 #include "orchestrator/run/run_context.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
@@ -144,10 +145,12 @@ void Faults::heal_all() {
   std::uint64_t all_rules = 0;
   std::vector<std::string> ids;
   for (const auto& [id, active] : active_) {
-    if (!ends_process(active.fault)) ids.push_back(id);
+    if (!ends_process(active.fault) && !is_of_standby(id)) ids.push_back(id);
   }
+  const bool spares_rules =
+      std::ranges::any_of(active_, [](const auto& one) { return is_of_standby(one.first); });
   for (const std::string& id : ids) {
-    if (!active_.at(id).fault.process.empty()) {
+    if (spares_rules || !active_.at(id).fault.process.empty()) {
       heal(id);
       continue;
     }
@@ -315,6 +318,7 @@ void Faults::record_confirmed() {
 void Faults::heal_nodes(const Nodes& nodes) {
   const std::map<std::string, Active> before = active_;
   for (const auto& [id, active] : before) {
+    if (is_of_standby(id)) continue;
     if (!active.fault.cut().empty()) reconnect(active, nodes);
     if (!active.fault.process.empty() && !ends_process(active.fault)) release_processes(id, nodes);
     const Nodes rest = except_for(active.fault.targets, nodes);

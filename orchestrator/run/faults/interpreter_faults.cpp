@@ -9,6 +9,7 @@
 #include "orchestrator/run/faults/fault_targets.h"
 #include "orchestrator/run/faults/partition_phases.h"
 #include "orchestrator/run/faults/process_termination.h"
+#include "orchestrator/run/faults/standby.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -175,7 +176,18 @@ class RunningFault final : public RunningStep {
                            "it wipes all members, and `initiate` and `bootstrap` run only once");
       return;
     }
+    if (scenario::stands_by_for_kills(context.scenario())) return stand_by(fault, context);
     ending_.emplace(step_, targets_, resolved.back(), context);
+  }
+
+  void stand_by(const scenario::KillFault& fault, RunContext& context) {
+    context.record(evidence::Decided{
+        number_,
+        fmt::format("pauses and cuts off {} in place of a kill, since the kind has no disk",
+                    describe(targets_))});
+    for (const raft::NodeId node : targets_)
+      begin_standby(node, fault.restart_after, context);
+    id_.clear();  // the step awaits all these faults
   }
 
   void start(const scenario::ResetFault& fault, const std::vector<Nodes>&, RunContext& context) {
@@ -217,6 +229,7 @@ class RunningRestart final : public RunningStep {
     for (raft::NodeId node : nodes_) {
       context.start(node);
       context.faults().restart_processes(node);
+      end_standby(node, context);
     }
   }
   bool advance(RunContext& context) override {
@@ -284,7 +297,8 @@ std::unique_ptr<RunningStep> begin(const scenario::RestartStep& step, int number
                                    RunContext& context) {
   const Nodes nodes = context.resolve(step.target, number);
   const bool all_run = std::all_of(nodes.begin(), nodes.end(), [&](raft::NodeId node) {
-    return context.view().is_running(node) && !context.faults().lacks_process(node);
+    return context.view().is_running(node) && !context.faults().lacks_process(node) &&
+           !stands_by(node, context);
   });
   std::unique_ptr<RunningStep> restart = begin_restart(nodes, context);
   using Kind = scenario::Target::Kind;
