@@ -59,7 +59,8 @@ class RunningOperation final : public RunningStep {
       : step_(step),
         times_(times_of(step, context)),
         at_(std::move(at)),
-        clerk_(context.clerks().named(step.client)) {}
+        clerk_(context.clerks().named(step.client)),
+        deadline_(context.now() + step.timeout) {}
 
   bool advance(RunContext& context) override {
     if (!clerk_.client.idle()) {
@@ -67,7 +68,12 @@ class RunningOperation final : public RunningStep {
       outcome = impossible(step_.client + " has no open operation", "an earlier one is open");
       return true;
     }
-    if (invoked_ > 0 && (!is_as_expected() || invoked_ == times_)) {
+    if (invoked_ > 0 && may_read_again(context)) {
+      if (!read_again_at_) read_again_at_ = context.now() + context.scaled(kStaleReadInterval);
+      if (context.now() < *read_again_at_) return false;
+      read_again_at_.reset();
+      --invoked_;
+    } else if (invoked_ > 0 && (!is_as_expected() || invoked_ == times_)) {
       outcome = StepResult{is_as_expected(), describe(step_), state_of(clerk_, context),
                            Expectation::About::time, !clerk_.succeeded()};
       if (!outcome->met && !clerk_.succeeded() && asks_in_vain(context.view())) {
@@ -98,7 +104,18 @@ class RunningOperation final : public RunningStep {
     context.with_clients([&](ClientOutput& out) { clerk_.client.give_up(context.now(), out); });
   }
 
+  std::optional<raft::Time> wake_at() const override { return read_again_at_; }
+
  private:
+  static constexpr std::chrono::milliseconds kStaleReadInterval{50};
+
+  // A read that may be stale owes its value only in the end.
+  bool may_read_again(const RunContext& context) const {
+    return step_.kind == node::OpKind::get && step_.retry && clerk_.has_read() &&
+           !is_as_expected() && context.now() < deadline_ &&
+           !scenario::promises_of(context.scenario()).fresh_reads;
+  }
+
   void invoke(RunContext& context) {
     ++invoked_;
     node::Operation operation{step_.kind, step_.key, {}, step_.from};
@@ -144,6 +161,8 @@ class RunningOperation final : public RunningStep {
   std::uint64_t times_;
   Nodes at_;
   Clerk& clerk_;
+  raft::Time deadline_;
+  std::optional<raft::Time> read_again_at_;
   unsigned invoked_ = 0;
 };
 
