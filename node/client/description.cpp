@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/server_spec.h"
 #include "node/rpc/framings/grpc.h"
 
 namespace node::client {
@@ -104,7 +105,19 @@ std::vector<std::string> filled_words(const Tree& list, const Values& values) {
 }  // namespace
 
 Description::Description(std::string_view json, std::string_view schema)
-    : keys_(rpc::parse_json(json)), schema_(rpc::from_base64(schema).value_or("")) {}
+    : keys_(rpc::parse_json(json)), schema_(rpc::from_base64(schema).value_or("")) {
+  if (const Tree* layout = keys_.find("layout")) layout_ = decode_layout(layout->text);
+}
+
+// The host has filled in {number}, in `self` and in a pattern.
+std::uint16_t Description::port_of(const Tree& described) const {
+  const Tree* port = setting(described, "port");
+  if (port != nullptr && !port->children.empty()) {
+    const auto self = static_cast<std::size_t>(std::atoi(keys_.text_at("self").c_str()));
+    port = &port->children[std::min(self - layout_.first_number, port->children.size() - 1)];
+  }
+  return port != nullptr ? static_cast<std::uint16_t>(std::atoi(port->shown().c_str())) : 0;
+}
 
 const Tree* Description::setting(const Tree& request, std::string_view key) const {
   const Tree* own = request.find(key);
@@ -146,8 +159,7 @@ std::string Description::http_request(const Tree& described, const Values& value
 
 Request Description::request(const Tree& described, const Values& values) const {
   using enum Request::Protocol;
-  const Tree* stated_port = setting(described, "port");
-  const auto port = static_cast<std::uint16_t>(stated_port != nullptr ? stated_port->number : 0);
+  const std::uint16_t port = port_of(described);
   if (described.find("http") != nullptr) return {http, port, http_request(described, values, port)};
   if (const Tree* text = described.find("line"))
     return {line, port, text_of_body(*text, values, within_line) + '\n'};

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <map>
 
+#include "node/protocol/node_layout.h"
 #include "node/rpc/encodings/protobuf.h"
 
 namespace node::client {
@@ -36,6 +37,7 @@ class Description {
   const Tree* setting(const Tree& request, std::string_view key) const;
   const rpc::Schema& schema() const { return schema_; }
   std::string host() const { return keys_.text_at("host"); }
+  const NodeLayout& layout() const { return layout_; }
   std::chrono::microseconds timeout() const;
 
   Request request(const Tree& described, const Values& values) const;
@@ -47,10 +49,12 @@ class Description {
   std::string decoded_value(const std::string& text) const;
 
  private:
+  std::uint16_t port_of(const Tree& described) const;
   std::string http_request(const Tree& described, const Values& values, std::uint16_t port) const;
 
   Tree keys_;
   rpc::Schema schema_;
+  NodeLayout layout_;
 };
 
 // Replaces the placeholders that have a value.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "node/protocol/protocol.h"
 #include "raft/assert.h"
 
 namespace node::client {
@@ -37,8 +38,10 @@ Operation::Operation(const Description& client, ReplyShapes& shapes, bool is_sur
                                         {"body.remove", "remove_member"}}) {
       const Tree* names = line.find(list);
       for (const Tree& name : names != nullptr ? names->children : std::vector<Tree>()) {
-        values["member"] = Tree::of_text(name.text);
-        values["member_number"] = Tree::of_number(std::stoi(name.text.substr(1)));
+        const raft::NodeId member = node_from_name(name.text).value();
+        values["member"] = Tree::of_text(client.layout().name_of(member));
+        values["member_number"] =
+            Tree::of_number(static_cast<std::int64_t>(client.layout().number_of(member)));
         values["member_address"] = Tree::of_text(addresses.text_at(name.text));
         steps_.push_back({client.find(request), values});
       }
@@ -76,7 +79,8 @@ void Operation::on_reply(const Reply& reply) {
   }
   if (looks_at_members_) return on_members(reply);
   if (type_ == "status")
-    return reply.is_good ? succeed(status_in(*described(), reply)) : on_lost(reply.quoted());
+    return reply.is_good ? succeed(status_in(*described(), reply, client_.layout()))
+                         : on_lost(reply.quoted());
   const Asked asked{client_, *described(), values()};
   const Outcome outcome = outcome_of(asked, reply, shapes_);
   if (outcome.kind == refused) return on_unsent(reply.quoted());
@@ -104,10 +108,12 @@ void Operation::on_read(const Outcome& outcome) {
 }
 
 void Operation::on_members(const Reply& status) {
-  const Tree members = status_in(*described(), status);
+  const Tree members = status_in(*described(), status, client_.layout());
   const auto lists_it = [&](const char* list) {
-    return std::ranges::count(members.find(list)->children, values().at("member").text,
-                              &Tree::text) > 0;
+    return std::ranges::count(
+               members.find(list)->children,
+               node_name(client_.layout().node_at(values().at("member").text).value()),
+               &Tree::text) > 0;
   };
   const bool is_listed = lists_it("voters") || lists_it("learners");
   const bool has_members = status.is_good && !members.find("voters")->children.empty();

@@ -24,15 +24,17 @@ bool has_value(const Tree* field, const Tree& wanted) {
 }
 
 // By its name, its address or its number.
-std::optional<raft::NodeId> node_in(const Tree& value) {
-  if (const auto number = value.integer())
-    return number > 0 ? std::optional(raft::NodeId{static_cast<std::uint64_t>(*number)})
-                      : std::nullopt;
-  if (const auto named = decoders::node_at(value.text)) return named;
-  if (const auto keyed = decoders::node_at(value.key)) return keyed;
+std::optional<raft::NodeId> node_in(const Tree& value, const NodeLayout& layout) {
+  if (const auto number = value.integer()) {
+    if (*number < layout.first_number) return std::nullopt;
+    const raft::NodeId numbered{static_cast<std::uint64_t>(*number) + 1 - layout.first_number};
+    return layout.node_at(value.shown()).value_or(numbered);  // it may be a port
+  }
+  if (const auto named = layout.node_at(value.text)) return named;
+  if (const auto keyed = layout.node_at(value.key)) return keyed;
   for (const Tree& part : value.children)
-    if (const auto named = decoders::node_at(part.text)) return named;
-  return value.children.empty() ? std::nullopt : node_in(value.children.front());
+    if (const auto named = layout.node_at(part.text)) return named;
+  return value.children.empty() ? std::nullopt : node_in(value.children.front(), layout);
 }
 
 }  // namespace
@@ -86,12 +88,12 @@ std::optional<std::string> value_at(const Tree& place, const Reply& reply) {
   }
 }
 
-Tree status_in(const Tree& described, const Reply& reply) {
+Tree status_in(const Tree& described, const Reply& reply, const NodeLayout& layout) {
   Tree status{Tree::Kind::map};
   const Tree* paths = described.find("leader");
   for (const Tree& path : paths->is_scalar() ? std::vector{*paths} : paths->children) {
     const Tree* field = reply.fields.find(path.text);
-    const auto leader = field != nullptr ? node_in(*field) : std::nullopt;
+    const auto leader = field != nullptr ? node_in(*field, layout) : std::nullopt;
     if (leader && status.children.empty()) status.add("leader", Tree::of_text(node_name(*leader)));
   }
   const Tree* members = reply.fields.find(described.text_at("voters"));
@@ -100,7 +102,7 @@ Tree status_in(const Tree& described, const Reply& reply) {
   for (const Tree& member : members != nullptr ? members->children : std::vector<Tree>()) {
     const bool is_learner =
         member.text_at("voter") == "false" || member.text_at("learner") == "true";
-    if (const auto node = node_in(member))
+    if (const auto node = node_in(member, layout))
       (is_learner ? learners : voters).add("", Tree::of_text(node_name(*node)));
   }
   status.add("voters", std::move(voters));

@@ -37,6 +37,6 @@ inline constexpr std::string_view kJsonString = "$json";
 std::optional<std::string> value_at(const Tree& place, const Reply& reply);
 
 // The fields of `status_ok`.
-Tree status_in(const Tree& described, const Reply& reply);
+Tree status_in(const Tree& described, const Reply& reply, const NodeLayout& layout = {});
 
 }  // namespace node::client

@@ -54,12 +54,12 @@ class Preamble final : public Decoder {
 
 }  // namespace
 
-Factory built_in(WireSpec::Protocol protocol) {
+Factory built_in(WireSpec::Protocol protocol, const NodeLayout& layout) {
   RAFT_ASSERT(protocol != WireSpec::Protocol::none);
   if (protocol == WireSpec::Protocol::nats) return nats();
-  return [protocol](Link) {
-    if (protocol == WireSpec::Protocol::etcd) return etcd();
-    return protocol == WireSpec::Protocol::hashicorp ? hashicorp() : ovsdb();
+  return [protocol, layout](Link) {
+    if (protocol == WireSpec::Protocol::etcd) return etcd(layout);
+    return protocol == WireSpec::Protocol::hashicorp ? hashicorp(layout) : ovsdb(layout);
   };
 }
 
@@ -77,23 +77,12 @@ std::string content_digest(std::string_view content, std::uint64_t type) {
   return digest_text(XXH64(content.data(), content.size(), type));
 }
 
-std::optional<raft::NodeId> node_at(std::string_view address) {
-  // A node that moves keeps the last byte of its address.
-  constexpr std::string_view kSubnetPrefix = "10.77.";
-  while (!address.empty()) {
-    std::string host(address.substr(0, address.find_first_of(":/")));
-    address.remove_prefix(std::min(address.size(), host.size() + 1));
-    if (host.starts_with(kSubnetPrefix)) host.replace(0, host.rfind('.') + 1, "n");
-    if (const auto found = node_from_name(host); found > raft::NodeId{}) return found;
-  }
-  return std::nullopt;
-}
-
-void set_voters(WireEntry& entry, const std::vector<std::string>& addresses) {
+void set_voters(WireEntry& entry, const std::vector<std::string>& addresses,
+                const NodeLayout& layout) {
   entry.change = WireChange::unknown;
   std::vector<raft::NodeId> voters;
   for (const std::string& address : addresses) {
-    const std::optional<raft::NodeId> voter = node_at(address);
+    const std::optional<raft::NodeId> voter = layout.node_at(address);
     if (!voter) return;
     voters.push_back(*voter);
   }

@@ -53,13 +53,13 @@ class Decoder {
   virtual void close(Side /*from*/, Decoded& /*out*/) {}
 };
 
-std::unique_ptr<Decoder> etcd();
-std::unique_ptr<Decoder> hashicorp();
-std::unique_ptr<Decoder> ovsdb();
+std::unique_ptr<Decoder> etcd(const NodeLayout& layout = {});
+std::unique_ptr<Decoder> hashicorp(const NodeLayout& layout = {});
+std::unique_ptr<Decoder> ovsdb(const NodeLayout& layout = {});
 // Makes the decoders for the connections of one node, which may share what they learn.
 using Factory = std::function<std::unique_ptr<Decoder>(Link)>;
 Factory nats();
-Factory built_in(WireSpec::Protocol protocol);
+Factory built_in(WireSpec::Protocol protocol, const NodeLayout& layout = {});
 // Recognises TLS, and WireSpec::first_byte. `inner` gets the connections that remain.
 std::unique_ptr<Decoder> behind_preamble(int first_byte, std::unique_ptr<Decoder> inner);
 
@@ -71,9 +71,8 @@ WireMessage read_message_line(std::string_view line);
 
 void append_bounded(std::string& buffer, std::string_view bytes);
 std::string content_digest(std::string_view content, std::uint64_t type = 0);
-// The node in a text such as "tcp:10.77.0.2:6644" or "n2:8300".
-std::optional<raft::NodeId> node_at(std::string_view address);
 // Makes the entry set these voters. The change is unknown if an address is no node's.
-void set_voters(WireEntry& entry, const std::vector<std::string>& addresses);
+void set_voters(WireEntry& entry, const std::vector<std::string>& addresses,
+                const NodeLayout& layout);
 
 }  // namespace node::decoders

@@ -37,6 +37,8 @@ class LengthPrefixed {
 
 class RaftHttp final : public Decoder {
  public:
+  explicit RaftHttp(NodeLayout layout) : layout_(std::move(layout)) {}
+
   void feed(Side from, std::string_view bytes, Decoded& out) override {
     Direction& way = ways_.at(from);
     for (const HttpStream::Event& event : way.http.feed(bytes)) {
@@ -48,7 +50,7 @@ class RaftHttp final : public Decoder {
       } else if (event.kind == HttpStream::Event::kBody) {
         on_body(way, event.body, out);
       } else if (way.body == Body::one_message) {
-        emit(raftpb::read_message(way.buffer), out);
+        emit(raftpb::read_message(way.buffer, layout_), out);
       }
     }
   }
@@ -99,9 +101,9 @@ class RaftHttp final : public Decoder {
     way.buffer.erase(0, way.buffer.size() - rest.size());
   }
 
-  static std::optional<WireMessage> read_whole(LengthPrefixed& frame) {
+  std::optional<WireMessage> read_whole(LengthPrefixed& frame) const {
     const std::string_view bytes = frame.take(frame.number());
-    return frame.is_short() ? std::nullopt : raftpb::read_message(bytes);
+    return frame.is_short() ? std::nullopt : raftpb::read_message(bytes, layout_);
   }
 
   // The format msgappv2 omits the term and the index if the entries follow the previous ones.
@@ -117,7 +119,7 @@ class RaftHttp final : public Decoder {
     WireMessage message{WireType::append_entries, term_, index_, term_, frame.number()};
     if (frame.is_short()) return std::nullopt;
     for (const std::string_view entry : entries)
-      message.entries.push_back(raftpb::read_entry(entry));
+      message.entries.push_back(raftpb::read_entry(entry, layout_));
     return message;
   }
 
@@ -139,12 +141,13 @@ class RaftHttp final : public Decoder {
   std::uint64_t term_ = 0;      // of the previous message
   std::uint64_t index_ = 0;     // of its last entry
   bool has_named_sender_ = false;
+  NodeLayout layout_;
 };
 
 }  // namespace
 
-std::unique_ptr<Decoder> etcd() {
-  return std::make_unique<RaftHttp>();
+std::unique_ptr<Decoder> etcd(const NodeLayout& layout) {
+  return std::make_unique<RaftHttp>(layout);
 }
 
 }  // namespace node::decoders

@@ -71,7 +71,7 @@ std::optional<msgpack::object_handle> unpack_at(std::string_view bytes, std::siz
   throw Undecodable("a message is not msgpack");
 }
 
-void read_configuration(std::string_view bytes, WireEntry& entry) {
+void read_configuration(std::string_view bytes, WireEntry& entry, const NodeLayout& layout) {
   constexpr std::uint64_t kVoter = 0;
   entry.change = WireChange::unknown;
   std::size_t offset = 0;
@@ -80,17 +80,17 @@ void read_configuration(std::string_view bytes, WireEntry& entry) {
   std::vector<std::string> addresses;
   for (const Packed& server : Packed(configuration->get())["Servers"].elements())
     if (server["Suffrage"].number() == kVoter) addresses.emplace_back(server["Address"].bytes());
-  set_voters(entry, addresses);
+  set_voters(entry, addresses, layout);
 }
 
-WireMessage read_append_request(const Packed& request) {
+WireMessage read_append_request(const Packed& request, const NodeLayout& layout) {
   enum LogType : std::uint8_t { kAddPeer = 2, kRemovePeer, kConfiguration = 5 };
   WireMessage message{WireType::heartbeat, request["Term"].number()};
   for (const Packed& log : request["Entries"].elements()) {
     const std::uint64_t type = log["Type"].number();
     WireEntry entry{log["Term"].number(), content_digest(log["Data"].bytes(), type)};
     if (type == kAddPeer || type == kRemovePeer) entry.change = WireChange::unknown;
-    if (type == kConfiguration) read_configuration(log["Data"].bytes(), entry);
+    if (type == kConfiguration) read_configuration(log["Data"].bytes(), entry, layout);
     message.entries.push_back(std::move(entry));
     message.type = WireType::append_entries;
   }
@@ -104,6 +104,8 @@ WireMessage read_append_request(const Packed& request) {
 
 class NetworkTransport final : public Decoder {
  public:
+  explicit NetworkTransport(NodeLayout layout) : layout_(std::move(layout)) {}
+
   void feed(Side from, std::string_view bytes, Decoded& out) override {
     std::string& buffer = buffers_.at(from);
     append_bounded(buffer, bytes);
@@ -144,7 +146,7 @@ class NetworkTransport final : public Decoder {
     const Packed request(value->get());
     WireMessage message{kTypes.at(type)};
     if (message.type == append_entries) {
-      message = read_append_request(request);
+      message = read_append_request(request, layout_);
     } else if (message.type != timeout_now) {
       message.term = request["Term"].number();
       message.log_index = request["LastLogIndex"].number();
@@ -152,7 +154,7 @@ class NetworkTransport final : public Decoder {
     }
     if (message.type == install_snapshot) {
       WireEntry configuration;
-      read_configuration(request["Configuration"].bytes(), configuration);
+      read_configuration(request["Configuration"].bytes(), configuration, layout_);
       message.voters = configuration.nodes;
       snapshot_bytes_ = request["Size"].number();
       snapshot_term_ = message.term;
@@ -188,12 +190,13 @@ class NetworkTransport final : public Decoder {
   std::deque<Open> open_;
   std::size_t snapshot_bytes_ = 0;  // that are still to come
   std::uint64_t snapshot_term_ = 0;
+  NodeLayout layout_;
 };
 
 }  // namespace
 
-std::unique_ptr<Decoder> hashicorp() {
-  return std::make_unique<NetworkTransport>();
+std::unique_ptr<Decoder> hashicorp(const NodeLayout& layout) {
+  return std::make_unique<NetworkTransport>(layout);
 }
 
 }  // namespace node::decoders

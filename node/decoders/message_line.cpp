@@ -53,7 +53,7 @@ class LineObject {
   std::vector<raft::NodeId> nodes(const char* key) const {
     std::vector<raft::NodeId> all;
     for (const nlohmann::json& name : list(key)) {
-      const auto found = node_at(name.is_string() ? name.get<std::string>() : "");
+      const auto found = NodeLayout{}.node_at(name.is_string() ? name.get<std::string>() : "");
       if (!found)
         throw std::invalid_argument(fmt::format("'{}' must list names or addresses of nodes", key));
       all.push_back(*found);

@@ -18,14 +18,15 @@ std::uint64_t unsigned_at(const Json& object, const char* key) {
   return object.at(key).get_ref<const Json::number_unsigned_t&>();
 }
 
-void read_servers(const Json& servers, WireEntry& entry) {
+void read_servers(const Json& servers, WireEntry& entry, const NodeLayout& layout) {
   std::vector<std::string> addresses;
   for (const Json& address : servers)
     addresses.push_back(address.get<std::string>());
-  set_voters(entry, addresses);
+  set_voters(entry, addresses, layout);
 }
 
-std::optional<WireMessage> read_notification(const std::string& method, const Json& args) {
+std::optional<WireMessage> read_notification(const std::string& method, const Json& args,
+                                             const NodeLayout& layout) {
   using enum WireType;
   const auto at = [&args](const char* key) { return unsigned_at(args, key); };
   const bool is_pre_vote = args.value("is_prevote", false);
@@ -35,7 +36,7 @@ std::optional<WireMessage> read_notification(const std::string& method, const Js
     for (const Json& one : args.at("log")) {
       // The dump sorts the keys, whose order differs between the servers.
       message.entries.push_back({unsigned_at(one, "term"), content_digest(one.dump())});
-      if (one.contains("servers")) read_servers(one["servers"], message.entries.back());
+      if (one.contains("servers")) read_servers(one["servers"], message.entries.back(), layout);
     }
     return message;
   }
@@ -56,7 +57,7 @@ std::optional<WireMessage> read_notification(const std::string& method, const Js
   if (method == "install_snapshot_request") {
     WireMessage message{install_snapshot, at("term"), at("last_index"), at("last_term")};
     WireEntry configuration;
-    read_servers(args.at("last_servers"), configuration);
+    read_servers(args.at("last_servers"), configuration, layout);
     message.voters = configuration.nodes;
     return message;
   }
@@ -75,6 +76,8 @@ std::optional<WireMessage> read_notification(const std::string& method, const Js
 
 class RaftRpc final : public Decoder {
  public:
+  explicit RaftRpc(NodeLayout layout) : layout_(std::move(layout)) {}
+
   void feed(Side from, std::string_view bytes, Decoded& out) override try {
     while (const std::optional<std::string> text = splitters_.at(from).take(bytes)) {
       const Json rpc = Json::parse(*text);
@@ -82,7 +85,7 @@ class RaftRpc final : public Decoder {
       const std::string method =
           rpc.contains("result") ? "echo" : rpc.at("method").get<std::string>();
       if (method == "echo") continue;
-      if (auto message = read_notification(method, rpc.at("params").at(0)))
+      if (auto message = read_notification(method, rpc.at("params").at(0), layout_))
         out.messages.push_back(*std::move(message));
     }
   } catch (const Json::exception&) {
@@ -91,12 +94,13 @@ class RaftRpc final : public Decoder {
 
  private:
   std::array<JsonSplitter, 2> splitters_;
+  NodeLayout layout_;
 };
 
 }  // namespace
 
-std::unique_ptr<Decoder> ovsdb() {
-  return std::make_unique<RaftRpc>();
+std::unique_ptr<Decoder> ovsdb(const NodeLayout& layout) {
+  return std::make_unique<RaftRpc>(layout);
 }
 
 }  // namespace node::decoders

@@ -84,7 +84,7 @@ std::string read_id(std::string_view context) {
   return context.empty() ? "" : content_digest(context);
 }
 
-void read_change(const Record& change, WireEntry& entry) {
+void read_change(const Record& change, WireEntry& entry, const NodeLayout& layout) {
   constexpr std::array kChanges{WireChange::add, WireChange::remove, WireChange::keep,
                                 WireChange::keep};
   const std::uint64_t type = change.number(kChangeType);
@@ -95,22 +95,22 @@ void read_change(const Record& change, WireEntry& entry) {
   const auto urls = member.find("peerURLs");
   if (urls == member.end() || !urls->is_array() || urls->empty() || !urls->front().is_string())
     return;
-  if (const auto found = node_at(urls->front().get<std::string>())) entry.nodes = {*found};
+  if (const auto found = layout.node_at(urls->front().get<std::string>())) entry.nodes = {*found};
 }
 
 }  // namespace
 
-WireEntry read_entry(std::string_view bytes) {
+WireEntry read_entry(std::string_view bytes, const NodeLayout& layout) {
   constexpr std::uint64_t kConfChange = 1;
   const Record record(bytes);
   const std::uint64_t type = record.number(kEntryType);
   WireEntry entry{record.number(kEntryTerm), content_digest(record.bytes(kEntryData), type)};
-  if (type == kConfChange) read_change(Record(record.bytes(kEntryData)), entry);
+  if (type == kConfChange) read_change(Record(record.bytes(kEntryData)), entry, layout);
   if (type > kConfChange) entry.change = WireChange::unknown;
   return entry;
 }
 
-std::optional<WireMessage> read_message(std::string_view bytes) {
+std::optional<WireMessage> read_message(std::string_view bytes, const NodeLayout& layout) {
   using enum WireType;
   const Record record(bytes);
   const std::optional<WireType> type = type_of(record.number(kType));
@@ -123,7 +123,7 @@ std::optional<WireMessage> read_message(std::string_view bytes) {
   switch (*type) {
     case append_entries:
       for (const std::string_view entry : record.repeated(kEntries))
-        message.entries.push_back(read_entry(entry));
+        message.entries.push_back(read_entry(entry, layout));
       [[fallthrough]];
     case request_vote:
     case pre_vote:

@@ -8,7 +8,7 @@
 namespace node::decoders::raftpb {
 
 // Nothing for a message that Figure 2 has no rule for, such as a forwarded proposal.
-std::optional<WireMessage> read_message(std::string_view bytes);
-WireEntry read_entry(std::string_view bytes);
+std::optional<WireMessage> read_message(std::string_view bytes, const NodeLayout& layout = {});
+WireEntry read_entry(std::string_view bytes, const NodeLayout& layout = {});
 
 }  // namespace node::decoders::raftpb

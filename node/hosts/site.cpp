@@ -36,14 +36,14 @@ class OwnProcess final : public Site {
       throw std::system_error(errno, std::generic_category(), "sync " + path.string());
   }
 
-  proxy::Descriptor enter_network(raft::NodeId self, const AddressBook& book) override {
+  proxy::Descriptor enter_network(raft::NodeId self, const NetworkPlan& plan) override {
     unset_proxy_variables();
-    return enter_network_namespace(self, book);
+    return enter_network_namespace(self, plan);
   }
 
-  std::string enter_names(raft::NodeId self, std::uint64_t nodes, const HostAliases& aliases,
-                          const AddressBook& book, const std::filesystem::path& file) override {
-    return enter_host_names(self, nodes, aliases, book, file);
+  std::string enter_names(const HostNames& names, const AddressBook& book,
+                          const std::filesystem::path& file) override {
+    return enter_host_names(names, book, file);
   }
 
   std::vector<Listener> listeners() const override { return read_listeners("/proc/self"); }

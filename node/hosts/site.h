@@ -16,6 +16,7 @@
 
 #include "node/hosts/binary/lifecycle/listeners.h"
 #include "node/hosts/binary/packets/host_names.h"
+#include "node/hosts/binary/packets/network_namespace.h"
 #include "node/hosts/program/environment.h"
 #include "proxy/edge/descriptor.h"
 #include "raft/types.h"
@@ -85,9 +86,8 @@ class Site {
   virtual void sync(const std::filesystem::path& folder) = 0;
 
   // As enter_network_namespace() and enter_host_names().
-  virtual proxy::Descriptor enter_network(raft::NodeId self, const AddressBook& book) = 0;
-  virtual std::string enter_names(raft::NodeId self, std::uint64_t nodes,
-                                  const HostAliases& aliases, const AddressBook& book,
+  virtual proxy::Descriptor enter_network(raft::NodeId self, const NetworkPlan& plan) = 0;
+  virtual std::string enter_names(const HostNames& names, const AddressBook& book,
                                   const std::filesystem::path& file) = 0;
   virtual std::vector<Listener> listeners() const = 0;
 };

@@ -20,6 +20,9 @@ enum class LineType : std::uint8_t {
   remark,             // one without further facts
   livelock,           // `detail` describes it
   connections_reset,  // the fault `reset` has closed `number` connections
+  listens,            // at the address `detail`, on the port `number`
+  dialed,             // the same
+  looked_up,          // the name `detail`
   stuck,              // the program's report of this name. `detail` is empty once it has recovered
   note,               // the program's report of this name
 
@@ -38,22 +41,12 @@ enum class LineType : std::uint8_t {
   repeated_delivery  // the lab's Raft delivers an index that it has passed already
 };
 
-constexpr std::array<std::string_view, 15> words_of(LineType) {
-  return {"output",
-          "remark",
-          "livelock",
-          "connections_reset",
-          "stuck",
-          "note",
-          "driver_output",
-          "driver_error",
-          "driver_errors_omitted",
-          "trace",
-          "trace_call",
-          "trace_start",
-          "trace_delivery",
-          "trace_return",
-          "repeated_delivery"};
+constexpr std::array<std::string_view, 18> words_of(LineType) {
+  return {"output",       "remark",           "livelock",     "connections_reset",
+          "listens",      "dialed",           "looked_up",    "stuck",
+          "note",         "driver_output",    "driver_error", "driver_errors_omitted",
+          "trace",        "trace_call",       "trace_start",  "trace_delivery",
+          "trace_return", "repeated_delivery"};
 }
 
 // The lab's shim appends the facts of its lines on stderr as a JSON object that begins like this.

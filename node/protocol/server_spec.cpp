@@ -4,10 +4,14 @@
 #include <algorithm>
 #include <cctype>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 namespace node {
 
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Port, numbers, pattern)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeLayout, first_number, hosts, is_on_loopback, ports,
+                                   peer_port, client_port)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerProcess, name, command, command_of_first, bootstrap,
                                    ready_port, ready_text)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerAction, command, signal, stops, request)
@@ -49,6 +53,9 @@ void for_each_spec_field(Spec& spec, const Visit& visit) {
   visit("here", spec.here);
   visit("path", spec.path);
   visit("wire", spec.wire);
+  visit("layout", spec.layout);
+  visit("starts", spec.starts);
+  visit("watches_dials", spec.watches_dials);
   visit("sync_counter", spec.sync_counter);
   visit("pcap", spec.pcap);
   visit("nodes_folder", spec.nodes_folder);
@@ -66,6 +73,20 @@ bool is_assignment(std::string_view word) {
   const std::size_t sign = word.find('=');
   return sign != std::string_view::npos && sign > 0 &&
          std::ranges::all_of(word.substr(0, sign), is_of_name);
+}
+
+std::string encode_layout(const NodeLayout& layout) {
+  std::string digits;
+  for (const char byte : nlohmann::json(layout).dump())
+    digits += fmt::format("{:02x}", byte);
+  return digits;
+}
+
+NodeLayout decode_layout(const std::string& digits) {
+  std::string json;
+  for (std::size_t at = 0; at < digits.size(); at += 2)
+    json += static_cast<char>(std::stoi(digits.substr(at, 2), nullptr, 16));
+  return nlohmann::json::parse(json).get<NodeLayout>();
 }
 
 std::string encode_server_spec(const ServerSpec& spec) {

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/protocol/node_layout.h"
 #include "proxy/wire/result.h"
 
 namespace node {
@@ -26,8 +27,8 @@ struct ServerProcess {
   Command bootstrap{};         // if not empty, in the place of both at the first start of n1
 
   // The process is ready when all of these hold that are set. None may depend on a quorum.
-  std::uint16_t ready_port = 0;  // takes TCP connections at the node's address
-  std::string ready_text{};      // is in its output
+  Port ready_port{};         // takes TCP connections at the node's address
+  std::string ready_text{};  // is in its output
 
   friend bool operator==(const ServerProcess&, const ServerProcess&) = default;
 };
@@ -105,7 +106,7 @@ struct RpcSpec {
 struct WireSpec {
   enum class Protocol : std::uint8_t { none, etcd, hashicorp, ovsdb, nats };
 
-  std::uint16_t port = 0;  // 0: nothing is decoded
+  Port port{};  // without one, nothing is decoded
   Protocol protocol = Protocol::none;
   ServerProcess::Command decoder{};  // in place of a built-in protocol
   int first_byte = -1;  // by which a client chooses Raft, on a port with several protocols
@@ -113,7 +114,7 @@ struct WireSpec {
   std::string main_group = "*";          // a pattern for the groups of which scenarios speak
   RpcSpec rpc{};
 
-  bool uses_rpc() const { return port != 0 && protocol == Protocol::none && decoder.empty(); }
+  bool uses_rpc() const { return port.is_set() && protocol == Protocol::none && decoder.empty(); }
   friend bool operator==(const WireSpec&, const WireSpec&) = default;
 };
 
@@ -130,6 +131,13 @@ struct StartAs {
 inline std::string private_folder_of(std::string_view dir) {
   return "private" + std::string(dir);
 }
+
+// How the nodes start for the first time.
+enum class Starts : std::uint8_t {
+  together,
+  in_order,  // each when the one before it is ready
+  joining    // each when those before it serve as a cluster
+};
 
 struct ServerSpec {
   using Command = ServerProcess::Command;
@@ -159,6 +167,8 @@ struct ServerSpec {
   std::vector<PlannedExit> restart_on{};
 
   WireSpec wire{};
+  NodeLayout layout{};
+  Starts starts = Starts::together;
 
   Command join{};  // replaces `command` on a node that was added to a running cluster
   std::vector<Command> setup_to_join{};  // on the empty disk of such a node
@@ -173,13 +183,18 @@ struct ServerSpec {
   StartAs start_as{};
   std::map<std::string, std::string> aliases{};  // of the client host: more names for nodes
 
-  bool has_tests = false;     // the run has a client host
-  bool has_template = false;  // with a test template, so that any failed assertion counts
+  bool has_tests = false;      // the run has a client host
+  bool has_template = false;   // with a test template, so that any failed assertion counts
+  bool watches_dials = false;  // see hosts/binary/packets/dial_watch.h
   friend bool operator==(const ServerSpec&, const ServerSpec&) = default;
 };
 
 // Whether the word is NAME=VALUE.
 bool is_assignment(std::string_view word);
+
+// For squall's own client. In hex, so that no host takes its patterns for placeholders.
+std::string encode_layout(const NodeLayout& layout);
+NodeLayout decode_layout(const std::string& digits);
 
 // One word on the command line of squall-node.
 std::string encode_server_spec(const ServerSpec& spec);

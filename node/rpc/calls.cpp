@@ -19,7 +19,7 @@ std::string without_node_names(std::string_view name) {
     const std::string_view part = name.substr(0, name.find('/', 1));
     name.remove_prefix(part.size());
     const bool is_number = part.size() > 1 && part.find_first_not_of("/0123456789") == part.npos;
-    path += is_number || decoders::node_at(part) ? "/*" : part;
+    path += is_number || NodeLayout{}.node_at(part) ? "/*" : part;
   }
   return path;
 }

@@ -276,7 +276,7 @@ bool is_spoken(WireSpec::Protocol protocol, const Traffic& traffic) try {
 }
 
 std::string yaml_of(const WireSpec& wire) {
-  std::string text = fmt::format("wire:\n  port: {}\n", wire.port);
+  std::string text = fmt::format("wire:\n  port: {}\n", wire.port.text());
   if (wire.protocol != WireSpec::Protocol::none) {
     constexpr std::array kProtocols{"", "etcd", "hashicorp", "ovsdb", "nats"};
     return text +

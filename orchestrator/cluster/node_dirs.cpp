@@ -45,7 +45,9 @@ scenario::Scenario with_client_host(scenario::Scenario scenario) {
   scenario::NodeSettings settings = scenario.cluster.settings;
   scenario::NodeKind kind = scenario::kind_of(settings);
   scenario::ServerKind& server = kind.as_server();
-  server.spec = {.environment = server.spec.environment, .aliases = scenario.tests->aliases};
+  server.spec = {.environment = server.spec.environment,
+                 .layout = server.spec.layout,
+                 .aliases = scenario.tests->aliases};
   server.spec.has_template = std::ranges::any_of(scenario.tests->commands, [](const auto& command) {
     return command.role() != scenario::TestRole::plain;
   });

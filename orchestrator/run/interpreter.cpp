@@ -75,7 +75,9 @@ Output Interpreter::start(raft::Time now) {
   for (raft::NodeId node : context_.view().all()) {
     context_.start(node);
     starting_[node] = now;
+    if (starts() != node::Starts::together) break;
   }
+  going_ = starts() == node::Starts::joining;
   if (scenario_.tests) context_.start_client_host();
   context_.number_steps(scenario_.steps);
   if (!scenario_.steps.empty() && scenario::runs_while_starting(scenario_.steps.front())) {
@@ -150,9 +152,11 @@ std::optional<raft::Time> Interpreter::wake_at() const {
 }
 
 raft::Duration Interpreter::time_to_form() const {
-  const bool is_forming = forming_limit_ && (phase_ == Phase::striking ||
-                                             phase_ == Phase::booting || phase_ == Phase::forming);
-  return is_forming ? ready_timeout_ + *forming_limit_ : context_.formed.took;
+  const bool is_forming =
+      forming_limit_ && (phase_ == Phase::striking || phase_ == Phase::booting ||
+                         phase_ == Phase::joining || phase_ == Phase::forming);
+  const unsigned turns = starts() == node::Starts::together ? 1 : scenario_.cluster.nodes;
+  return is_forming ? turns * (ready_timeout_ + *forming_limit_) : context_.formed.took;
 }
 
 Counts Interpreter::counts() {
@@ -373,6 +377,8 @@ bool Interpreter::advance_phase() {
       return advance_strike();
     case Phase::booting:
       return advance_boot();
+    case Phase::joining:
+      return advance_joining();
     case Phase::forming:
       return advance_forming();
     case Phase::preparing:
@@ -402,8 +408,16 @@ bool Interpreter::advance_boot() {
   if (!starting_.empty()) return false;
   for (const raft::NodeId node : context_.view().all()) {
     if (context_.view().is_running(node) || context_.view().is_given_up(node)) continue;
+    const raft::NodeId before{node.value - 1};
+    if (starts() == node::Starts::joining && joined_ < before) {
+      joined_ = before;
+      phase_ = Phase::joining;
+      running_ = await_cluster(before);
+      return true;
+    }
     context_.start(node);
     starting_[node] = context_.now();
+    if (starts() != node::Starts::together) break;
   }
   if (!starting_.empty()) return false;
   if (!going_) {
@@ -412,12 +426,30 @@ bool Interpreter::advance_boot() {
   }
   if (forming_limit_) {
     phase_ = Phase::forming;
-    running_ = scenario::offers(scenario_, scenario::can::kRequests)
-                   ? begin_forming(started_at_, *forming_limit_, context_)
-                   : begin_quiet_start(*forming_limit_, context_);
+    running_ = await_cluster(context_.view().all().back());
   } else {
     begin_stepping();
   }
+  return true;
+}
+
+node::Starts Interpreter::starts() const {
+  return scenario::kind_of(scenario_.cluster.settings).server().spec.starts;
+}
+
+Running Interpreter::await_cluster(raft::NodeId last) {
+  return scenario::offers(scenario_, scenario::can::kRequests)
+             ? begin_forming(started_at_, forming_limit_.value(), last, context_)
+             : begin_quiet_start(forming_limit_.value(), context_);
+}
+
+// Only the whole cluster counts as formed, so a success is not recorded.
+bool Interpreter::advance_joining() {
+  if (!running_->advance(context_)) return false;
+  const Running over = std::move(running_);
+  if (over->outcome && !over->outcome->met) conclude(*over->outcome);
+  if (phase_ == Phase::over) return false;
+  phase_ = Phase::booting;
   return true;
 }
 

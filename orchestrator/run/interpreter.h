@@ -63,10 +63,11 @@ class Interpreter {
 
  private:
   // A run with the step `while_starting` is `striking` first. One with tests is `preparing` while
-  // their first command runs.
+  // their first command runs. If nodes join the first one, `joining` follows the boot of each.
   enum class Phase : std::uint8_t {
     striking,
     booting,
+    joining,
     forming,
     preparing,
     stepping,
@@ -91,6 +92,9 @@ class Interpreter {
   bool advance_phase();
   bool advance_strike();
   bool advance_boot();
+  bool advance_joining();
+  Running await_cluster(raft::NodeId last);
+  node::Starts starts() const;
   bool advance_forming();
   bool advance_preparing();
   bool advance_step();
@@ -112,6 +116,7 @@ class Interpreter {
   std::optional<raft::Duration> forming_limit_;
   Phase phase_ = Phase::booting;
   std::size_t early_steps_ = 0;                      // those before the cluster has formed
+  raft::NodeId joined_{};                            // the last node of the cluster so far
   bool going_ = false;                               // the nodes have got their first `go`
   std::map<raft::NodeId, std::uint32_t> was_ready_;  // the latest such incarnation
   bool open_ = false;

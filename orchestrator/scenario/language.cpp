@@ -234,6 +234,10 @@ Value scenario_value(Scenario& s) {
                                          [](std::string& tag) { return text(tag, kLongestName); }));
     f.optional("needs", as_criterion(list<std::string>(s.needs, "settings", needed_setting)));
     f.optional("points", as_criterion(list<std::string>(s.points, "coverage points", point_id)));
+    f.optional("other_sizes",
+               as_criterion(list<unsigned>(s.other_sizes, "numbers of nodes", [](unsigned& size) {
+                 return number(size, 1, kMaxNodes);
+               })));
     f.optional("include", expanded("a path", R"({"type": "string"})"));
     f.optional("variables", expanded("a map from names to values", R"({"type": "object"})"));
     f.optional("seed", as_criterion(number(s.seed, 0, std::numeric_limits<std::uint64_t>::max())));

@@ -23,6 +23,23 @@ void sort_and_limit(Errors& errors) {
   errors.resize(kMaxErrors);
 }
 
+// A scenario that names a node beyond that size keeps its own, and is then refused for it.
+void resize_for_kind(YamlNode& file, Scenario& scenario, const std::string& name) {
+  const std::optional<unsigned> size = other_size_for(file, scenario);
+  if (!size) return;
+  YamlNode resized = file;
+  const auto cluster = std::ranges::find(resized.children, "cluster", &YamlNode::key);
+  std::erase_if(cluster->children, [](const YamlNode& entry) { return entry.key == "nodes"; });
+  cluster->children.push_back(
+      {.kind = YamlNode::Kind::scalar, .text = std::to_string(*size), .key = "nodes"});
+  Reading reading{.file = name};
+  Scenario other;
+  scenario_value(other).read(resized, reading);
+  if (!reading.errors.empty()) return;
+  file = std::move(resized);
+  scenario = std::move(other);
+}
+
 ReadResult read(Document document, std::string_view file, const Overrides& overrides = {}) {
   if (const YamlNode* grammar = document.root.find("grammar")) {
     return Errors{{std::string(file), grammar->key_at,
@@ -43,6 +60,10 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
   // After a syntax error the rest of the file is unknown, and keys would wrongly be reported as
   // missing.
   if (document.complete) scenario_value(scenario).read(document.root, reading);
+  const bool is_size_given = std::ranges::any_of(
+      overrides, [](const std::string& one) { return one.starts_with("cluster.nodes="); });
+  if (reading.errors.empty() && !is_size_given)
+    resize_for_kind(document.root, scenario, reading.file);
   if (reading.errors.empty()) fit_to_kinds(document.root, scenario, reading);
   if (reading.errors.empty()) return fitted_to_stated_time_scale(std::move(scenario));
   for (Error& error : reading.errors) {

@@ -378,7 +378,8 @@ struct Scenario {
   std::vector<std::string> tags{};
   // Settings that the kinds must understand, not only ignore, or `time_scale`.
   std::vector<std::string> needs{};
-  std::vector<std::string> points{};  // that a pass must reach, see policy/points.h
+  std::vector<std::string> points{};    // that a pass must reach, see policy/points.h
+  std::vector<unsigned> other_sizes{};  // at which it runs for a kind of a fixed size
   std::uint64_t seed = 1;
   ClusterSpec cluster{};
   std::optional<WorkloadSpec> workload{};

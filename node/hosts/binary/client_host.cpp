@@ -23,8 +23,7 @@ class ClientHost final : public Host {
                     addressed_packet(packet.dst, {packet.src_port, packet.dst_port}, bytes));
               }),
         folder_(how.folder, spec_.private_dirs),
-        why_no_host_names_(how.site->enter_names(kClientHost, nodes_, spec_.aliases,
-                                                 pump_.addresses(),
+        why_no_host_names_(how.site->enter_names(pump_.names(), pump_.addresses(),
                                                  folder_.work().parent_path() / "hosts")),
         commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits, pump_.addresses(),
                   why_no_host_names_),

@@ -13,6 +13,7 @@
 #include "node/hosts/binary/lifecycle/cluster_bootstrap.h"
 #include "node/hosts/binary/lifecycle/operator_commands.h"
 #include "node/hosts/binary/lifecycle/server_lifecycle.h"
+#include "node/hosts/binary/packets/dial_watch.h"
 #include "node/hosts/binary/packets/pump.h"
 #include "node/hosts/host.h"
 #include "proxy/wire/utf8.h"
@@ -37,7 +38,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
               [this](const Packet& packet, std::string_view bytes) { to_peer(packet, bytes); }),
         folder_(how.folder, spec_.private_dirs),
         commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits, pump_.addresses(),
-                  how.site->enter_names(status_.node, nodes_, {}, pump_.addresses(),
+                  how.site->enter_names(pump_.names(), pump_.addresses(),
                                         folder_.work().parent_path() / "hosts")),
         lifecycle_(*this, spec_, settings_, folder_, commands_, poller_, kServerBit),
         bootstrap_(spec_, commands_, poller_, kBootstrapBit,
@@ -50,7 +51,8 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     evidence_.set_known({.term = false, .role = false});
     poller_.add(pump_.descriptor(), kPacketsBit);
     if (!how.site->is_in_virtual_time()) isolate_files(spec_, how.folder);
-    if (spec_.wire.port != 0) tap_wire();
+    if (spec_.wire.port.is_set()) tap_wire();
+    if (spec_.watches_dials) dials_.emplace(status_.node);
   }
 
   int descriptor() const override { return poller_.descriptor(); }
@@ -77,7 +79,17 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     } catch (const std::exception&) {
       failure_ = std::current_exception();
       kind_wake_at_ = now_.mono;
+      log_dials();
       lifecycle_.finish_output();  // the last line must be the error alone
+    }
+  }
+
+  void log_dials() {
+    if (!dials_) return;
+    for (const LineFacts& facts : dials_->take_facts(commands_.site().listeners())) {
+      log_remark(fmt::format("squall: {} {} {}", squall::json_value(facts.type), facts.detail,
+                             facts.number),
+                 facts);
     }
   }
 
@@ -175,6 +187,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   void on_pulse() {
     pulse_at_ = now_.mono + kPulse;
     pump_.retransmit(now_);
+    log_dials();
     driver_.on_pulse(kPulse);  // first, or this pulse would count for a driver that it starts
     lifecycle_.on_pulse(kPulse);
     bootstrap_.on_pulse(kPulse);
@@ -396,6 +409,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   OperatorCommands operator_;
   ClientDriver driver_;
   std::optional<WireLog> wire_;
+  std::optional<DialWatch> dials_;
   std::optional<Join> join_if_called_;
   std::set<std::uint64_t> orders_to_end_;             // whose processes still run
   std::pair<raft::NodeId, raft::Term> named_leader_;  // the last one in the log

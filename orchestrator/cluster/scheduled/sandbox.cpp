@@ -249,16 +249,16 @@ const node::Lacks& sandbox_lacks() {
 
 Sandbox::Sandbox(const Plan& plan) {
   const node::AddressBook book = node::AddressFile(plan.state.parent_path()).read();
-  const node::NamespaceSetup setup(book);
+  const node::NamespaceSetup setup({book, plan.layout.loopback_ports(plan.node, plan.nodes)});
   SandboxPaths paths{plan.state.parent_path(),
                      {},
-                     node::node_name(plan.node),
+                     plan.layout.host_of(plan.node),
                      last_pid_before(plan.incarnation),
                      root_for(plan)};
   if (plan.has_network) {
     ip_ = book.of(plan.node).ip;
-    paths.names =
-        node::write_host_names(plan.node, plan.nodes, plan.aliases, book, plan.state / "hosts");
+    paths.names = node::write_host_names({plan.node, plan.nodes, plan.layout, plan.aliases}, book,
+                                         plan.state / "hosts");
   }
   namespaces_ = sandbox_namespaces(setup);
   ::signal(SIGCHLD, SIG_DFL);  // if it is ignored, children leave no exit status

@@ -38,6 +38,7 @@ class Sandbox {
     std::uint32_t incarnation = 1;
     node::PrivateDirs private_dirs{};
     node::HostAliases aliases{};
+    node::NodeLayout layout{};
   };
 
   explicit Sandbox(const Plan& plan);

@@ -80,12 +80,16 @@ ScheduledNode::ScheduledNode(supervisor::SerialSupervisor& supervisor, ForkServe
              made_state_folder(folder, settings.raft.self),
              kind_at(scenario, settings.raft.self).speaks.has_own_network, settings.incarnation,
              private_dirs_of(scenario, settings.raft.self),
-             kind_at(scenario, settings.raft.self).server().spec.aliases},
+             kind_at(scenario, settings.raft.self).server().spec.aliases,
+             kind_at(scenario, settings.raft.self).server().spec.layout},
             folder.node_output(settings.raft.self)),
       paths_(made_state_folder(folder, settings.raft.self)),
       stop_limit_(kind_at(scenario, settings.raft.self).process().stop_timeout) {
   supervisor_.boot(settings.seed, max_hold_in(scenario, settings.raft.election_timeout_min));
-  supervisor_.use({site_.sandbox().timestamps_setting(), site_.sandbox().ip()});
+  supervisor_.use({site_.sandbox().timestamps_setting(), site_.sandbox().ip(),
+                   kind_at(scenario, settings.raft.self)
+                       .server()
+                       .spec.layout.loopback_ports(settings.raft.self, scenario.cluster.nodes)});
   node::Launch how =
       launch_of(scenario.cluster, settings, {std::filesystem::absolute(folder.root)},
                 scenario.log_network == scenario::Scenario::LogNetwork::pcap, &paths_);

@@ -120,12 +120,11 @@ void ScheduledSite::sync(const std::filesystem::path& /*folder*/) {
 }
 
 proxy::Descriptor ScheduledSite::enter_network(raft::NodeId /*self*/,
-                                               const node::AddressBook& /*book*/) {
+                                               const node::NetworkPlan& /*plan*/) {
   return sandbox_.packet_socket();
 }
 
-std::string ScheduledSite::enter_names(raft::NodeId /*self*/, std::uint64_t /*nodes*/,
-                                       const node::HostAliases& /*aliases*/,
+std::string ScheduledSite::enter_names(const node::HostNames& /*names*/,
                                        const node::AddressBook& /*book*/,
                                        const std::filesystem::path& /*file*/) {
   return sandbox_.why_no_host_names();

@@ -24,9 +24,8 @@ class ScheduledSite final : public node::Site {
   std::string as_seen(std::string text) const override;
   void print(std::string_view bytes) override;
   void sync(const std::filesystem::path& folder) override;
-  proxy::Descriptor enter_network(raft::NodeId self, const node::AddressBook& book) override;
-  std::string enter_names(raft::NodeId self, std::uint64_t nodes, const node::HostAliases& aliases,
-                          const node::AddressBook& book,
+  proxy::Descriptor enter_network(raft::NodeId self, const node::NetworkPlan& plan) override;
+  std::string enter_names(const node::HostNames& names, const node::AddressBook& book,
                           const std::filesystem::path& file) override;
   std::vector<node::Listener> listeners() const override;
 

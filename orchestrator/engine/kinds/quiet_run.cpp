@@ -60,18 +60,56 @@ class Recorder final : public decoders::Decoder {
   node::rpc::Piece piece_;
 };
 
+// If each node has one port on which only it was dialed, these have the same job.
+node::Port unlisted_port(const std::map<raft::NodeId, std::set<std::uint16_t>>& dialed,
+                         unsigned nodes) {
+  std::multiset<std::uint16_t> all;
+  for (const auto& [node, ports] : dialed)
+    all.insert(ports.begin(), ports.end());
+  std::vector<std::uint16_t> own;
+  for (const auto& [node, ports] : dialed) {
+    const std::size_t before = own.size();
+    std::ranges::copy_if(ports, std::back_inserter(own),
+                         [&all](std::uint16_t port) { return all.count(port) == 1; });
+    if (own.size() != before + 1) return {};
+  }
+  return own.size() == nodes ? node::Port::of_list(std::move(own)) : node::Port{};
+}
+
+bool opens_connection(const node::Packet& packet) {
+  return packet.tcp && packet.tcp->has(node::Segment::kSyn) &&
+         !packet.tcp->has(node::Segment::kAck);
+}
+
+node::Port port_called_by(const node::Packet& syn, const std::vector<node::Port>& ports) {
+  const auto found = std::ranges::find_if(
+      ports, [&syn](const node::Port& one) { return one.of(syn.dst) == syn.dst_port; });
+  return found != ports.end() ? *found : node::Port(syn.dst_port);
+}
+
 void read_traffic(const evidence::RunFolder& folder, unsigned nodes, int first_byte,
-                  QuietRun& run) {
+                  std::vector<node::Port> ports, QuietRun& run) {
   constexpr std::size_t kMaxBytesOfNode = 32 << 20;
+  const auto capture_of = [&folder](raft::NodeId node) {
+    return node::read_capture(folder.node_log(node).replace_extension("pcap"), kMaxBytesOfNode);
+  };
+  std::map<raft::NodeId, std::set<std::uint16_t>> dialed;
+  for (raft::NodeId self{1}; self.value <= nodes; ++self) {
+    for (const std::string& bytes : capture_of(self)) {
+      const std::optional<node::Packet> packet = node::parse_packet(bytes);
+      if (packet && opens_connection(*packet) && !port_called_by(*packet, ports).is_per_node())
+        dialed[packet->dst].insert(packet->dst_port);
+    }
+  }
+  ports.push_back(unlisted_port(dialed, nodes));
   std::size_t connections = 0;
   for (raft::NodeId self{1}; self.value <= nodes; ++self) {
-    std::map<std::uint16_t, node::WireTap> taps;
-    const std::string file = folder.node_log(self).replace_extension("pcap");
-    for (const std::string& bytes : node::read_capture(file, kMaxBytesOfNode)) {
+    std::map<node::Port, node::WireTap> taps;
+    for (const std::string& bytes : capture_of(self)) {
       const std::optional<node::Packet> packet = node::parse_packet(bytes);
       if (!packet || !packet->tcp) continue;
-      if (packet->tcp->has(node::Segment::kSyn) && !packet->tcp->has(node::Segment::kAck)) {
-        const std::uint16_t port = packet->dst_port;
+      if (opens_connection(*packet)) {
+        const node::Port port = port_called_by(*packet, ports);
         taps.try_emplace(port, self, port, [&, port, self](decoders::Link link) {
           return decoders::behind_preamble(
               first_byte, std::make_unique<Recorder>(run.traffic[port],
@@ -108,10 +146,63 @@ void read_samples(const evidence::RunFolder& folder, QuietRun& run) {
   }
 }
 
+NetworkUses read_network_uses(const evidence::RunFolder& folder) {
+  NetworkUses uses;
+  for (const raft::NodeId node : folder.logged_nodes()) {
+    evidence::each_event<evidence::NodeEvent>(
+        folder.root, evidence::file_of(node), [&](const evidence::NodeEvent& event) {
+          const auto* printed = std::get_if<evidence::Printed>(&event.detail);
+          if (printed != nullptr && printed->facts.is_of_host())
+            uses[node].push_back(printed->facts);
+          return true;
+        });
+  }
+  return uses;
+}
+
+// Returns the exit code. The folder is gone afterwards.
+int run_and_read(const scenario::Scenario& scenario, bool simulate,
+                 const std::function<void(const evidence::RunFolder&)>& read) {
+  const cluster::Interrupts interrupts;  // defers signals until the folder is removed
+  std::string out = std::filesystem::temp_directory_path() / "squall-survey-XXXXXX";
+  if (::mkdtemp(out.data()) == nullptr)
+    throw std::system_error(errno, std::generic_category(), out);
+  report::ConsoleLog silent({.prose = false});
+  const FinishedRun finished =
+      run_scenario(scenario, {.simulate = simulate, .out = out, .run_again = ""}, silent);
+  if (finished.exit_code < kSignalled && !finished.folder.empty()) read({finished.folder});
+  std::error_code ignored;
+  std::filesystem::remove_all(out, ignored);
+  return finished.exit_code;
+}
+
 }  // namespace
+
+DeadEnds find_dead_ends(const scenario::NodeKind& kind, unsigned nodes, int& exit_code) {
+  auto scenario = std::get<scenario::Scenario>(
+      scenario::read_scenario(std::string(kQuietHead) + "  - sleep: 300ms\n", "dials"));
+  scenario = scenario::fitted_to_time_scale(scenario, kind.time_scale.value_or(5));
+  scenario::NodeKind bare = kind;
+  bare.operations = bare.evidence = bare.serves = {};
+  bare.as_server().has_client = false;
+  node::ServerSpec& spec = bare.as_server().spec;
+  spec.driver = spec.formed = spec.after_start = {};
+  spec.initiate = {};
+  spec.wire = {};
+  spec.tells_leader = spec.tells_terms = false;
+  spec.processes.back().ready_port = {};  // it may be the wrong one
+  spec.watches_dials = true;
+  scenario.cluster.settings.kind = std::move(bare);
+  scenario.cluster.nodes = nodes;
+  NetworkUses uses;
+  exit_code = run_and_read(scenario, /*simulate=*/false,
+                           [&](const auto& folder) { uses = read_network_uses(folder); });
+  return dead_ends_in(uses, kind, nodes);
+}
 
 QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate) {
   const int first_byte = std::exchange(kind.as_server().spec.wire, {}).first_byte;
+  const std::vector<node::Port> ports = kind.server().spec.layout.ports;
   // Without the wire, a follower that refuses clients is awaited for a third of this.
   if (!kind.server().serves_within)
     kind.as_server().serves_within = time_scale * std::chrono::seconds(4);
@@ -129,20 +220,11 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
   scenario.cluster.nodes = nodes;
   scenario.log_network = scenario::Scenario::LogNetwork::pcap;
 
-  const cluster::Interrupts interrupts;  // defers signals until the folder is removed
-  std::string out = std::filesystem::temp_directory_path() / "squall-survey-XXXXXX";
-  if (::mkdtemp(out.data()) == nullptr)
-    throw std::system_error(errno, std::generic_category(), out);
-  report::ConsoleLog silent({.prose = false});
-  const FinishedRun finished =
-      run_scenario(scenario, {.simulate = simulate, .out = out, .run_again = ""}, silent);
-  QuietRun run{finished.exit_code};
-  if (run.exit_code < kSignalled && !finished.folder.empty()) {
-    read_traffic({finished.folder}, nodes, first_byte, run);
-    read_samples({finished.folder}, run);
-  }
-  std::error_code ignored;
-  std::filesystem::remove_all(out, ignored);
+  QuietRun run;
+  run.exit_code = run_and_read(scenario, simulate, [&](const evidence::RunFolder& folder) {
+    read_traffic(folder, nodes, first_byte, ports, run);
+    read_samples(folder, run);
+  });
   return run;
 }
 

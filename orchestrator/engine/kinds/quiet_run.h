@@ -7,18 +7,23 @@
 #include <map>
 
 #include "node/rpc/survey.h"
+#include "orchestrator/engine/kinds/dead_ends.h"
 #include "orchestrator/scenario/kinds/kind.h"
 
 namespace engine {
 
 struct QuietRun {
   int exit_code = 0;
-  std::map<std::uint16_t, node::rpc::Traffic> traffic{};  // by port; none is empty
-  std::map<std::uint16_t, std::string> problems{};        // such as TLS
-  std::vector<std::string> samples{};  // of replies to the client, as its arguments
+  std::map<node::Port, node::rpc::Traffic> traffic{};  // by port; none is empty
+  std::map<node::Port, std::string> problems{};        // such as TLS
+  std::vector<std::string> samples{};                  // of replies to the client, as its arguments
 };
 
 // It is stretched by `time_scale`.
 QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate);
+
+// Starts the nodes without a client, in real time, and watches what they dial and look up.
+// `exit_code` is that of this run.
+DeadEnds find_dead_ends(const scenario::NodeKind& kind, unsigned nodes, int& exit_code);
 
 }  // namespace engine

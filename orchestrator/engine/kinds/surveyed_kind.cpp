@@ -51,14 +51,15 @@ squall::Result<NodeKind::Words> client_of(const NodeKind& kind) try {
                   kind.server().client_proto.empty() ? ". Name them under `proto`" : "")};
 }
 
-std::string why_no_traffic(const QuietRun& run, std::uint16_t port) {
+std::string why_no_traffic(const QuietRun& run, const node::Port& port) {
   if (run.problems.contains(port))
-    return fmt::format("The traffic on port {} cannot be read: {}.", port, run.problems.at(port));
-  std::vector<std::uint16_t> used;
+    return fmt::format("The traffic on port {} cannot be read: {}.", port.text(),
+                       run.problems.at(port));
+  std::vector<std::string> used;
   for (const auto& [other, traffic] : run.traffic)
-    used.push_back(other);
+    used.push_back(other.text());
   if (used.empty()) return {};
-  return fmt::format("The peers sent nothing on port {}. They use port {}.", port,
+  return fmt::format("The peers sent nothing on port {}. They use port {}.", port.text(),
                      fmt::join(used, " and "));
 }
 
@@ -72,11 +73,21 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
   const squall::Result<std::string> schema = schema_of(given.proto, kind);
   if (!schema) return {.questions = {schema.error() + '.'}};
   given.schema = *schema;
+  bool has_watched_dials = false;
   for (const unsigned scale : scales_to_try(kind)) {
     const QuietRun run = run_quietly(kind, nodes, scale, simulate);
     if (passes_on_signal(run)) return {.questions = {"The survey was interrupted."}};
     const bool has_broken_off = run.exit_code == kFail || run.exit_code == kHarnessError;
     if (!has_confirmed_write(found.samples)) found.samples = run.samples;
+    const bool lacks_cluster = run.traffic.empty() && run.problems.empty() && !has_broken_off &&
+                               (found.wire.uses_rpc() || !has_confirmed_write(found.samples));
+    if (lacks_cluster && !std::exchange(has_watched_dials, true)) {
+      QuietRun watched;
+      const DeadEnds dead_ends = find_dead_ends(kind, nodes, watched.exit_code);
+      if (passes_on_signal(watched)) return {.questions = {"The survey was interrupted."}};
+      if (!dead_ends.lines.empty())
+        return {.questions = {"The nodes do not meet. " + dead_ends.text}};
+    }
     if (!found.wire.uses_rpc()) {
       if (has_broken_off || has_confirmed_write(found.samples)) break;
       continue;
@@ -104,7 +115,8 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
 NodeKind::Words identity_of(const NodeKind& kind) {
   const NodeKind::Words& driver = kind.server().spec.driver;
   return {kind.file, kind.command.front(), kind.server().has_client ? driver.at(1) : "",
-          node::encode_server_spec({.wire = kind.server().spec.wire})};
+          node::encode_server_spec(
+              {.wire = kind.server().spec.wire, .layout = kind.server().spec.layout})};
 }
 
 std::map<NodeKind::Words, WireSurvey>& surveys() {
@@ -115,7 +127,8 @@ std::map<NodeKind::Words, WireSurvey>& surveys() {
 const WireSurvey& survey_of(const NodeKind& kind, unsigned nodes, bool simulate) {
   constexpr unsigned kFewestForFailover = 3;
   if (const WireSurvey* known = known_survey_of(kind)) return *known;
-  WireSurvey survey = survey_anew(kind, std::clamp(nodes, kFewestForFailover, 5U), simulate);
+  WireSurvey survey = survey_anew(
+      kind, scenario::size_for(kind, std::clamp(nodes, kFewestForFailover, 5U)), simulate);
   return surveys()[identity_of(kind)] = std::move(survey);
 }
 
@@ -161,7 +174,7 @@ void collect_settings(std::vector<scenario::Step>& steps,
 }
 
 // The best reading of one port's traffic. With `proto`, it tries each file near the kind.
-WireSurvey proposal_for(std::uint16_t port, const node::rpc::Traffic& traffic,
+WireSurvey proposal_for(const node::Port& port, const node::rpc::Traffic& traffic,
                         const NodeKind& kind) {
   using enum node::WireSpec::Protocol;
   for (const auto protocol : {etcd, hashicorp, nats, ovsdb})
@@ -196,12 +209,12 @@ WireSurvey propose_wire(const NodeKind& kind, unsigned nodes, bool simulate) {
   WireSurvey best;
   if (passes_on_signal(run)) return best;
   const auto merit = [](const WireSurvey& one) {
-    return std::tuple(one.wire.port != 0, one.questions.empty(), one.wire.rpc.mapping.size());
+    return std::tuple(one.wire.port.is_set(), one.questions.empty(), one.wire.rpc.mapping.size());
   };
   for (const auto& [port, traffic] : run.traffic)
     best = std::max(best, proposal_for(port, traffic, kind),
                     [&](const auto& one, const auto& other) { return merit(one) < merit(other); });
-  if (best.wire.port == 0 && !run.problems.empty())
+  if (!best.wire.port.is_set() && !run.problems.empty())
     best.questions = {why_no_traffic(run, run.problems.begin()->first)};
   return best;
 }

@@ -11,7 +11,7 @@
 namespace engine {
 
 struct WireSurvey {
-  node::WireSpec wire{};  // its port is 0 if the nodes did not talk
+  node::WireSpec wire{};  // it has no port if the nodes did not talk
   std::vector<std::string> questions{};
   std::vector<std::string> notes{};
   std::vector<std::string> samples{};  // of the replies to its `client`

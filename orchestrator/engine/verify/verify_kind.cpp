@@ -114,6 +114,7 @@ int verify_repetition(const scenario::NodeKind& kind, unsigned nodes, Page& page
 }  // namespace
 
 int verify_kind(const scenario::NodeKind& kind, unsigned nodes, Page& page) {
+  nodes = scenario::size_for(kind, nodes);
   if (!kind.speaks.has_driver) return verify_repetition(kind, nodes, page);
   const auto [exit_code, serves] = verify_server(kind, nodes, page);
   if (exit_code > kSignalled || !serves) return exit_code;

@@ -11,6 +11,7 @@
 #include "node/client/reply_shapes.h"
 #include "node/rpc/survey.h"
 #include "orchestrator/cluster/interrupts.h"
+#include "orchestrator/engine/kinds/quiet_run.h"
 #include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/run_scenario.h"
@@ -466,11 +467,11 @@ class Verification {
   void propose() {
     page_.flush();
     const WireSurvey proposal = quietly([&] { return propose_wire(kind_, nodes_, false); });
-    if (proposal.wire.port == 0 && proposal.questions.empty()) return;
+    if (!proposal.wire.port.is_set() && proposal.questions.empty()) return;
     page_.print(report::indented(
         fmt::format("The kind has no `wire`, so no rule of Raft is checked on its messages.{}",
-                    proposal.wire.port != 0
-                        ? fmt::format(" The nodes talk on port {}.", proposal.wire.port)
+                    proposal.wire.port.is_set()
+                        ? fmt::format(" The nodes talk on port {}.", proposal.wire.port.text())
                         : ""),
         2));
     print_survey(proposal, "Paste this into the kind file:", page_);
@@ -521,6 +522,17 @@ class Verification {
     if (is_ok) return;
     explain_failure(advice_for(verify_step, scenario, run, witness), run, witness, page_);
     fail(run.exit_code, verify_step.shows);
+    if (fault_of_server(kind_, run).empty() || !witness.has_begun_steps()) name_dead_ends();
+  }
+
+  // A port to which only requests are forwarded may be missed in any step.
+  void name_dead_ends() {
+    if (std::exchange(has_watched_dials_, true)) return;
+    page_.flush();
+    int exit_code = kPass;
+    const DeadEnds found = find_dead_ends(kind_, nodes_, exit_code);
+    if (exit_code > kSignalled) verified_.exit_code = exit_code;
+    if (!found.text.empty()) page_.print(report::indented(found.text, kIndent));
   }
 
   const scenario::NodeKind kind_;
@@ -531,6 +543,7 @@ class Verification {
   std::map<unsigned, unsigned> failed_;
   unsigned number_ = 0;
   bool has_named_shared_files_ = false;
+  bool has_watched_dials_ = false;
 };
 
 }  // namespace

@@ -28,7 +28,8 @@ constexpr unsigned kConsecutiveRefusals = 5;
 
 class RunningFormation final : public RunningStep {
  public:
-  RunningFormation(raft::Time started, raft::Duration limit, const RunContext& context)
+  RunningFormation(raft::Time started, raft::Duration limit, raft::NodeId last,
+                   const RunContext& context)
       : started_(started),
         began_(context.now()),
         limit_(limit),
@@ -37,8 +38,10 @@ class RunningFormation final : public RunningStep {
       time_for_followers_ = limit / 3;
     // Not those of the view: a first node that has founded the cluster may still be alone in it.
     for (const raft::NodeId node :
-         scenario::first_configuration(context.scenario().cluster).members())
-      members_[node].ask_at = began_;
+         scenario::first_configuration(context.scenario().cluster).members()) {
+      if (node <= last) members_[node].ask_at = began_;
+    }
+    if (last.value < context.scenario().cluster.nodes) return;
     for (const scenario::NodeKind* kind : scenario::kinds_of(context.scenario())) {
       const node::ServerSpec& server = kind->server().spec;
       if (!server.initiate.empty() || !server.after_start.empty() || !server.formed.empty())
@@ -75,7 +78,12 @@ class RunningFormation final : public RunningStep {
     const auto* error = std::get_if<node::ClientError>(&reply.outcome);
     if (error == nullptr && !written_at_) return begin_reading(context.now());
     if (reply.request < first_read_) return;
-    member.serves = member.serves || error == nullptr;
+    member.lacks_key = error == nullptr && has_not_joined(reply, context);
+    member.serves = member.serves || (error == nullptr && !member.lacks_key);
+    if (member.lacks_key) {
+      member.ask_at = context.now() + kBackoffAfterRefusal;
+      member.patience = kInitialRequestTimeout;
+    }
     if (error == nullptr || reply.request != member.request) return;
     member.error = *error;
     member.refusals = node::is_certain(*error) ? member.refusals + 1 : 0;
@@ -90,8 +98,19 @@ class RunningFormation final : public RunningStep {
     std::uint64_t request = 0;  // the latest one
     std::optional<node::ClientError> error{};
     unsigned refusals = 0;
-    bool serves = false;  // it has answered a read
+    bool serves = false;     // it has answered a read
+    bool lacks_key = false;  // in its latest answer
   };
+
+  // A node with local reads answers before it has met any peer.
+  static bool has_not_joined(const node::ClientReply& reply, const RunContext& context) {
+    const scenario::Scenario& scenario = context.scenario();
+    const bool may_read_locally =
+        !scenario::promises_of(scenario).fresh_reads ||
+        scenario::kind_of(scenario.cluster.settings).server().spec.starts == node::Starts::joining;
+    return may_read_locally && scenario::offers(scenario, scenario::can::kRead) &&
+           std::get<node::OpResult>(reply.outcome).value.empty();
+  }
 
   // The hosts run the kind's `initiate` and `formed`, and say in their status what they await.
   void poll_hosts(RunContext& context) {
@@ -168,7 +187,8 @@ class RunningFormation final : public RunningStep {
     std::string text = written_at_ ? "" : "no write was acknowledged";
     for (const auto& [node, member] : members_) {
       if (member.serves) continue;
-      const char* const how = !member.error                     ? "answered no"
+      const char* const how = member.lacks_key                  ? "found no value in each"
+                              : !member.error                   ? "answered no"
                               : node::is_certain(*member.error) ? "refused each"
                                                                 : "failed each";
       text += fmt::format("{}{} {} {}", text.empty() ? "" : "; ", node::node_name(node), how,
@@ -222,8 +242,9 @@ std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario) 
   return limit;
 }
 
-Running begin_forming(raft::Time started, raft::Duration limit, RunContext& context) {
-  return std::make_unique<RunningFormation>(started, limit, context);
+Running begin_forming(raft::Time started, raft::Duration limit, raft::NodeId last,
+                      RunContext& context) {
+  return std::make_unique<RunningFormation>(started, limit, last, context);
 }
 
 }  // namespace run

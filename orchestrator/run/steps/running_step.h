@@ -147,7 +147,9 @@ Running begin_final_inspection(RunContext& context);
 std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario);
 
 // Sets RunContext::formed if its outcome is met. The nodes were `started` then.
-Running begin_forming(raft::Time started, raft::Duration limit, RunContext& context);
+// It concerns the members up to `last`, which have started.
+Running begin_forming(raft::Time started, raft::Duration limit, raft::NodeId last,
+                      RunContext& context);
 
 // Ends with the present stage of the user's tests. It has no outcome: their check judges them.
 Running await_tests();

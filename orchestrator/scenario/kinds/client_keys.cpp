@@ -96,12 +96,14 @@ Value condition_value() {
                  });
 }
 
-Value port_value() {
-  return of_form("a number from 1 to 65535", [](const YamlNode& node) {
-    return is_text(node) && !node.quoted && node.text.size() <= 5 && node.text[0] != '0' &&
-           node.text.find_first_not_of("0123456789") == std::string::npos &&
-           std::stoi(node.text) <= UINT16_MAX;
-  });
+// The client reads it from its own copy of the key.
+Value port_of_request(node::NodeLayout& layout) {
+  const auto port = std::make_shared<node::Port>();
+  Value value = port_value(*port, layout);
+  value.read = [port, read = value.read](const YamlNode& node, Reading& reading) {
+    read(node, reading);
+  };
+  return value;
 }
 
 // A shell would run what a key or a value says.
@@ -122,6 +124,7 @@ bool has_data_in_script(const NodeKind::Words& command) {
 struct ClientDefaults {
   bool has_port = false;
   bool has_ok = false;
+  node::NodeLayout& layout;
 };
 
 void reply_fields(Form& f, std::string_view name) {
@@ -164,7 +167,7 @@ Value request_value(std::string_view name, const ClientDefaults& defaults) {
     f.optional("line", body_value());
     f.optional("frame", body_value());
     f.optional("command", command_value(command));
-    f.optional("port", port_value());
+    f.optional("port", port_of_request(defaults.layout));
     f.optional("body", body_value());
     f.optional("headers", of_form("a map from names to texts", is_map_of_values));
     reply_fields(f, name);
@@ -187,9 +190,9 @@ Value request_value(std::string_view name, const ClientDefaults& defaults) {
 }
 
 void client_fields(Form& f, ServerKind& kind, Duration& timeout) {
-  const ClientDefaults defaults{f.has("port"), f.has("ok")};
+  const ClientDefaults defaults{f.has("port"), f.has("ok"), kind.spec.layout};
   std::string checked;
-  f.optional("port", port_value());
+  f.optional("port", port_value(kind.spec.layout.client_port, kind.spec.layout));
   f.optional("host", of_form("an IPv4 address, or localhost", is_text));
   f.optional("proto", one_or_more_texts(kind.client_proto));
   f.optional("timeout", duration(timeout, std::chrono::milliseconds(1), std::chrono::minutes(10)));

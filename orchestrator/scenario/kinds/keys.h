@@ -31,6 +31,12 @@ void environment_fields(Form& f, ProcessTraits& process);
 // and the output and files that must look right.
 void operator_fields(Form& f, ServerKind& kind);
 
+// A port for all nodes, or one for each. It is added to the layout.
+Value port_value(node::Port& field, node::NodeLayout& layout);
+void layout_fields(Form& f, ServerKind& kind);
+// Once all keys are read: completes the layout and the size, and checks that they fit together.
+void settle_layout(Form& f, NodeKind& kind);
+
 Value wire_value(ServerKind& kind);
 // Makes squall's own client the kind's driver.
 Value client_value(ServerKind& kind);

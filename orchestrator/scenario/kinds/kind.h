@@ -56,7 +56,7 @@ struct NodeKind {
 
   // Whether squall's own key-value store runs on top of the kind's log.
   bool has_store() const { return speaks.has_store; }
-  bool has_wire() const { return server().spec.wire.port != 0; }
+  bool has_wire() const { return server().spec.wire.port.is_set(); }
   // A server without a driver cannot serve squall's own clients.
   bool takes_requests() const { return !speaks.has_driver || !server().spec.driver.empty(); }
   bool has_clerks() const { return !program().clerks.empty(); }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <cmath>
 #include <cstdlib>
 #include <fstream>
 #include <map>
@@ -54,6 +55,29 @@ std::string advice_to_build(const NodeKind& kind) {
                      kind.description);
 }
 
+// Every kind takes the key, so that the error can say who may use it.
+void names_field(Form& f, NodeKind& k) {
+  unsigned names_from = 1;
+  f.optional("names_from", number(names_from, 0, 1));
+  auto* program = std::get_if<ProgramKind>(&k.type);
+  auto* server = std::get_if<ServerKind>(&k.type);
+  if (program != nullptr) program->names_from = names_from;
+  if (server != nullptr) server->spec.layout.first_number = names_from;
+  f.check(names_from == 1 || program != nullptr || server != nullptr, {"names_from"},
+          "only the nodes of a program or a server can have other names");
+}
+
+// Scenarios are stretched by whole factors, and more time never fails a server.
+Value time_scale_value(unsigned& field) {
+  const auto stated = std::make_shared<double>(field);
+  Value value = decimal(*stated, 0.01, kMaxTimeScale);
+  value.read = [&field, stated, read = value.read](const YamlNode& node, Reading& reading) {
+    read(node, reading);
+    field = static_cast<unsigned>(std::ceil(*stated));
+  };
+  return value;
+}
+
 void start_fields(Form& f, NodeKind& k) {
   std::vector<std::string_view> names(node::kWaysIn.size());
   std::ranges::transform(node::kWaysIn, names.begin(), &node::WayIn::name);
@@ -70,6 +94,7 @@ void start_fields(Form& f, NodeKind& k) {
           {"speaks", "library", "command", "processes"},
           fmt::format("speaks: {} needs {}", speaks,
                       is_library ? "'library' and no 'command'" : "'command' and no 'library'"));
+  names_field(f, k);
   f.optional("package", one_or_more_texts(k.packages));
   if (auto* loaded = std::get_if<LibraryKind>(&k.type)) {
     loaded->path = library;
@@ -82,16 +107,6 @@ void start_fields(Form& f, NodeKind& k) {
     environment_fields(f, server->process);
   }
   caveat_fields(f, k);
-}
-
-// Every kind takes the key, so that the error can say who may use it.
-void names_field(Form& f, NodeKind& k) {
-  unsigned names_from = 1;
-  f.optional("names_from", number(names_from, 0, 1));
-  auto* program = std::get_if<ProgramKind>(&k.type);
-  if (program != nullptr) program->names_from = names_from;
-  f.check(names_from == 1 || program != nullptr, {"names_from"},
-          "only the nodes of a program can have other names");
 }
 
 bool describes(const NodeKind& kind, std::string_view request) {
@@ -366,6 +381,7 @@ void fixed_settings_field(Form& f, NodeKind& k) {
                                nonzero_number(fixed.snapshot_threshold, 1,
                                               FixedSettings::kMaxSnapshotThreshold));
                inside.optional("pre_vote", flag(fixed.pre_vote));
+               inside.optional("nodes", nonzero_number(fixed.nodes, 1, kMaxNodes));
              }));
   for (const auto& [key, is_fixed] : {std::pair("snapshot_threshold", fixed.snapshot_threshold > 0),
                                       {"pre_vote", fixed.pre_vote}}) {
@@ -418,11 +434,8 @@ void kind_fields(Form& f, NodeKind& k) {
   k.sessions = k.has_store();
   if (!k.speaks.gets_requests_once) f.optional("sessions", flag(k.sessions));
   f.optional("persists", flag(k.persists));
-  f.optional("time_scale", maybe<unsigned>(k.time_scale, [](unsigned& scale) {
-               return number(scale, 1, kMaxTimeScale);
-             }));
+  f.optional("time_scale", maybe<unsigned>(k.time_scale, time_scale_value));
   f.optional("start_date", start_date_value(k.start_date));
-  names_field(f, k);
   std::vector<std::string_view> servable{"message_types", "log_indexes", "terms",
                                          "elect",         "duplicates",  "slowly"};
   if (k.speaks.sends_packets) servable.clear();
@@ -431,6 +444,7 @@ void kind_fields(Form& f, NodeKind& k) {
   if (describes(k, "add_member")) k.serves = {"members"};
   f.optional("serves", some_of(k.serves, servable));
   evidence_fields(f, k);
+  if (k.speaks.is_binary()) settle_layout(f, k);
 }
 
 std::string source_with(const std::string& source, const std::string& word) {

@@ -52,7 +52,8 @@ bool can_show_roles(const NodeKind& kind) {
 
 bool can_repeat_first_start(const NodeKind& kind) {
   const auto bootstraps = [](const node::ServerProcess& one) { return !one.bootstrap.empty(); };
-  return kind.server().spec.initiate.empty() && kind.server().spec.formed.empty() &&
+  return kind.server().spec.starts == node::Starts::together &&
+         kind.server().spec.initiate.empty() && kind.server().spec.formed.empty() &&
          std::ranges::none_of(kind.server().spec.processes, bootstraps);
 }
 
@@ -75,7 +76,13 @@ const std::vector<KindNeed>& kind_needs() {
         "term_unchanged", "election_duration", "transfer"}},
       {{can_repeat_first_start, "forms its cluster by commands that run only once"},
        {"while_starting"}},
-      {{[](Kind k) { return k.persists; }, "persists nothing"}, {}, false, FaultNeed::persistence},
+      {{[](Kind k) { return k.persists; }, "persists nothing", "`persists: true`"},
+       {},
+       false,
+       FaultNeed::persistence},
+      {{[](Kind k) { return !k.server().spec.layout.is_on_loopback; },
+        "has all its nodes on the loopback address"},
+       {"address=new", "address=swapped", "fault=dns", "fault=resolver"}},
       {{[](Kind k) { return has(k, kApplied) || (k.has_wire() && k.takes_requests()); },
         kApplied.lack, "`wire`, and `client` or `driver`"},
        {"agree", "start", "submit", "applied", "applied_index", "commit_index", "only_if.accepted",
@@ -629,9 +636,59 @@ static void refuse_beyond_limits(const YamlNode& node, const Scenario& scenario,
     refuse_beyond_limits(child, scenario, kind, reading);
 }
 
+// A scenario's demands, such as a write after two nodes are cut off, may hold at one size alone.
+std::optional<unsigned> other_size_for(const YamlNode& file, const Scenario& scenario) {
+  const unsigned size = size_for(kind_of(scenario.cluster.settings), scenario.cluster.nodes);
+  const YamlNode* cluster = file.find("cluster");
+  const bool states_size = cluster != nullptr && cluster->find("nodes") != nullptr;
+  const bool is_allowed = !states_size || std::ranges::count(scenario.other_sizes, size) > 0;
+  return size != scenario.cluster.nodes && is_allowed ? std::optional(size) : std::nullopt;
+}
+
+bool stands_by_for_kills(const Scenario& scenario) {
+  const NodeKind& kind = kind_of(scenario.cluster.settings);
+  const auto is_of_restart = [](const std::string& point) {
+    return point.find("restart") != std::string::npos;
+  };
+  const auto is_of_disk = [](const std::string& tag) {
+    return lists({"crash", "disk", "persistence", "membership"}, tag);
+  };
+  const auto needs_new_process = [](const Step* step) {
+    const auto* fault = std::get_if<FaultStep>(&step->action);
+    const auto* kill = fault != nullptr ? std::get_if<KillFault>(&fault->fault) : nullptr;
+    return kill != nullptr &&
+           (kill->how.end != node::ProcessEnd::killed ||
+            kill->address != KillFault::Address::same || !fault->process.empty());
+  };
+  return !kind.persists && kind.has_wire() && !scenario.points.empty() &&
+         std::ranges::none_of(scenario.points, is_of_restart) &&
+         std::ranges::none_of(scenario.tags, is_of_disk) &&
+         std::ranges::none_of(all_steps(scenario.steps), needs_new_process);
+}
+
+static void refuse_size(const YamlNode& file, const Scenario& scenario, const NodeKind& kind,
+                        Reading& reading) {
+  const unsigned nodes = scenario.cluster.nodes;
+  const unsigned size = size_for(kind, nodes);
+  if (size == nodes) return;
+  const YamlNode* cluster = file.find("cluster");
+  const bool is_fixed = kind.server().fixed.nodes > 0;
+  reading.fail_for_kind(
+      cluster != nullptr ? cluster->key_at : file.at, fmt::format("'nodes: {}'", nodes), kind,
+      fmt::format("has {} {} nodes", is_fixed ? "exactly" : "ports for only", size),
+      "`{peers:...}`, and no fixed size");
+}
+
 void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
-  const std::vector<const NodeKind*> kinds = kinds_of(scenario);
+  std::vector<const NodeKind*> kinds = kinds_of(scenario);
+  std::optional<NodeKind> with_standby;
+  if (stands_by_for_kills(scenario)) {
+    with_standby = *kinds.front();
+    with_standby->persists = true;
+    kinds.front() = &*with_standby;
+  }
   for (const NodeKind* kind : kinds) {
+    refuse_size(file, scenario, *kind, reading);
     refuse_workload(file, scenario, *kind, reading);
     refuse_beyond_limits(file, scenario, *kind, reading);
   }

@@ -84,6 +84,7 @@ struct FixedSettings {
 
   unsigned snapshot_threshold = 0;  // 0: not stated
   bool pre_vote = false;
+  unsigned nodes = 0;  // 0: any number
 
   friend bool operator==(const FixedSettings&, const FixedSettings&) = default;
 };
@@ -100,7 +101,8 @@ struct ServerKind {
   Words options{};  // such as SYNC=always, for which the file has other keys
   std::map<std::string, KindThreshold> thresholds{};
   FixedSettings fixed{};
-  Words chosen{};  // the flags and variables after its colon
+  unsigned max_nodes = UINT32_MAX;  // for which it has ports
+  Words chosen{};                   // the flags and variables after its colon
 
   Words workloads{};       // beyond registers
   Words watches{};         // what its watches can do: any_revision, progress, slow_reads

@@ -54,6 +54,14 @@ bool has_roles_only_on_wire(const Scenario& scenario);
 // Whether the run relies on that, and so makes no guess.
 bool finds_leader_on_wire(const Scenario& scenario);
 
+// The number of nodes with which the kind runs, if that many are wanted.
+unsigned size_for(const NodeKind& kind, unsigned wanted);
+// The size at which the scenario must be read again, since its kind cannot have the present one.
+// None if it needs no other, or if its point allows none.
+std::optional<unsigned> other_size_for(const YamlNode& file, const Scenario& scenario);
+// Whether its kind has no disk, and its kills only steer the cluster to a point that needs none.
+bool stands_by_for_kills(const Scenario& scenario);
+
 // The promises by which a run of the scenario is judged.
 node::Promises promises_of(const Scenario& scenario);
 // Whether a step moves a node, or is a fault of names.

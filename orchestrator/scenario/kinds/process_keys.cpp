@@ -25,8 +25,8 @@ void first_node_fields(Form& f, node::ServerProcess& process) {
   f.optional("bootstrap", command_value(process.bootstrap));
 }
 
-void readiness_fields(Form& f, node::ServerProcess& process) {
-  f.optional("port", number(process.ready_port, 1, UINT16_MAX));
+void readiness_fields(Form& f, node::ServerProcess& process, node::NodeLayout& layout) {
+  f.optional("port", port_value(process.ready_port, layout));
   f.optional("text", text(process.ready_text, kMaxReadyTextLength));
 }
 
@@ -34,12 +34,13 @@ void check_has_readiness(Form& f) {
   f.check(f.has("port") || f.has("text"), {"port", "text"}, "ready needs 'port' or 'text'");
 }
 
-Value process_value(const std::string& name, node::ServerProcess& process) {
-  return map(name, [&process](Form& f) {
+Value process_value(const std::string& name, node::ServerProcess& process,
+                    node::NodeLayout& layout) {
+  return map(name, [&process, &layout](Form& f) {
     f.required("command", command_value(process.command));
     first_node_fields(f, process);
-    Value ready = map("the ready of a process", [&process](Form& inside) {
-      readiness_fields(inside, process);
+    Value ready = map("the ready of a process", [&process, &layout](Form& inside) {
+      readiness_fields(inside, process, layout);
       check_has_readiness(inside);
     });
     ready.list = {};  // the reference has these keys under the kind's own `ready`
@@ -68,12 +69,13 @@ void read_processes(const YamlNode& all, Reading& reading, NodeKind& kind) {
     if (processes.size() == kMaxProcesses)
       return reading.fail(entry.key_at, fmt::format("at most {} processes", kMaxProcesses));
     node::ServerProcess process{.name = entry.key};
-    process_value("the process " + entry.key, process).read(entry, reading);
+    process_value("the process " + entry.key, process, kind.as_server().spec.layout)
+        .read(entry, reading);
     const auto rival =
         std::ranges::find(processes, process.ready_port, &node::ServerProcess::ready_port);
-    if (process.ready_port != 0 && rival != processes.end()) {
+    if (process.ready_port.is_set() && rival != processes.end()) {
       reading.fail(entry.key_at, fmt::format("{} and {} share an address, and both have port {}",
-                                             rival->name, process.name, process.ready_port));
+                                             rival->name, process.name, process.ready_port.text()));
     }
     processes.push_back(std::move(process));
   }
@@ -90,7 +92,8 @@ Value processes_value(NodeKind& kind) {
   };
   value.list = [](Listing& listing) {
     node::ServerProcess any;
-    process_value("a process", any).list(listing);
+    node::NodeLayout layout;
+    process_value("a process", any, layout).list(listing);
   };
   return value;
 }
@@ -98,7 +101,8 @@ Value processes_value(NodeKind& kind) {
 Value ready_value(NodeKind& kind, bool has_processes) {
   return map("ready", [&kind, has_processes](Form& f) {
     node::ServerProcess misplaced;
-    readiness_fields(f, has_processes ? misplaced : kind.as_server().spec.processes.front());
+    readiness_fields(f, has_processes ? misplaced : kind.as_server().spec.processes.front(),
+                     kind.as_server().spec.layout);
     f.optional("timeout", duration(kind.as_server().spec.ready_timeout,
                                    std::chrono::milliseconds(1), std::chrono::minutes(10)));
     f.optional("serves_within",

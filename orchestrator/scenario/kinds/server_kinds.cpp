@@ -149,6 +149,7 @@ void server_fields(Form& f, NodeKind& kind) {
   f.optional("initiate", list<ServerCommand>(server.initiate, "commands", command_value));
   f.optional("after_start", command_value(server.after_start));
   f.optional("formed", command_value(server.formed));
+  layout_fields(f, own);
   f.optional("user", text(server.user, kMaxKindNameLength));
   f.optional("driver", command_value(server.driver));
   f.optional("client", client_value(own));
@@ -181,6 +182,7 @@ NodeKind::Words process_names(const NodeKind& kind) {
 bool is_bootstrapped_once(const NodeKind& kind) {
   const auto has_bootstrap = [](const node::ServerProcess& one) { return !one.bootstrap.empty(); };
   return !kind.server().spec.initiate.empty() ||
+         kind.server().spec.starts == node::Starts::joining ||
          std::ranges::any_of(kind.server().spec.processes, has_bootstrap);
 }
 

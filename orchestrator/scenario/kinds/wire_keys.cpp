@@ -119,7 +119,7 @@ Value wire_value(ServerKind& kind) {
   return map("wire", [&kind](Form& f) {
     using Protocol = node::WireSpec::Protocol;
     node::WireSpec& wire = kind.spec.wire;
-    f.required("port", number(wire.port, 1, UINT16_MAX));
+    f.required("port", port_value(wire.port, kind.spec.layout));
     rpc_fields(f, wire.rpc);
     f.optional("protocol",
                without_default(word<Protocol>(wire.protocol, {{"etcd", Protocol::etcd},

@@ -104,7 +104,7 @@ scenario::Scenario calibration_run(const scenario::NodeKind& kind, unsigned node
   }
   auto run = std::get<scenario::Scenario>(scenario::read_scenario(text, "calibration"));
   run.cluster.settings.kind = kind;
-  run.cluster.nodes = std::min(nodes, kCuts);
+  run.cluster.nodes = scenario::size_for(kind, std::min(nodes, kCuts));
   return run;
 }
 

@@ -217,12 +217,24 @@ class Generator {
       drop(cluster, "voters");
       drop(cluster, "learners");
     }
+    if (limits_.nodes.empty()) fit_size_to_kind(cluster);
     const std::uint64_t nodes = number_from(text_at(cluster, "nodes")).value_or(3);
     nodes_ = std::clamp<std::uint64_t>(nodes, 1, kMaxNodes);
     drawer_.set_nodes(nodes_);
     needs_every_node_ = (!limits_.nodes.empty() && nodes < 3) ||
                         (is_long(limits_.length) && limits_.faults.empty());
     return root;
+  }
+
+  static void fit_size_to_kind(Tree& cluster) {
+    if (cluster.find("kind") == nullptr) return;
+    const auto found = scenario::find_kind(text_at(cluster, "kind"));
+    const auto* kind = std::get_if<scenario::NodeKind>(&found);
+    const auto drawn = static_cast<unsigned>(number_from(text_at(cluster, "nodes")).value_or(3));
+    if (kind == nullptr || scenario::size_for(*kind, drawn) == drawn) return;
+    put(cluster, "nodes", scalar(std::to_string(scenario::size_for(*kind, drawn))));
+    drop(cluster, "voters");
+    drop(cluster, "learners");
   }
 
   void fit_to_kind(Tree& root) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/supervisor/serial/local_timestamps.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <system_error>
@@ -21,8 +22,17 @@ bool is_within_node(const sockaddr_in6& peer, std::uint32_t own_ip) {
 
 }  // namespace
 
+bool LocalTimestamps::is_of_peer(const sockaddr_in6& address) const {
+  const bool is_ipv4 = address.sin6_family == AF_INET || IN6_IS_ADDR_V4MAPPED(&address.sin6_addr);
+  return is_ipv4 && std::ranges::count(loopback.of_peers, ntohs(address.sin6_port)) > 0;
+}
+
+bool LocalTimestamps::is_reserved(std::uint16_t port) const {
+  return std::ranges::count(loopback.own, port) + std::ranges::count(loopback.of_peers, port) > 0;
+}
+
 int LocalTimestamps::connect(int socket, const sockaddr_in6& peer, socklen_t size) const {
-  const bool disables = setting.get() >= 0 && is_within_node(peer, own_ip);
+  const bool disables = setting.get() >= 0 && is_within_node(peer, own_ip) && !is_of_peer(peer);
   const auto set = [this](char value) {
     if (::pwrite(setting.get(), &value, 1, 0) != 1)
       throw std::system_error(errno, std::generic_category(), "tcp_timestamps");

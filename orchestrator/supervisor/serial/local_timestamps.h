@@ -9,6 +9,7 @@
 
 #include <netinet/in.h>
 
+#include "node/protocol/node_layout.h"
 #include "proxy/edge/descriptor.h"
 
 namespace supervisor {
@@ -16,9 +17,14 @@ namespace supervisor {
 struct LocalTimestamps {
   // Calls connect(2), in which a local handshake completes. Returns 0 or the errno.
   int connect(int socket, const sockaddr_in6& peer, socklen_t size) const;
+  // Whether the address looks local, but leads to a peer on the loopback address.
+  bool is_of_peer(const sockaddr_in6& address) const;
+  // No ephemeral port may be one of these.
+  bool is_reserved(std::uint16_t port) const;
 
   proxy::Descriptor setting;  // the node's tcp_timestamps; none if that is read-only
   std::uint32_t own_ip = 0;
+  node::LoopbackPorts loopback{};
 };
 
 }  // namespace supervisor

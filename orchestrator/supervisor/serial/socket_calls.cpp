@@ -107,7 +107,9 @@ bool SocketCalls::bind_to_next_port(const OpenFile& socket, Address address) {
   constexpr std::uint64_t kFirst = 32768;  // as in Linux
   constexpr std::uint64_t kCount = 28232;
   for (std::uint64_t tried = 0; tried < kCount; ++tried) {
-    address.bytes.sin6_port = htons(static_cast<std::uint16_t>(kFirst + next_port_++ % kCount));
+    const auto port = static_cast<std::uint16_t>(kFirst + next_port_++ % kCount);
+    if (timestamps_.is_reserved(port)) continue;
+    address.bytes.sin6_port = htons(port);
     if (::bind(socket.get(), address.get(), address.size) == 0) return true;
     if (errno != EADDRINUSE) break;
   }
@@ -221,7 +223,7 @@ Served SocketCalls::serve_connect(Thread& thread, const TimedCall& call) {
     const bool is_local = socket->domain == AF_INET
                               ? own_ipv4->sin_addr.s_addr == peer_ipv4->sin_addr.s_addr
                               : IN6_ARE_ADDR_EQUAL(&own.bytes.sin6_addr, &peer->bytes.sin6_addr);
-    if (is_local) {
+    if (is_local && !timestamps_.is_of_peer(peer->bytes)) {
       set_ttl(socket->handle, kIgnoredTtl);
       dropped_syns_.push_back({{thread.process->id, call.integer(0), socket->handle.id()},
                                *peer,

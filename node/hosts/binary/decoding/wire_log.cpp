@@ -39,8 +39,8 @@ WireLog::WireLog(raft::NodeId self, const ServerSpec& spec, const ServerFolder& 
 std::unique_ptr<decoders::Decoder> WireLog::make_decoder(decoders::Link link) {
   if (!spec_.decoder.empty() && !external_) external_.emplace(commands_.decoder());
   if (!external_ && !built_in_)
-    built_in_ =
-        spec_.uses_rpc() ? rpc::rpc_decoders(spec_.rpc) : decoders::built_in(spec_.protocol);
+    built_in_ = spec_.uses_rpc() ? rpc::rpc_decoders(spec_.rpc)
+                                 : decoders::built_in(spec_.protocol, commands_.layout());
   return decoders::behind_preamble(spec_.first_byte,
                                    external_ ? external_->open_connection() : built_in_(link));
 }

@@ -50,7 +50,7 @@ WireTap::News WireTap::on_packet(const Packet& packet, std::string_view data, ra
   if (segment.has(Segment::kFin)) way.fin = segment.end - 1;
   if (!way.stream || (data.empty() && !segment.has(Segment::kFin))) return news;
 
-  news.connection = packet.dst_port == port_ ? packet.src_port : packet.dst_port;
+  news.connection = is_to_server(packet) ? packet.src_port : packet.dst_port;
   news.earlier_messages = way.messages;
   news.bytes = data.size();
   try {
@@ -69,7 +69,7 @@ void WireTap::decode(Connection& connection, const Packet& packet, std::string_v
   using decoders::kClient, decoders::kServer;
   const Segment& segment = packet.tcp.value();
   const bool is_sent = packet.src == self_;
-  const decoders::Side from = packet.dst_port == port_ ? kClient : kServer;
+  const decoders::Side from = is_to_server(packet) ? kClient : kServer;
   Direction& way = is_sent ? connection.out : connection.in;
   decoders::TcpStream& stream = way.stream.value();
   const std::string fresh = stream.add(segment.seq + (segment.has(Segment::kSyn) ? 1 : 0), data);

@@ -8,6 +8,7 @@
 #include "node/decoders/decoder.h"
 #include "node/decoders/tcp_stream.h"
 #include "node/hosts/binary/packets/packet.h"
+#include "node/protocol/node_layout.h"
 
 namespace node {
 
@@ -21,11 +22,11 @@ class WireTap {
     std::string problem;  // why they were not decoded; empty if they were
   };
 
-  WireTap(raft::NodeId self, std::uint16_t port, decoders::Factory make)
-      : self_(self), port_(port), make_(std::move(make)) {}
+  WireTap(raft::NodeId self, Port port, decoders::Factory make)
+      : self_(self), port_(std::move(port)), make_(std::move(make)) {}
 
   bool concerns(const Packet& packet) const {
-    return packet.tcp && (packet.src_port == port_ || packet.dst_port == port_);
+    return packet.tcp && (packet.src_port == port_.of(packet.src) || is_to_server(packet));
   }
   // Precondition: concerns(packet).
   News on_packet(const Packet& packet, std::string_view data, raft::Time now);
@@ -48,11 +49,12 @@ class WireTap {
     bool is_closing = false;
   };
 
+  bool is_to_server(const Packet& packet) const { return packet.dst_port == port_.of(packet.dst); }
   void on_own_syn(const Key& key, const Segment& syn, raft::Time now);
   void decode(Connection& connection, const Packet& packet, std::string_view data, News& news);
 
   const raft::NodeId self_;
-  const std::uint16_t port_;
+  const Port port_;
   const decoders::Factory make_;
   std::map<Key, Connection> connections_;
   raft::Time sweep_at_{};

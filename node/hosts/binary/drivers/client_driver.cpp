@@ -27,7 +27,7 @@ void ClientDriver::start(const WatchedProcess::Plan& plan, const AddressBook& ad
   RAFT_ASSERT(phase_ == Phase::absent);
   phase_ = Phase::starting;
   started_at_ = awake_;
-  process_.emplace(plan, poller_, bit_).program().send(protocol_.init(addresses));
+  process_.emplace(plan, poller_, bit_).program().send(protocol_.init(addresses, spec_.layout));
 }
 
 void ClientDriver::drop() {

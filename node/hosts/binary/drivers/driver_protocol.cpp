@@ -103,13 +103,16 @@ std::string DriverProtocol::line_for(Pending pending, DriverJson body) {
   return message.dump(-1, ' ', false, DriverJson::error_handler_t::replace);
 }
 
-std::string DriverProtocol::init(const AddressBook& addresses) {
-  DriverJson body{
-      {"node_id", node_name(self_)},
-      {"address", addresses.address_of(addresses.has_remote_drivers ? kMirror : self_)}};
+std::string DriverProtocol::init(const AddressBook& addresses, const NodeLayout& layout) {
+  const auto address_of = [&](raft::NodeId node) {
+    return layout.is_on_loopback ? ip_text(kLoopbackIp) : addresses.address_of(node);
+  };
+  DriverJson body{{"node_id", node_name(self_)},
+                  {"address", addresses.has_remote_drivers ? addresses.address_of(kMirror)
+                                                           : address_of(self_)}};
   for (raft::NodeId node{1}; node.value <= nodes_; ++node) {
     body["node_ids"].push_back(node_name(node));
-    body["addresses"][node_name(node)] = addresses.address_of(node);
+    body["addresses"][node_name(node)] = address_of(node);
   }
   return line_for({"init"}, std::move(body));
 }

@@ -13,6 +13,7 @@
 
 #include "node/protocol/address_book.h"
 #include "node/protocol/line_facts.h"
+#include "node/protocol/node_layout.h"
 #include "node/protocol/protocol.h"
 
 namespace node {
@@ -48,7 +49,7 @@ class DriverProtocol {
   DriverProtocol(raft::NodeId self, std::uint64_t nodes) : self_(self), nodes_(nodes) {}
 
   // Each returns a line without its newline.
-  std::string init(const AddressBook& addresses = {});
+  std::string init(const AddressBook& addresses = {}, const NodeLayout& layout = {});
   std::string request(const ClientRequest& request);
   std::string status();  // replaces the previous one, whose reply is then ignored
   std::string change_members(const ChangeMembers& change);

@@ -53,14 +53,15 @@ Listener listener_at(const sockaddr_in6& address) {
   return {address_text(address.sin6_family, bytes), ntohs(address.sin6_port)};
 }
 
-PortState state_of_port(const std::vector<Listener>& listeners, std::uint16_t port) {
+PortState state_of_port(const std::vector<Listener>& listeners, std::uint16_t port,
+                        bool is_on_loopback) {
   // A node can listen on no address of the cluster but its own.
   constexpr std::string_view kOfCluster = "10.77.";
   PortState state = PortState::closed;
   for (const auto& [address, its_port] : listeners) {
     if (its_port != port) continue;
-    if (address.starts_with(kOfCluster) || address == "0.0.0.0" || address == "[::]")
-      return PortState::open;
+    const bool is_own = is_on_loopback ? address == "127.0.0.1" : address.starts_with(kOfCluster);
+    if (is_own || address == "0.0.0.0" || address == "[::]") return PortState::open;
     state = PortState::on_other_address;
   }
   return state;

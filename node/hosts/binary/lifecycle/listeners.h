@@ -27,7 +27,8 @@ std::optional<Listener> parse_listener(const std::string& line);
 Listener listener_at(const sockaddr_in6& address);
 
 enum class PortState : std::uint8_t { closed, on_other_address, open };
-PortState state_of_port(const std::vector<Listener>& listeners, std::uint16_t port);
+PortState state_of_port(const std::vector<Listener>& listeners, std::uint16_t port,
+                        bool is_on_loopback = false);
 
 // "it listens on 127.0.0.1:2379, 10.77.0.1:2380"
 std::string listeners_text(const std::vector<Listener>& listeners);

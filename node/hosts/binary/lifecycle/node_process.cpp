@@ -13,7 +13,7 @@ void NodeProcess::start(WatchedProcess::Plan plan, Poller& poller, unsigned bit)
   plan.watched_texts.push_back(spec_.ready_text);
   if (!spec_.name.empty()) plan.options.keeper_name = keeper_name_of(index_);
   process_.emplace(plan, poller, bit);
-  readiness_ = Readiness(self_, spec_, *plan.options.site);
+  readiness_ = Readiness(self_, spec_, *plan.options.site, plan.is_on_loopback);
   waited_ = {};
   signalled_ = ProcessState::running;
 }

@@ -16,7 +16,10 @@ class NodeProcess {
  public:
   // `index` is its place among the processes of the kind.
   NodeProcess(raft::NodeId self, const ServerProcess& spec, std::size_t index)
-      : self_(self), spec_(spec), index_(index), readiness_(self, spec, site_of_this_process()) {}
+      : self_(self),
+        spec_(spec),
+        index_(index),
+        readiness_(self, spec, site_of_this_process(), false) {}
 
   const ServerProcess& spec() const { return spec_; }
   bool is_main() const { return index_ == 0; }

@@ -17,17 +17,23 @@ std::optional<std::string> single_value(const Placeholders& values, raft::NodeId
                                         std::string_view name) {
   const raft::Settings& raft = values.settings.raft;
   const auto in_ms = [](raft::Duration time) { return std::to_string(time.count() / 1000); };
-  if (name == "name") return node_name(node);
+  const NodeLayout& layout = values.layout;
+  if (name == "name") return layout.name_of(node);
   if (name == "host" || name == "first_host") {
     if (!values.why_no_host_names.empty()) {
       throw std::runtime_error(fmt::format(
           "the kind uses {{{}}}, but nodes can have no host names here: {}; use {{address}}", name,
           values.why_no_host_names));
     }
-    return node_name(name == "host" ? node : raft::NodeId{1});
+    return layout.host_of(name == "host" ? node : raft::NodeId{1});
   }
-  if (name == "number") return std::to_string(node.value);
+  if (name == "number") return std::to_string(layout.number_of(node));
+  // Other kinds may have these in a script of their own, since releases left them alone.
+  if (const Port& port = name == "port" ? layout.peer_port : layout.client_port;
+      (name == "port" || name == "client_port") && layout.has_per_node_ports() && port.is_set())
+    return std::to_string(port.of(node));
   if (name == "address" || name == "first_address") {
+    if (layout.is_on_loopback) return ip_text(kLoopbackIp);
     const raft::NodeId whose = name == "address" ? node : raft::NodeId{1};
     return values.address ? values.address(whose) : address_of(whose);
   }
@@ -70,7 +76,8 @@ std::optional<std::string_view> within_braces(std::string_view text) {
 
 // Scripts in kind files had `${host}` and `${shared}` before these were placeholders.
 bool is_shell_variable(std::string_view before, std::string_view name) {
-  return before.ends_with('$') && (name == "host" || name == "first_host" || name == "shared");
+  return before.ends_with('$') && (name == "host" || name == "first_host" || name == "shared" ||
+                                   name == "port" || name == "client_port");
 }
 
 std::string fill_for(const Placeholders& values, raft::NodeId node, std::string_view text) {

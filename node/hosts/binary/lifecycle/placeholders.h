@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/protocol/node_layout.h"
 #include "node/server/server.h"
 
 namespace node {
@@ -25,6 +26,7 @@ struct Placeholders {
   std::string why_no_host_names{};        // unless it is empty, fill() throws for {host}
   std::function<std::string()> shared{};  // creates that folder; null: {shared} stays
   std::function<std::string(raft::NodeId)> address{};  // null: each node has its first one
+  NodeLayout layout{};
 };
 
 }  // namespace node

@@ -29,17 +29,17 @@ std::string Readiness::why_not(const OutputTail& output) const {
 
 bool Readiness::is_port_open(const OutputTail& output, raft::Duration waited) {
   const std::vector<Listener> listeners = site_->listeners();
-  const PortState state = state_of_port(listeners, port_);
+  const PortState state = state_of_port(listeners, port_, is_on_loopback_);
   if (state != PortState::on_other_address) {
     other_address_since_.reset();
   } else if (!other_address_since_) {
     other_address_since_ = waited;
   } else if (waited - *other_address_since_ >= kWrongAddressTimeout) {
-    throw std::runtime_error(
-        fmt::format("the {} has port {} on the wrong address: {}, and must listen on {{address}}, "
-                    "which is {}{}",
-                    name_.empty() ? "server" : "process " + name_, port_, listeners_text(listeners),
-                    address_of(self_), output.last_lines()));
+    throw std::runtime_error(fmt::format(
+        "the {} has port {} on the wrong address: {}, and must listen on {{address}}, "
+        "which is {}{}",
+        name_.empty() ? "server" : "process " + name_, port_, listeners_text(listeners),
+        is_on_loopback_ ? ip_text(kLoopbackIp) : address_of(self_), output.last_lines()));
   }
   return state == PortState::open;
 }

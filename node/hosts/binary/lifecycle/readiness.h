@@ -15,10 +15,11 @@ namespace node {
 
 class Readiness {
  public:
-  Readiness(raft::NodeId self, const ServerProcess& process, const Site& site)
+  Readiness(raft::NodeId self, const ServerProcess& process, const Site& site, bool is_on_loopback)
       : site_(&site),
         self_(self),
-        port_(process.ready_port),
+        port_(process.ready_port.of(self)),
+        is_on_loopback_(is_on_loopback),
         text_(process.ready_text),
         name_(process.name) {}
 
@@ -34,6 +35,7 @@ class Readiness {
   const Site* site_;
   raft::NodeId self_;
   std::uint16_t port_;
+  bool is_on_loopback_;
   std::string text_;
   std::string name_;
   std::optional<raft::Duration> other_address_since_;

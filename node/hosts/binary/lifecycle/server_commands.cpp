@@ -80,6 +80,7 @@ ServerCommands::ServerCommands(Site& site, const ServerSpec& spec, const ServerF
                     spec.here,
                     std::move(why_no_host_names)} {
   placeholders_.address = [&addresses](raft::NodeId node) { return addresses.address_of(node); };
+  placeholders_.layout = spec.layout;
   if (!spec.user.empty() && runs_as_root()) user_ = find_user(spec.user);
 }
 

@@ -27,6 +27,7 @@ class ServerCommands {
   void configure(std::vector<raft::NodeId> members);
   const std::vector<raft::NodeId>& members() const { return placeholders_.members; }
   const AddressBook& addresses() const { return addresses_; }
+  const NodeLayout& layout() const { return spec_.layout; }
 
   // These throw if the program is not there. `what` names the command in that error.
   WatchedProcess::Plan in_work_folder(std::string_view what,

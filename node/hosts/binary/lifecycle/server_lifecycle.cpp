@@ -264,12 +264,15 @@ void ServerLifecycle::start_process(NodeProcess& process) {
   const ServerSpec::Command* command = &spec.command;
   if (is_first_node && !spec.command_of_first.empty()) command = &spec.command_of_first;
   if (is_first_node && is_first_start && !spec.bootstrap.empty()) command = &spec.bootstrap;
-  if (has_joined_ && process.is_main() && !spec_.join.empty()) command = &spec_.join;
+  const bool joins_first_node = spec_.starts == Starts::joining && is_first_start && !is_first_node;
+  if ((has_joined_ || joins_first_node) && process.is_main() && !spec_.join.empty())
+    command = &spec_.join;
   ServerSpec::Command words = *command;
   if (process.is_main()) words.insert(words.end(), flags_once_.begin(), flags_once_.end());
   if (process.is_main()) flags_once_.clear();
   WatchedProcess::Plan plan = commands_.in_work_folder(title_of(spec), words);
   plan.fill = [this](std::string_view text) { return commands_.fill(text); };
+  plan.is_on_loopback = spec_.layout.is_on_loopback;
   scanner_.fill_with(plan.fill);
   if (process.is_main()) plan.watched_texts.push_back(spec_.left_text);
   for (const PlannedExit& exit : spec_.restart_on)

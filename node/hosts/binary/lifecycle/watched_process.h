@@ -17,6 +17,7 @@ class WatchedProcess {
     ProgramOptions options{};  // `errors` is own_pipe or in_output
     std::vector<std::string> watched_texts{};
     OutputTail::Fill fill{};
+    bool is_on_loopback = false;  // where its port must open
   };
 
   // `bit` is in poller.readable() when read() has something to do.

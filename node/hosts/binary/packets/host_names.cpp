@@ -30,23 +30,31 @@ std::string failure_to(std::string_view step) {
   return fmt::format("cannot {} ({})", step, std::generic_category().message(errno));
 }
 
-// A machine may be called n1 itself. Its line would add a second address to that name.
-std::string without_names_of_nodes(const std::string& line, const HostAliases& aliases) {
+// A machine may be called n1 itself. Its line would add a second address to that name. Only IPv4
+// leads to peers on the loopback address.
+std::string without_names_of_nodes(const std::string& line, const HostNames& known) {
   std::istringstream words(line.substr(0, line.find('#')));
   std::string address;
   std::string names;
   words >> address;
   for (std::string name; words >> name;) {
-    if (!node_from_name(name) && !aliases.contains(name)) names += ' ' + name;
+    const bool is_taken = node_from_name(name) || known.aliases.contains(name) ||
+                          known.layout.node_of_host(name) ||
+                          (known.layout.is_on_loopback && name == "localhost");
+    if (!is_taken) names += ' ' + name;
   }
   return names.empty() ? "" : address + names + '\n';
 }
 
-std::string hosts_of_cluster(std::uint64_t nodes, const HostAliases& aliases) {
-  std::string text;
-  for (raft::NodeId node{1}; node.value <= nodes; ++node)
-    text += fmt::format("{} {}\n", address_of(node), node_name(node));
-  for (const auto& [alias, name] : aliases)
+std::string hosts_of_cluster(const HostNames& names) {
+  const NodeLayout& layout = names.layout;
+  std::string text = layout.is_on_loopback ? "127.0.0.1 localhost\n" : "";
+  for (raft::NodeId node{1}; node.value <= names.nodes; ++node) {
+    text += fmt::format("{} {}", layout.is_on_loopback ? ip_text(kLoopbackIp) : address_of(node),
+                        layout.host_of(node));
+    text += layout.hosts.empty() ? "\n" : fmt::format(" {}\n", layout.name_of(node));
+  }
+  for (const auto& [alias, name] : names.aliases)
     text += fmt::format("{} {}\n", address_of(host_from_name(name).value()), alias);
   return text;
 }
@@ -61,11 +69,11 @@ std::string nsswitch_with_dns() {
   return text;
 }
 
-std::string hosts_of_machine(const HostAliases& aliases) {
+std::string hosts_of_machine(const HostNames& names) {
   std::string text;
   std::ifstream lines(kHostsFile);
   for (std::string line; std::getline(lines, line);)
-    text += without_names_of_nodes(line, aliases);
+    text += without_names_of_nodes(line, names);
   return text;
 }
 
@@ -85,16 +93,17 @@ bool paths_change_with_namespace() {
   return status != 0;
 }
 
-NameFiles write_host_names(raft::NodeId self, std::uint64_t nodes, const HostAliases& aliases,
-                           const AddressBook& book, const std::filesystem::path& file) {
-  HostAliases all = aliases;
-  if (self == kClientHost) all[node_name(self)] = node_name(self);
+NameFiles write_host_names(const HostNames& names, const AddressBook& book,
+                           const std::filesystem::path& file) {
+  const raft::NodeId self = names.self;
+  HostNames all = names;
+  if (self == kClientHost) all.aliases[node_name(self)] = node_name(self);
   const auto write = [](const std::string& path, const std::string& text) {
     return static_cast<bool>(std::ofstream(path) << text << std::flush);
   };
-  const std::string own = book.is_dynamic
-                              ? fmt::format("{} {}\n", book.address_of(self), node_name(self))
-                              : hosts_of_cluster(nodes, all);
+  const std::string own =
+      book.is_dynamic ? fmt::format("{} {}\n", book.address_of(self), names.layout.host_of(self))
+                      : hosts_of_cluster(all);
   if (!write(file, own + hosts_of_machine(all))) return {};
   if (!book.is_dynamic) return {file};
   const NameFiles files{file, file.parent_path() / "resolv.conf",
@@ -115,9 +124,9 @@ bool show_host_names(const NameFiles& files) noexcept {
   return true;
 }
 
-std::string enter_host_names(raft::NodeId self, std::uint64_t nodes, const HostAliases& aliases,
-                             const AddressBook& book, const std::filesystem::path& file) {
-  const NameFiles files = write_host_names(self, nodes, aliases, book, file);
+std::string enter_host_names(const HostNames& names, const AddressBook& book,
+                             const std::filesystem::path& file) {
+  const NameFiles files = write_host_names(names, book, file);
   if (files.hosts.empty()) return failure_to("write " + file.string());
   if (paths_change_with_namespace()) return "squall runs in a chroot";
   if (::unshare(CLONE_NEWNS | CLONE_NEWUTS) != 0) return failure_to("make a mount namespace");
@@ -125,7 +134,7 @@ std::string enter_host_names(raft::NodeId self, std::uint64_t nodes, const HostA
   if (::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
     return failure_to("detach the mounts from those of the machine");
   if (!show_host_names(files)) return failure_to("mount a file on /etc/hosts or /etc/resolv.conf");
-  const std::string name = node_name(self);
+  const std::string name = names.layout.host_of(names.self);
   return ::sethostname(name.data(), name.size()) == 0 ? "" : failure_to("set the host name");
 }
 

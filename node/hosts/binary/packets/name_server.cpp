@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/packets/name_server.h"
 
+#include <array>
 #include <cctype>
 #include <optional>
+
+#include <arpa/inet.h>
 
 #include "node/protocol/protocol.h"
 
@@ -13,6 +16,7 @@ using namespace std::string_view_literals;
 
 constexpr std::size_t kDnsHeader = 12;
 constexpr std::string_view kTypeAClassIn = "\0\1\0\1"sv;
+constexpr std::string_view kTypePtrClassIn = "\0\14\0\1"sv;
 enum class DnsCode : std::uint8_t { no_error = 0, server_failure = 2, no_such_name = 3 };
 
 struct DnsQuestion {
@@ -35,48 +39,92 @@ std::optional<DnsQuestion> question_in(std::string_view query) {
   return DnsQuestion{name, query.substr(kDnsHeader, end - kDnsHeader)};
 }
 
-// An `ip` of 0 gives no record.
+// `record` is the data of an answer of the type that was asked for; empty: there is none.
 std::string dns_response(std::string_view query, const DnsQuestion& question, DnsCode code,
-                         std::uint32_t ip = 0) {
+                         const std::string& record = {}) {
   constexpr unsigned kRecursionAvailable = 0x80;
   std::string message(query.substr(0, 2));  // its id
   message += '\x85';                        // an authoritative response to a recursive query
   message += static_cast<char>(kRecursionAvailable | static_cast<unsigned>(code));
-  message +=
-      ip != 0 ? "\0\1\0\1\0\0\0\0"sv : "\0\1\0\0\0\0\0\0"sv;  // the sizes of the four sections
+  // the sizes of the four sections
+  message += record.empty() ? "\0\1\0\0\0\0\0\0"sv : "\0\1\0\1\0\0\0\0"sv;
   message += question.bytes;
-  if (ip == 0) return message;
+  if (record.empty()) return message;
   message += "\xc0\x0c";  // points to the name in the question
-  message += kTypeAClassIn;
-  message += "\0\0\0\0\0\4"sv;  // a TTL of 0, and the size of the address
+  message += question.bytes.substr(question.bytes.size() - kTypeAClassIn.size());
+  message += "\0\0\0\0\0"sv;  // a TTL of 0, and the high byte of the record's size
+  return message + static_cast<char>(record.size()) + record;
+}
+
+std::string address_record(std::uint32_t ip) {
+  std::string record;
   for (const int shift : {24, 16, 8, 0})
-    message += static_cast<char>(ip >> shift & 0xff);
-  return message;
+    record += static_cast<char>(ip >> shift & 0xff);
+  return record;
+}
+
+std::string name_record(std::string_view name) {
+  std::string record;
+  while (!name.empty()) {
+    const std::string_view label = name.substr(0, name.find('.'));
+    record.append(1, static_cast<char>(label.size())).append(label);
+    name.remove_prefix(std::min(name.size(), label.size() + 1));
+  }
+  return record + '\0';
+}
+
+// "2.0.77.10.in-addr.arpa" is 10.77.0.2.
+std::optional<std::uint32_t> ip_of_reverse_name(const std::string& name) {
+  constexpr std::string_view kSuffix = ".in-addr.arpa";
+  std::array<std::uint8_t, 4> bytes{};
+  if (!name.ends_with(kSuffix) ||
+      ::inet_pton(AF_INET, name.substr(0, name.size() - kSuffix.size()).c_str(), bytes.data()) != 1)
+    return std::nullopt;
+  return std::uint32_t{bytes[3]} << 24 | std::uint32_t{bytes[2]} << 16 |
+         std::uint32_t{bytes[1]} << 8 | bytes[0];
+}
+
+// None if the name is unknown.
+raft::NodeId node_named(const std::string& name, const HostNames& names) {
+  if (names.aliases.contains(name))
+    return host_from_name(names.aliases.at(name)).value_or(raft::NodeId{});
+  if (name == node_name(kClientHost)) return kClientHost;
+  const NodeLayout without_hosts{.first_number = names.layout.first_number};
+  return names.layout.node_of_host(name).value_or(
+      without_hosts.node_of_host(name).value_or(raft::NodeId{}));
 }
 
 }  // namespace
 
+std::string name_in_query(std::string_view query) {
+  return question_in(query).value_or(DnsQuestion{}).name;
+}
+
 NameServer::Reply NameServer::answer(std::string_view query, const AddressBook& book) const {
   const std::optional<DnsQuestion> question = question_in(query);
   if (!question) return {};
-  const Lookups lookups = book.of(asker).lookups;
+  const Lookups lookups = book.of(names.self).lookups;
   if (lookups == Lookups::hang) return {.met_broken_resolver = true};
   if (lookups == Lookups::fail)
     return {.message = dns_response(query, *question, DnsCode::server_failure),
             .met_broken_resolver = true};
 
-  const std::string& name =
-      aliases.contains(question->name) ? aliases.at(question->name) : question->name;
-  const raft::NodeId node = host_from_name(name).value_or(raft::NodeId{});
-  const bool exists = node == kClientHost || (node.value > 0 && node.value <= nodes);
+  const std::optional<std::uint32_t> asked_ip = ip_of_reverse_name(question->name);
+  const raft::NodeId node = asked_ip ? book.owner_of(*asked_ip) : node_named(question->name, names);
+  const bool exists = node == kClientHost || (node.value > 0 && node.value <= names.nodes);
   if (!exists) return {dns_response(query, *question, DnsCode::no_such_name)};
+  if (asked_ip) {
+    const bool wants_name = question->bytes.ends_with(kTypePtrClassIn);
+    return {dns_response(query, *question, DnsCode::no_error,
+                         wants_name ? name_record(names.layout.host_of(node)) : "")};
+  }
 
   const AddressBook::Entry& entry = book.of(node);
   const std::uint32_t ip = lookups == Lookups::stale ? entry.previous_ip : entry.record;
   const bool wants_ipv4 = question->bytes.ends_with(kTypeAClassIn);
   return {
       .message = dns_response(query, *question, ip == 0 ? DnsCode::no_such_name : DnsCode::no_error,
-                              wants_ipv4 ? ip : 0),
+                              wants_ipv4 && ip != 0 ? address_record(ip) : ""),
       .met_broken_resolver = lookups == Lookups::stale && ip != entry.ip,
       .met_wrong_record = lookups == Lookups::work && entry.has_wrong_record};
 }

@@ -11,6 +11,11 @@
 
 namespace node {
 
+inline constexpr std::uint16_t kNamePort = 53;
+
+// In lower case. Empty if the bytes are no query.
+std::string name_in_query(std::string_view query);
+
 struct NameServer {
   struct Reply {
     std::string message{};  // empty: the query gets none
@@ -19,9 +24,7 @@ struct NameServer {
   };
   Reply answer(std::string_view query, const AddressBook& book) const;
 
-  raft::NodeId asker;
-  std::uint64_t nodes = 0;
-  HostAliases aliases{};
+  HostNames names;  // of the node that asks
 };
 
 }  // namespace node

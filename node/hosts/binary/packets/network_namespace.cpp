@@ -3,38 +3,31 @@
 
 #include <cerrno>
 #include <csignal>
-#include <cstring>
 #include <stdexcept>
 
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <libmnl/libmnl.h>
+#include <fmt/ranges.h>
 #include <linux/capability.h>
-#include <linux/ethtool.h>
 #include <linux/if_ether.h>
-#include <linux/if_link.h>
 #include <linux/if_packet.h>
 #include <linux/rtnetlink.h>
-#include <linux/sockios.h>
-#include <linux/veth.h>
 #include <net/if.h>
 #include <poll.h>
 #include <sched.h>
-#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#include "node/hosts/binary/packets/netlink.h"
 
 // The probe runs the setup in the child of a process with threads. So the functions up to
 // make_namespace() do not allocate or throw: they return false, with errno.
 namespace node {
 namespace {
 
-constexpr const char* kNodeDevice = "eth0";
-constexpr const char* kFarDevice = "squall";
-constexpr std::array<std::uint8_t, 6> kFarMac{2, 0, 0, 0, 0, 2};  // the kernel would draw one
 constexpr int kPacketBuffer = 8 << 20;
 
 // Each belongs to the namespace. A kernel may lack one, and a container may refuse all.
@@ -51,7 +44,7 @@ constexpr std::array<std::array<const char*, 2>, 7> kNamespaceSettings{{
     {"/proc/sys/net/ipv4/tcp_congestion_control", "reno"},
 }};
 
-// These settings and Netlink::stop_timers() turn the timers of TCP off, or make them very long.
+// These settings and the metrics of the routes turn the timers of TCP off, or make them very long.
 constexpr std::array<std::array<const char*, 2>, 16> kSettingsOfStoppedTimers{{
     {"/proc/sys/net/ipv4/tcp_rto_max_ms", "120000"},
     {"/proc/sys/net/ipv4/tcp_syn_retries", "127"},
@@ -72,14 +65,14 @@ constexpr std::array<std::array<const char*, 2>, 16> kSettingsOfStoppedTimers{{
     // So that Flows can read a window without knowing its scale.
     {"/proc/sys/net/ipv4/tcp_window_scaling", "0"},
 }};
-constexpr std::uint32_t kMaxRtoMs = 119'000;  // the kernel allows 120 s
 
 using SetupResult = NamespaceSetup::Result;
 using SetupStep = SetupResult::Step;
 constexpr std::array kSetupSteps{
     "make a network namespace",      "map the user in a user namespace",
     "configure a network namespace", "make a veth pair",
-    "configure a veth pair",         "open a packet socket"};
+    "configure a veth pair",         "route the peers' loopback ports",
+    "open a packet socket"};
 
 bool write_setting(const char* path, std::string_view text) {
   const int file = ::open(path, O_WRONLY | O_CLOEXEC);
@@ -98,116 +91,6 @@ bool has_network_capabilities() {
   return ::syscall(SYS_capget, &header, data.data()) == 0 &&
          (data[0].effective & kNeeded) == kNeeded;
 }
-
-// Uses a plain socket, because that of libmnl allocates.
-class Netlink {
- public:
-  Netlink() : socket_(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE)) {}
-  ~Netlink() { ::close(socket_); }
-  Netlink(const Netlink&) = delete;
-
-  bool set_up(const char* device) {
-    put_link(begin(RTM_NEWLINK, 0), device, IFF_UP);
-    return request();
-  }
-
-  // Without ARP, the node's device sends to its own MAC address. The far end has another one, so
-  // the kernel leaves those packets to the packet socket.
-  bool add_veth() {
-    nlmsghdr* message = begin(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
-    put_link(message, kNodeDevice, IFF_NOARP);
-    mnl_attr_put_u32(message, IFLA_MTU, kMtu);
-    mnl_attr_put(message, IFLA_ADDRESS, kNodeMac.size(), kNodeMac.data());
-    nlattr* info = mnl_attr_nest_start(message, IFLA_LINKINFO);
-    mnl_attr_put_strz(message, IFLA_INFO_KIND, "veth");
-    nlattr* data = mnl_attr_nest_start(message, IFLA_INFO_DATA);
-    nlattr* peer = mnl_attr_nest_start(message, VETH_INFO_PEER);
-    put_link(message, kFarDevice, IFF_NOARP);
-    mnl_attr_put(message, IFLA_ADDRESS, kFarMac.size(), kFarMac.data());
-    mnl_attr_put_u32(message, IFLA_MTU, kMtu);
-    for (nlattr* nest : {peer, data, info})
-      mnl_attr_nest_end(message, nest);
-    return request();
-  }
-
-  bool add_address(std::uint32_t ip, std::uint8_t bits) {
-    nlmsghdr* message = begin(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL);
-    *static_cast<ifaddrmsg*>(mnl_nlmsg_put_extra_header(message, sizeof(ifaddrmsg))) = {
-        AF_INET, bits, 0, RT_SCOPE_UNIVERSE, ::if_nametoindex(kNodeDevice)};
-    mnl_attr_put_u32(message, IFA_LOCAL, htonl(ip));
-    return request();
-  }
-
-  // Otherwise the kernel sizes and defers its segments by the measured RTT.
-  bool send_single_segments(const char* device) {
-    nlmsghdr* message = begin(RTM_NEWLINK, 0);
-    put_link(message, device, IFF_UP);
-    mnl_attr_put_u32(message, IFLA_GSO_MAX_SEGS, 1);
-    mnl_attr_put_u32(message, IFLA_MTU, kMtu);
-    return request();
-  }
-
-  // Replaces a route by one with no delayed ACKs and the max retransmission timeout.
-  bool stop_timers(const char* device, std::uint32_t ip, std::uint8_t bits, std::uint8_t type) {
-    nlmsghdr* message = begin(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE);
-    auto* route = static_cast<rtmsg*>(mnl_nlmsg_put_extra_header(message, sizeof(rtmsg)));
-    route->rtm_family = AF_INET;
-    route->rtm_dst_len = bits;
-    route->rtm_table = type == RTN_LOCAL ? RT_TABLE_LOCAL : RT_TABLE_MAIN;
-    route->rtm_protocol = RTPROT_KERNEL;
-    route->rtm_scope = type == RTN_LOCAL ? RT_SCOPE_HOST : RT_SCOPE_LINK;
-    route->rtm_type = type;
-    mnl_attr_put_u32(message, RTA_DST, htonl(ip));
-    mnl_attr_put_u32(message, RTA_OIF, ::if_nametoindex(device));
-    nlattr* metrics = mnl_attr_nest_start(message, RTA_METRICS);
-    mnl_attr_put_u32(message, RTAX_QUICKACK, 1);
-    mnl_attr_put_u32(message, RTAX_RTO_MIN, kMaxRtoMs);
-    mnl_attr_put_u32(message, RTAX_LOCK, 1U << RTAX_RTO_MIN);
-    mnl_attr_nest_end(message, metrics);
-    return request();
-  }
-
-  bool is_running(const char* name) const {
-    ifreq device{};
-    std::strncpy(device.ifr_name, name, IFNAMSIZ - 1);
-    return ::ioctl(socket_, SIOCGIFFLAGS, &device) == 0 && (device.ifr_flags & IFF_RUNNING) != 0;
-  }
-
-  // With the offload, packets would leave without their checksums.
-  bool compute_checksums() const {
-    ethtool_value off{ETHTOOL_STXCSUM, 0};
-    ifreq device{};
-    std::strncpy(device.ifr_name, kNodeDevice, IFNAMSIZ - 1);
-    device.ifr_data = reinterpret_cast<char*>(&off);
-    return ::ioctl(socket_, SIOCETHTOOL, &device) == 0;
-  }
-
- private:
-  nlmsghdr* begin(std::uint16_t type, std::uint16_t flags) {
-    bytes_.fill(0);
-    nlmsghdr* message = mnl_nlmsg_put_header(bytes_.data());
-    message->nlmsg_type = type;
-    message->nlmsg_flags = flags | NLM_F_REQUEST | NLM_F_ACK;
-    return message;
-  }
-
-  static void put_link(nlmsghdr* message, const char* device, unsigned flags) {
-    auto* link = static_cast<ifinfomsg*>(mnl_nlmsg_put_extra_header(message, sizeof(ifinfomsg)));
-    link->ifi_flags = link->ifi_change = flags;
-    mnl_attr_put_strz(message, IFLA_IFNAME, device);
-  }
-
-  bool request() {
-    const auto* message = reinterpret_cast<const nlmsghdr*>(bytes_.data());
-    if (::send(socket_, message, message->nlmsg_len, 0) < 0) return false;
-    const ssize_t size = ::recv(socket_, bytes_.data(), bytes_.size(), 0);
-    return size > 0 && mnl_cb_run(bytes_.data(), static_cast<std::size_t>(size), 0, 0, nullptr,
-                                  nullptr) != MNL_CB_ERROR;
-  }
-
-  int socket_;
-  alignas(nlmsghdr) std::array<char, 2048> bytes_{};
-};
 
 int open_packet_socket() {
   const int socket = ::socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -238,13 +121,36 @@ bool stop_timers_of_loopback(Netlink& netlink) {
   for (const auto& [path, value] : kSettingsOfStoppedTimers)
     write_setting(path, value);
   return netlink.send_single_segments("lo") &&
-         netlink.stop_timers("lo", INADDR_LOOPBACK, 32, RTN_LOCAL);
+         netlink.set_route(
+             {"lo", kLoopbackIp, 32, RTN_LOCAL, RT_TABLE_LOCAL, KernelTimers::stopped});
 }
 
 bool stop_timers_of_node(Netlink& netlink, std::uint32_t ip, std::uint8_t bits) {
   return await_link(netlink) && netlink.send_single_segments(kNodeDevice) &&
-         netlink.stop_timers(kNodeDevice, kSubnet, bits, RTN_UNICAST) &&
-         netlink.stop_timers(kNodeDevice, ip, 32, RTN_LOCAL);
+         netlink.set_route(
+             {kNodeDevice, kSubnet, bits, RTN_UNICAST, RT_TABLE_MAIN, KernelTimers::stopped}) &&
+         netlink.set_route({kNodeDevice, ip, 32, RTN_LOCAL, RT_TABLE_LOCAL, KernelTimers::stopped});
+}
+
+// The table of local addresses has the first rule, and would keep all these packets in the node.
+bool route_ports_of_peers(Netlink& netlink, const std::vector<std::uint16_t>& ports,
+                          std::uint32_t own_ip, KernelTimers timers) {
+  constexpr std::uint8_t kTable = 100;
+  constexpr std::uint32_t kPriority = 10;
+  write_setting("/proc/sys/net/ipv4/conf/all/rp_filter", "0");
+  const Route out_of_node{kNodeDevice, kLoopbackIp & ~0xffffffU, 8, RTN_UNICAST, kTable, timers,
+                          own_ip};
+  if (!netlink.carry_loopback_packets() || !netlink.set_route(out_of_node)) return false;
+  for (const std::uint16_t port : ports) {
+    if (!netlink.add_rule(kPriority, kTable, port)) return false;
+  }
+  return netlink.add_rule(kPriority + 1, RT_TABLE_LOCAL) && netlink.remove_rule(0, RT_TABLE_LOCAL);
+}
+
+std::string reserved_ports_of(const LoopbackPorts& ports) {
+  std::vector<std::uint16_t> all = ports.own;
+  all.insert(all.end(), ports.of_peers.begin(), ports.of_peers.end());
+  return fmt::format("{}", fmt::join(all, ","));
 }
 
 SetupResult make_namespace(raft::NodeId self, const NamespaceSetup& setup) {
@@ -284,8 +190,9 @@ Lacks probe_namespaces() {
 
 }  // namespace
 
-NamespaceSetup::NamespaceSetup(const AddressBook& book)
-    : book_(book),
+NamespaceSetup::NamespaceSetup(NetworkPlan plan)
+    : plan_(std::move(plan)),
+      reserved_ports_(reserved_ports_of(plan_.loopback)),
       needs_user_(!has_network_capabilities()),
       user_map_(fmt::format("{0} {0} 1", ::geteuid())),
       group_map_(fmt::format("{0} {0} 1", ::getegid())) {}
@@ -309,25 +216,34 @@ SetupResult NamespaceSetup::finish(raft::NodeId self, KernelTimers timers) const
     return {SetupStep::loopback, errno};
   if (self == raft::NodeId{}) return {SetupStep::done};
   if (!netlink.add_veth()) return {SetupStep::veth, errno};
-  const std::uint32_t ip = book_.entries[self.value].ip;
-  const std::uint8_t bits = book_.is_dynamic ? 16 : 24;
+  const std::uint32_t ip = plan_.book.entries[self.value].ip;
+  const std::uint8_t bits = plan_.book.is_dynamic ? 16 : 24;
   if (!netlink.compute_checksums() || !netlink.add_address(ip, bits) ||
       !netlink.set_up(kFarDevice) || !netlink.set_up(kNodeDevice) ||
       (stops_timers && !stop_timers_of_node(netlink, ip, bits))) {
     return {SetupStep::address, errno};
   }
+  // The replies to a connection from a peer's port would leave the node.
+  if (!reserved_ports_.empty())
+    write_setting("/proc/sys/net/ipv4/ip_local_reserved_ports", reserved_ports_);
+  const std::vector<std::uint16_t>& routed = plan_.loopback.of_peers;
+  if (!routed.empty() && !route_ports_of_peers(netlink, routed, ip, timers))
+    return {SetupStep::routes, errno};
+  if (plan_.owns_all_addresses &&
+      !netlink.set_route({"lo", 0, 0, RTN_LOCAL, RT_TABLE_MAIN, timers, kLoopbackIp}))
+    return {SetupStep::address, errno};
   const int socket = open_packet_socket();
   return {socket < 0 ? SetupStep::socket : SetupStep::done, errno, socket};
 }
 
-proxy::Descriptor enter_network_namespace(raft::NodeId self, const AddressBook& book) {
+proxy::Descriptor enter_network_namespace(raft::NodeId self, const NetworkPlan& plan) {
   if (self.value > kMaxAddresses)
     throw std::runtime_error(fmt::format("the subnet has only {} addresses", kMaxAddresses));
   // A change of credentials can clear the signal.
   int death_signal = 0;
   ::prctl(PR_GET_PDEATHSIG, &death_signal);
   const pid_t parent = ::getppid();
-  const SetupResult result = make_namespace(self, NamespaceSetup(book));
+  const SetupResult result = make_namespace(self, NamespaceSetup(plan));
   if (result.failed != SetupStep::done) throw std::runtime_error(explain_lacks(result.lacks()));
   ::prctl(PR_SET_PDEATHSIG, death_signal);
   if (death_signal != 0 && ::getppid() != parent) ::raise(death_signal);

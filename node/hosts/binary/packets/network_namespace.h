@@ -9,6 +9,7 @@
 
 #include "node/hosts/binary/packets/packet.h"
 #include "node/process/machine_lacks.h"
+#include "node/protocol/node_layout.h"
 #include "proxy/edge/descriptor.h"
 #include "raft/types.h"
 
@@ -17,15 +18,22 @@ namespace node {
 // Of the device that has the node's address.
 inline constexpr std::array<std::uint8_t, 6> kNodeMac{2, 0, 0, 0, 0, 1};
 
+struct NetworkPlan {
+  AddressBook book{};
+  LoopbackPorts loopback{};
+  // Packets for unknown addresses come back to the node, where a DialWatch sees them.
+  bool owns_all_addresses = false;
+};
+
 // Moves this process into a new namespace with the address of `self`. Returns a packet socket at
 // the far end of the node's device. Call it before the process starts threads. Throws
 // std::runtime_error.
-proxy::Descriptor enter_network_namespace(raft::NodeId self, const AddressBook& book = {});
+proxy::Descriptor enter_network_namespace(raft::NodeId self, const NetworkPlan& plan = {});
 
 // The steps of enter_network_namespace(), for a child that has got its namespaces from clone().
 class NamespaceSetup {
  public:
-  explicit NamespaceSetup(const AddressBook& book = {});
+  explicit NamespaceSetup(NetworkPlan plan = {});
 
   // Whether the other namespaces need a new user namespace.
   bool needs_user() const { return needs_user_; }
@@ -34,7 +42,16 @@ class NamespaceSetup {
     // Empty after a success.
     Lacks lacks() const;
 
-    enum class Step : std::uint8_t { unshare, map_user, loopback, veth, address, socket, done };
+    enum class Step : std::uint8_t {
+      unshare,
+      map_user,
+      loopback,
+      veth,
+      address,
+      routes,
+      socket,
+      done
+    };
     Step failed = Step::unshare;
     int error = 0;
     int socket = -1;
@@ -43,7 +60,8 @@ class NamespaceSetup {
   Result finish(raft::NodeId self, KernelTimers timers) const noexcept;
 
  private:
-  AddressBook book_;
+  NetworkPlan plan_;
+  std::string reserved_ports_;
   bool needs_user_;
   std::string user_map_;
   std::string group_map_;

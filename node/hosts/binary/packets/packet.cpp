@@ -133,6 +133,10 @@ std::string tcp_packet(const Packet& packet, std::string_view data) {
   return bytes;
 }
 
+std::uint32_t source_ip(std::string_view bytes) {
+  return big_endian_at(bytes, 12, 4);
+}
+
 std::uint32_t destination_ip(std::string_view bytes) {
   return big_endian_at(bytes, 16, 4);
 }
@@ -172,7 +176,7 @@ std::string udp_reply(std::string_view request, std::string_view data) {
   put_big_endian(bytes, 8, 1, 64);  // time to live
   put_big_endian(bytes, 9, 1, kUdp);
   put_big_endian(bytes, 12, 4, destination_ip(request));
-  put_big_endian(bytes, 16, 4, big_endian_at(request, 12, 4));
+  put_big_endian(bytes, 16, 4, source_ip(request));
   put_big_endian(bytes, 10, 2, internet_checksum(std::string_view(bytes).substr(0, kIpHeader), 0));
   put_big_endian(bytes, kIpHeader, 2, asked.dst_port);
   put_big_endian(bytes, kIpHeader + 2, 2, asked.src_port);

@@ -19,6 +19,10 @@ inline constexpr std::size_t kMtu = 16'000;
 // The first address of a node: "10.77.0.2" for n2.
 std::string address_of(raft::NodeId node);
 
+constexpr bool is_loopback(std::uint32_t ip) {
+  return ip >> 24 == 127;
+}
+
 // The kernel's TCP timers run in real time. In virtual time none of them may fire.
 enum class KernelTimers : std::uint8_t { running, stopped };
 
@@ -56,6 +60,7 @@ std::string_view tcp_data(const Packet& packet, std::string_view bytes);
 std::string tcp_packet(const Packet& packet, std::string_view data = {});
 
 // These take bytes that parse_packet() accepts.
+std::uint32_t source_ip(std::string_view bytes);
 std::uint32_t destination_ip(std::string_view bytes);
 std::string readdressed(std::string_view bytes, std::uint32_t src, std::uint32_t dst);
 // Empty unless it is a UDP packet.

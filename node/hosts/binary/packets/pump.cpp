@@ -40,10 +40,12 @@ Pump::Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const ServerSpec&
       address_file_(spec.nodes_folder),
       book_(address_file_.read()),
       own_ip_(book_.of(self).ip),
-      name_server_{self, nodes, spec.aliases},
-      socket_(site.enter_network(self, book_)),
+      name_server_{{self, nodes, spec.layout, spec.aliases}},
+      socket_(site.enter_network(
+          self, {book_, spec.layout.loopback_ports(self, nodes), spec.watches_dials})),
       flows_(self, site.is_in_virtual_time() ? KernelTimers::stopped : KernelTimers::running) {
   if (!spec.pcap.empty()) capture_.emplace(spec.pcap);
+  if (spec.layout.is_on_loopback) loopback_.emplace(self, spec.layout);
 }
 
 // The next owner of an address would answer each retransmit with a reset.
@@ -61,6 +63,7 @@ void Pump::follow_moves(Instant now) {
 }
 
 std::string Pump::with_first_addresses(std::string_view bytes) {
+  if (loopback_) return loopback_->outgoing(bytes);
   if (!parse_packet(bytes)) return {};
   if (is_in_virtual_time_ && !attempts_.on_sent(bytes)) return {};
   if (destination_ip(bytes) == kNameServerIp) answer_lookup(bytes);
@@ -68,11 +71,24 @@ std::string Pump::with_first_addresses(std::string_view bytes) {
   return owner == raft::NodeId{} ? "" : readdressed(bytes, ip_of(self_), ip_of(owner));
 }
 
+std::string Pump::for_kernel(const Packet& packet, std::string_view bytes) const {
+  if (loopback_) return loopback_->incoming(packet, bytes);
+  return book_.is_dynamic ? readdressed(bytes, book_.of(packet.src).ip, own_ip_) : "";
+}
+
 void Pump::answer_lookup(std::string_view bytes) {
-  const NameServer::Reply reply = name_server_.answer(udp_data(bytes), book_);
-  if (reply.met_broken_resolver) notices_.insert(Notice::met_broken_resolver);
-  if (reply.met_wrong_record) notices_.insert(Notice::met_wrong_record);
-  if (!reply.message.empty()) socket_.send(udp_reply(bytes, reply.message));
+  const auto answer = [this](std::string_view query) {
+    NameServer::Reply reply = name_server_.answer(query, book_);
+    if (reply.met_broken_resolver) notices_.insert(Notice::met_broken_resolver);
+    if (reply.met_wrong_record) notices_.insert(Notice::met_wrong_record);
+    return std::move(reply.message);
+  };
+  if (const Packet packet = parse_packet(bytes).value(); packet.tcp) {
+    for (const std::string& reply : name_streams_.on_packet(packet, bytes, answer))
+      socket_.send(reply);
+  } else if (const std::string response = answer(udp_data(bytes)); !response.empty()) {
+    socket_.send(udp_reply(bytes, response));
+  }
 }
 
 bool Pump::forward(Instant now) {
@@ -86,10 +102,11 @@ bool Pump::read_socket(Instant now) {
   std::span<const std::string_view> packets = socket_.receive();
   follow_moves(now);
   std::vector<std::string> translated;
-  for (std::size_t i = 0; book_.is_dynamic && i < packets.size(); ++i)
+  const bool translates = book_.is_dynamic || loopback_;
+  for (std::size_t i = 0; translates && i < packets.size(); ++i)
     translated.push_back(with_first_addresses(packets[i]));
   const std::vector<std::string_view> views(translated.begin(), translated.end());
-  if (book_.is_dynamic) packets = views;
+  if (translates) packets = views;
   for (std::size_t i = 0; i < packets.size(); ++i) {
     const std::string_view bytes = packets[i];
     const auto packet = parse_packet(bytes);
@@ -161,9 +178,8 @@ void Pump::pass(const Packet& packet, std::string_view bytes, Instant now) {
   if (capture_) capture_->add(now.wall, bytes);
   if (packet.dst != self_) return to_peer_(packet, bytes);
   if (watch_) watch_(packet, bytes);
-  const std::string translated =
-      book_.is_dynamic ? readdressed(bytes, book_.of(packet.src).ip, own_ip_) : "";
-  if (book_.is_dynamic) bytes = translated;
+  const std::string translated = for_kernel(packet, bytes);
+  if (!translated.empty()) bytes = translated;
   if (!watch_ || is_in_virtual_time_) return socket_.send(bytes);
   unreleased_.emplace_back(bytes);
 }

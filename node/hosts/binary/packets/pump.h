@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Carries IP packets between the node's network namespace and its peers.
 //
-// If nodes move, it translates their addresses at the kernel's side. So the flows, the decoders,
-// the proxy and its faults see each node at its first address, and follow the node.
+// If nodes move, or meet on the loopback address, it translates addresses at the kernel's side. So
+// the flows, the decoders, the proxy and its faults see each node at its first address, and follow
+// the node.
 #pragma once
 
 #include <functional>
@@ -13,7 +14,9 @@
 #include "node/hosts/binary/packets/capture.h"
 #include "node/hosts/binary/packets/connect_attempts.h"
 #include "node/hosts/binary/packets/flows.h"
+#include "node/hosts/binary/packets/loopback_peers.h"
 #include "node/hosts/binary/packets/name_server.h"
+#include "node/hosts/binary/packets/name_streams.h"
 #include "node/hosts/binary/packets/packet_socket.h"
 #include "node/hosts/site.h"
 #include "node/protocol/notice.h"
@@ -30,6 +33,7 @@ class Pump {
   Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const ServerSpec& spec, ToPeer to_peer);
 
   const AddressBook& addresses() const { return book_; }
+  const HostNames& names() const { return name_server_.names; }
   // Brings them up to date, as each packet does.
   void follow_moves(Instant now);
   // The faults that lookups have met since the last call.
@@ -65,6 +69,8 @@ class Pump {
   bool read_socket(Instant now);
   // Empty if no node gets the packet.
   std::string with_first_addresses(std::string_view bytes);
+  // Empty if the kernel can have the packet as it is.
+  std::string for_kernel(const Packet& packet, std::string_view bytes) const;
   void answer_lookup(std::string_view bytes);
   void pass(const Packet& packet, std::string_view bytes, Instant now);
   void pass_added(Instant now);
@@ -82,6 +88,8 @@ class Pump {
   AddressBook book_;
   std::uint32_t own_ip_;
   NameServer name_server_;
+  NameStreams name_streams_;
+  std::optional<LoopbackPeers> loopback_;
   std::set<Notice> notices_;
   std::set<std::uint16_t> server_ports_;  // to which the driver has connected
   PacketSocket socket_;

@@ -37,7 +37,7 @@ Variables variables_of_nodes(const ServerCommands& commands, bool has_host_names
   std::vector<std::string> addresses;
   for (const raft::NodeId member : commands.members()) {
     addresses.push_back(commands.addresses().address_of(member));
-    names.push_back(has_host_names ? node_name(member) : addresses.back());
+    names.push_back(has_host_names ? commands.layout().host_of(member) : addresses.back());
   }
   return {{"SQUALL_NODES", fmt::format("{}", fmt::join(names, " "))},
           {"SQUALL_ADDRESSES", fmt::format("{}", fmt::join(addresses, " "))}};

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Explains why the nodes of a server do not meet: the addresses that they dial and the names that
+// they look up in vain, with the line of the kind file that gives them these.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "node/protocol/line_facts.h"
+#include "orchestrator/scenario/kinds/kind.h"
+
+namespace engine {
+
+struct DeadEnds {
+  std::string text{};                // empty if there are none
+  std::vector<std::string> lines{};  // for the kind file, which `text` ends with
+};
+
+// By node: where it listens, what it dials, and what it looks up.
+using NetworkUses = std::map<raft::NodeId, std::vector<node::LineFacts>>;
+DeadEnds dead_ends_in(const NetworkUses& uses, const scenario::NodeKind& kind, unsigned nodes);
+
+}  // namespace engine
