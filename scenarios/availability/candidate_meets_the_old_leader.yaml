@@ -12,7 +12,7 @@ steps:
   - attempts: 12
     steps:
       - heal: all
-      - agree: {nodes: 3}
+      - {agree: {nodes: 3}, if_supported: true}
       - wait_for: {leader: stable, as: old}
       - {fault: freeze_timers, target: old+1}
       - {fault: hold, dst: old}

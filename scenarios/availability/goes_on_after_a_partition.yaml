@@ -6,6 +6,7 @@ name: goes on after a partition
 description: On its side of the partition, and after the partition, a quorum elects a leader in time, commits and answers.
 tags: [availability, partition]
 points: [timeout.follower]
+other_sizes: [3]
 cluster: {nodes: 5}
 workload: {clients: 4, rate: 100}
 steps:

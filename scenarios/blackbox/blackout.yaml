@@ -4,6 +4,7 @@ version: 1
 name: blackbox blackout
 description: Acknowledged writes come back from the disks.
 tags: [blackbox, crash]
+other_sizes: [5]
 include: parts/cluster.yml
 steps:
   - include: parts/served.yml

@@ -4,6 +4,7 @@ version: 1
 name: blackbox bridge
 description: The node between two groups gives only one of them a quorum.
 tags: [blackbox, partition]
+other_sizes: [3]
 include: parts/cluster.yml
 cluster: {nodes: 5}
 steps:

@@ -4,6 +4,7 @@ version: 1
 name: blackbox deaf leader
 description: A leader without replies commits nothing.
 tags: [blackbox, partition]
+other_sizes: [5]
 include: parts/cluster.yml
 steps:
   - include: parts/served.yml

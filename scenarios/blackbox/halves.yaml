@@ -5,6 +5,7 @@ name: blackbox halves
 description: Half of the nodes are no quorum.
 tags: [blackbox, partition]
 include: parts/cluster.yml
+other_sizes: [3, 5]
 cluster: {nodes: 4}
 steps:
   - include: parts/served.yml

@@ -4,6 +4,7 @@ version: 1
 name: blackbox isolated leader
 description: The old leader neither acknowledges a write nor serves a stale read.
 tags: [blackbox, partition]
+other_sizes: [5]
 include: parts/cluster.yml
 steps:
   - include: parts/served.yml

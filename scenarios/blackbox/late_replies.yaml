@@ -4,6 +4,7 @@ version: 1
 name: blackbox late replies
 description: A reply of an earlier term confirms nothing.
 tags: [blackbox, delay]
+other_sizes: [5]
 include: parts/cluster.yml
 steps:
   - include: parts/served.yml

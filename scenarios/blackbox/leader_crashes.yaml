@@ -5,6 +5,7 @@ name: blackbox leader crashes
 description: A restarted leader rejoins with all its entries.
 tags: [blackbox, crash]
 points: [restart.log]
+other_sizes: [5]
 include: parts/cluster.yml
 steps:
   - include: parts/served.yml

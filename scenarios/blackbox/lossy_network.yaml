@@ -4,6 +4,7 @@ version: 1
 name: blackbox lossy network
 description: Lost messages are sent again, and lose no write.
 tags: [blackbox, loss]
+other_sizes: [5]
 include: parts/cluster.yml
 steps:
   - include: parts/served.yml

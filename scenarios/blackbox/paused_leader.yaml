@@ -5,6 +5,7 @@ version: 1
 name: blackbox paused leader
 description: A leader that wakes up serves nothing from its old state.
 tags: [blackbox, pause]
+other_sizes: [5]
 include: parts/cluster.yml
 steps:
   - include: parts/served.yml

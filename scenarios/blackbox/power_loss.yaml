@@ -4,6 +4,7 @@ version: 1
 name: blackbox power loss
 description: Acknowledged writes were synced.
 tags: [blackbox, crash, disk]
+other_sizes: [5]
 include: parts/cluster.yml
 steps:
   - include: parts/served.yml

@@ -4,6 +4,7 @@ version: 1
 name: blackbox slow elections
 description: A term has one leader, however many nodes stand in it.
 tags: [blackbox, delay]
+other_sizes: [5]
 include: parts/cluster.yml
 steps:
   - include: parts/served.yml

@@ -7,6 +7,7 @@ name: clock skew
 description: Wrong clock rates and clock jumps cause elections at most, never a wrong answer.
 tags: [faults, clock, reads]
 points: [timeout.follower]
+other_sizes: [5]
 cluster: {nodes: 3, reads: lease, max_clock_drift: 20, election_timeout: {min: 300ms, max: 600ms}, heartbeat_interval: 50ms}
 workload: {clients: 6, rate: 200, keys: 4, mix: {read: 60, append: 40}}
 steps:

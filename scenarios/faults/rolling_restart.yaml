@@ -6,6 +6,7 @@ name: rolling restart
 description: Two nodes serve clients while the third is stopped, and no restart loses a write.
 tags: [faults, restart]
 points: [restart.log]
+other_sizes: [5]
 cluster: {nodes: 3}
 # A client that waits long for one stopped node would meet the next one, and never the cluster.
 workload: {clients: 4, rate: 100, request_timeout: 150ms}

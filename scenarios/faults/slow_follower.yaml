@@ -7,6 +7,7 @@ name: slow follower
 description: The leader commits without its slowest follower. A slow cluster is slow, but correct.
 tags: [faults, slow]
 points: [commit.without_voter]
+other_sizes: [5]
 cluster: {nodes: 3, election_timeout: {min: 500ms, max: 1s}, heartbeat_interval: 50ms}
 workload: {clients: 4, rate: 150}
 steps:

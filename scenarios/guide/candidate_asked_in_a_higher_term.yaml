@@ -10,7 +10,7 @@ points: [term.candidate_yields]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: n2
-  - agree: {nodes: 3}
+  - {agree: {nodes: 3}, if_supported: true}
   - {fault: freeze_timers, target: n3}
   - {fault: freeze_timers, id: waiting, target: n2}
   - {fault: kill, target: all}

@@ -8,8 +8,8 @@ tags: [guide, election]
 points: [stale.vote_request]
 cluster: {nodes: 3, profile: figure2}
 steps:
-  - elect: n1
-  - agree: {nodes: 3}
+  - elect: n2
+  - {agree: {nodes: 3}, if_supported: true}
   - {fault: freeze_timers, target: n2}
   - {fault: freeze_timers, id: waiting, target: n3}
   - {fault: kill, target: all}

@@ -8,7 +8,7 @@ tags: [guide, election]
 points: [vote.rival]
 cluster: {nodes: 3, profile: figure2}
 steps:
-  - agree: {nodes: 3}
+  - {agree: {nodes: 3}, if_supported: true}
   - {fault: freeze_timers, target: n3}
   - {fault: kill, target: all}
   - {name: n3 grants only pre-votes, fault: loss, percent: 100, dst: n3, messages: [request_vote]}

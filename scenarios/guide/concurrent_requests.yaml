@@ -6,6 +6,7 @@ version: 1
 name: concurrent requests
 description: matchIndex and commitIndex never decrease.
 tags: [guide, replication, reorder]
+other_sizes: [3]
 cluster: {nodes: 5, profile: figure2, election_timeout: {min: 300ms, max: 600ms}}
 workload: {clients: 16, rate: 200}
 steps:

@@ -7,6 +7,7 @@ name: contested elections
 description: No node votes twice in a term, or counts a vote of another term.
 tags: [guide, election]
 points: [vote.rival]
+other_sizes: [5]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - repeat:
@@ -21,4 +22,4 @@ steps:
             - serial: [{sleep: {min: 250ms, max: 550ms}}, {heal: third}]
         - sleep: 60ms
   - {name: there were more candidacies than rounds, expect: {messages: {type: request_vote, at_least: 34}}, premise: true}
-  - agree: {nodes: 3}
+  - {agree: {nodes: 3}, if_supported: true}

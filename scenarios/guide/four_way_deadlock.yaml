@@ -7,6 +7,7 @@ name: four way deadlock
 description: Under load every node goes on applying entries and answering clients.
 tags: [guide, sessions]
 needs: [speed]
+other_sizes: [5]
 cluster: {nodes: 3}
 workload: {clients: 32, rate: 1000, reads_from: any, mix: {read: 60, put: 40}}
 steps:

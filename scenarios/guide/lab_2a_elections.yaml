@@ -6,6 +6,7 @@ name: lab 2a elections
 description: The term does not change without a fault, and each fault brings a new leader.
 tags: [guide, election]
 points: [timeout.follower]
+other_sizes: [5]
 cluster: {nodes: 3, profile: figure2, election_timeout: {min: 300ms, max: 600ms}, heartbeat_interval: 100ms}
 steps:
   - wait_for: {leader: stable, as: first}
@@ -14,7 +15,8 @@ steps:
   - expect: {term_unchanged: elected}
   - {expect: {messages: {type: pre_vote, counted: sent, since: elected, at_most: 0}}, if_supported: true}
   - {fault: kill, target: first}
-  - put: {key: x, value: a}
+  - {put: {key: x, value: a}, if_supported: true}
+  - wait_for: {leader: one, is_not: first}
   - restart: first
   - wait_for: {leader: stable, as: second}
   - {fault: partition, isolate: second}

@@ -13,7 +13,7 @@ steps:
   - {name: under a partition its TCP would fall silent too,
      fault: loss, percent: 100, dst: n1, messages: [append_entries, append_entries_reply, pre_vote, request_vote]}
   - elect: n2
-  - agree: {nodes: 4}
+  - {agree: {nodes: 4}, if_supported: true}
   - {fault: kill, target: n2}
-  - put: {key: x, value: a, timeout: 10s}
+  - {put: {key: x, value: a, timeout: 10s}, if_supported: true}
   - wait_for: {leader: one, is_not: n1}

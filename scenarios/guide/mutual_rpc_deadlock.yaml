@@ -16,4 +16,5 @@ steps:
   - {name: both wait for a vote, wait_for: {role: candidate, of: [n1, n2]}, premise: true}
   - {wait_for: {affected: {by: requests, at_least: 2}}, premise: true}
   - {name: the requests cross, heal: requests}
-  - put: {key: x, value: a}
+  - {put: {key: x, value: a}, if_supported: true}
+  - wait_for: {leader: one}

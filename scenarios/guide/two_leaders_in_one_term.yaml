@@ -9,8 +9,8 @@ tags: [guide, election]
 points: [election.vote_after_defeat]
 cluster: {nodes: 3, profile: figure2}
 steps:
-  - elect: n2
-  - agree: {nodes: 3}
+  - elect: n3
+  - {agree: {nodes: 3}, if_supported: true}
   - {fault: freeze_timers, target: n3}
   - {fault: freeze_timers, id: waiting, target: n2}
   - {fault: kill, target: all}
@@ -22,11 +22,11 @@ steps:
   - {when: {affected: {by: late, at_least: 1}}, fault: freeze_timers, id: quiet, target: n1, premise: true}
   - heal: waiting
   - {wait_for: {vote: {by: n1, for: n2}}, premise: true}
-  - {put: {key: x, value: a, at: n2}, premise: true}
+  - {put: {key: x, value: a, at: n2}, premise: true, if_supported: true}
   - {name: the old vote arrives, heal: late}
   - sleep: 100ms
   - {fault: kill, target: [n2, n3]}
   - {name: n3 no longer knows who leads, restart: n3}
   - heal: entries
   - heal: quiet
-  - {name: a second leader would answer without x, get: {key: x, at: n1, retry: false, may_fail: true, timeout: 500ms}}
+  - {name: a second leader would answer without x, get: {key: x, at: n1, retry: false, may_fail: true, timeout: 500ms}, if_supported: true}

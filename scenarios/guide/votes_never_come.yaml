@@ -6,6 +6,7 @@ name: votes never come
 description: Elections go on while requests are lost, and a node wins once they arrive.
 tags: [guide, election]
 points: [timeout.candidate]
+other_sizes: [5]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - {fault: loss, percent: 100, id: lost, messages: [request_vote]}
@@ -13,4 +14,5 @@ steps:
   - {wait_for: {role: candidate, of: all}, premise: true}
   - sleep: 1s
   - heal: lost
-  - put: {key: x, value: a}
+  - {put: {key: x, value: a}, if_supported: true}
+  - wait_for: {leader: one}

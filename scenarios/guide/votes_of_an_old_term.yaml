@@ -9,8 +9,8 @@ tags: [guide, election]
 points: [election.late_vote]
 cluster: {nodes: 3, profile: figure2}
 steps:
-  - elect: n2
-  - agree: {nodes: 3}
+  - elect: n3
+  - {agree: {nodes: 3}, if_supported: true}
   - {fault: freeze_timers, target: n3}
   - {fault: freeze_timers, id: waiting, target: n2}
   - {fault: kill, target: all}
@@ -24,11 +24,13 @@ steps:
   - {when: {term_changed: voted}, fault: freeze_timers, id: quiet, target: n1, premise: true}
   - {fault: hold, src: n2, dst: n1, messages: [pre_vote, request_vote, append_entries]}
   - heal: waiting
-  - {put: {key: x, value: a, at: n2, timeout: 1200ms, may_fail: true}}
+  - parallel:
+      - {put: {key: x, value: a, at: n2, timeout: 1200ms, may_fail: true}, if_supported: true}
+      - wait_for: {role: leader, of: n2, timeout: 1200ms, may_fail: true}
   - {name: the old vote arrives, heal: late}
   - sleep: 100ms
   - {fault: kill, target: [n2, n3]}
   - {name: n3 no longer knows who leads, restart: n3}
   - heal: entries
   - heal: quiet
-  - {name: a second leader would answer without x, get: {key: x, at: n1, retry: false, may_fail: true, timeout: 500ms}}
+  - {name: a second leader would answer without x, get: {key: x, at: n1, retry: false, may_fail: true, timeout: 500ms}, if_supported: true}

@@ -5,6 +5,7 @@ version: 1
 name: initial election
 tags: [lab, raft, part_a, election]
 points: [election.won]
+other_sizes: [5]
 include: parts/raft.yml
 cluster: {nodes: 3}
 # A solution of this part commits nothing yet.

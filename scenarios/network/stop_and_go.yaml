@@ -5,6 +5,7 @@ version: 1
 name: stop and go
 description: Bursts of old and new messages do no harm.
 tags: [network, clog]
+other_sizes: [5]
 cluster: {nodes: 3}
 workload: {clients: 4, rate: 150}
 steps:

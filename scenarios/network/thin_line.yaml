@@ -5,6 +5,7 @@ version: 1
 name: thin line
 description: An overloaded network delays commits, but loses none.
 tags: [network, bandwidth]
+other_sizes: [5]
 cluster: {nodes: 3, election_timeout: {min: 500ms, max: 1s}, heartbeat_interval: 100ms}
 workload: {clients: 8, rate: 200, value_size: 500, mix: {put: 90, read: 10}}
 steps:

@@ -6,6 +6,7 @@ name: partitioned leader serves no stale read
 description: The isolated leader acknowledges nothing, not even reads. The others continue to serve.
 tags: [reads, partition]
 points: [read.deposed_leader]
+other_sizes: [3]
 cluster: {nodes: 5, check_quorum: false}
 workload: {clients: 8, rate: 200, keys: 3, mix: {read: 60, append: 30, cas: 10}}
 steps:
