@@ -11,6 +11,10 @@ using decoders::append_bounded, decoders::HttpStream;
 
 class HttpExchange final : public Exchange {
  public:
+  void begin(const Request& request) override {
+    http_.expect_response(!request.bytes.starts_with("HEAD "));
+    Exchange::begin(request);
+  }
   std::optional<Reply> on_bytes(std::string_view bytes) override { return read(http_.feed(bytes)); }
   std::optional<Reply> on_close() override {
     std::optional<Reply> reply = read(http_.close());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/decoders/http_stream.h"
 
+#include <deque>
 #include <utility>
 
 #include <strings.h>
@@ -63,7 +64,7 @@ void finish_http(HttpState& state, const HttpCallbacks& callbacks) {
 class HttpStream::Parser {
  public:
   Parser(Direction direction, std::string watched_header)
-      : watched_header_(std::move(watched_header)) {
+      : direction_(direction), watched_header_(std::move(watched_header)) {
     start_http(state_, direction, callbacks());
     state_.data = this;
   }
@@ -71,6 +72,7 @@ class HttpStream::Parser {
   bool feed(std::string_view bytes) {
     return feed_http(state_, callbacks(), bytes) && state_.upgrade == 0;
   }
+  void expect_response(bool has_body) { expects_body_.push_back(has_body); }
   void finish() { finish_http(state_, callbacks()); }
   std::vector<Event> take_events() { return std::exchange(events_, {}); }
 
@@ -83,6 +85,21 @@ class HttpStream::Parser {
   int count_in_head(std::size_t size) {
     head_bytes_ += size;
     return head_bytes_ > kMaxHeadBytes ? -1 : 0;
+  }
+
+  int end_head() {
+    constexpr int kSkipBody = 1;
+    const bool is_request = direction_ == kRequests;
+    // A request only offers an upgrade. The protocol changes if the response is 101.
+    if (is_request && state_.method != HTTP_CONNECT) state_.upgrade = 0;
+    head_.status = state_.status_code;
+    head_.is_head_method = is_request && state_.method == HTTP_HEAD;
+    events_.push_back(std::exchange(head_, {}));
+    head_bytes_ = 0;
+    if (expects_body_.empty() || state_.status_code < kFirstSuccess) return 0;
+    const bool has_body = expects_body_.front();
+    expects_body_.pop_front();
+    return has_body ? 0 : kSkipBody;
   }
 
   static HttpCallbacks make_callbacks() {
@@ -104,13 +121,7 @@ class HttpStream::Parser {
         self.head_.header.append(text, size);
       return self.count_in_head(size);
     };
-    all.on_headers_complete = [](HttpState* state) {
-      Parser& self = of(state);
-      self.head_.status = state->status_code;
-      self.events_.push_back(std::exchange(self.head_, {}));
-      self.head_bytes_ = 0;
-      return 0;
-    };
+    all.on_headers_complete = [](HttpState* state) { return of(state).end_head(); };
     all.on_body = [](HttpState* state, const char* text, std::size_t size) {
       of(state).events_.push_back({Event::kBody, {text, size}});
       return 0;
@@ -129,6 +140,8 @@ class HttpStream::Parser {
   }
 
   HttpState state_{};
+  Direction direction_;
+  std::deque<bool> expects_body_;  // for each open request
   std::string watched_header_;
   std::string name_;  // of the current header
   bool is_in_value_ = false;
@@ -142,6 +155,10 @@ HttpStream::HttpStream(Direction direction, std::string watched_header)
 
 HttpStream::HttpStream(HttpStream&&) noexcept = default;
 HttpStream::~HttpStream() = default;
+
+void HttpStream::expect_response(bool has_body) {
+  parser_->expect_response(has_body);
+}
 
 std::vector<HttpStream::Event> HttpStream::feed(std::string_view bytes) {
   if (bytes.empty()) return {};  // http-parser would take that for the end of the stream

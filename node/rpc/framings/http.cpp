@@ -93,11 +93,17 @@ class Http final : public Framing {
     encodings_.at(from)->drop_unfinished();
     if (from == kClient) {
       if (paths_.size() == kMaxOpenRequests) throw Undecodable("requests get no responses");
-      paths_.push_back(head.path.substr(0, head.path.find('?')));
-      way.frame = {Frame::Role::request, paths_.back(), answered_ + paths_.size()};
+      ways_.at(kServer).http.expect_response(!head.is_head_method);
+      // Without fields it is a health check, even at the path of a call.
+      const bool is_call = !head.is_head_method || !way.query.children.empty();
+      paths_.push_back(is_call ? head.path.substr(0, head.path.find('?')) : "");
+      if (is_call) way.frame = {Frame::Role::request, paths_.back(), answered_ + paths_.size()};
     } else if (head.status >= HttpStream::kFirstSuccess && !paths_.empty()) {
-      way.frame = {Frame::Role::reply, paths_.front(), ++answered_};
-      way.frame->is_error = head.status >= HttpStream::kFirstRedirect;
+      ++answered_;
+      if (!paths_.front().empty()) {
+        way.frame = {Frame::Role::reply, paths_.front(), answered_};
+        way.frame->is_error = head.status >= HttpStream::kFirstRedirect;
+      }
       paths_.pop_front();
     }
     if (way.frame && !head.header.empty() && head.header != "identity")
@@ -141,7 +147,7 @@ class Http final : public Framing {
   Encodings encodings_;
   std::array<Direction, 2> ways_{{{{HttpStream::kRequests, kCompressionHeader}},
                                   {{HttpStream::kResponses, kCompressionHeader}}}};
-  std::deque<std::string> paths_;  // of the open requests
+  std::deque<std::string> paths_;  // of the open requests; empty for one that is no call
   std::uint64_t answered_ = 0;
 };
 

@@ -73,6 +73,20 @@ TEST(Rpc, a_response_of_http_counts_from_the_end_of_its_value) {
               HasSubstr("compressed (gzip)"));
 }
 
+TEST(Rpc, an_offered_upgrade_and_a_health_check_leave_http_readable) {
+  const RpcSpec spec{.framing = "http", .encoding = "json"};
+  const std::string offer =
+      "POST /vote HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n"
+      "Content-Length: 7\r\n\r\n{\"n\":1}";
+  const std::string head = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n";
+  EXPECT_THAT(calls_in(spec, {{kClient, offer + "HEAD /vote HTTP/1.1\r\n\r\n" + offer},
+                              {kServer, head + "{}" + head + head + "{}"}}),
+              ElementsAre(R"(/vote {"n":1})", R"(/vote {"n":1})", "/vote reply {} to 1",
+                          "/vote reply {} to 1"));
+  const std::string taken = "HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n";
+  EXPECT_THROW(calls_in(spec, {{kClient, offer}, {kServer, taken}}), Undecodable);
+}
+
 std::string http2_frame(char type, char flags, char stream, const std::string& payload) {
   return with_length32(payload).substr(1, 3) + type + flags + "\0\0\0"s + stream + payload;
 }
