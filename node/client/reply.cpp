@@ -16,7 +16,7 @@ bool has_value(const Tree* field, const Tree& wanted) {
     return std::ranges::any_of(wanted.children,
                                [&](const Tree& one) { return has_value(field, one); });
   const bool is_unset = field == nullptr || (field->is_scalar() && field->is_zero());
-  if (wanted.is_zero()) return is_unset;
+  if (wanted.is_zero()) return is_unset || field->is_enumerator_zero;
   if (is_unset) return false;
   // A kind may spell the message of a gRPC status as it is on the wire.
   return rpc::matches(wanted.shown(), field->shown()) ||

@@ -31,6 +31,7 @@ struct Tree {
   std::string text{};       // any bytes, or the name of an enumerator
   std::string key{};        // in its map
   std::vector<Tree> children{};
+  bool is_enumerator_zero = false;  // protobuf does not tell that from a field that is not set
 
   bool is_scalar() const { return kind != Kind::list && kind != Kind::map; }
   // Whether an encoding that omits zeros could have omitted it.

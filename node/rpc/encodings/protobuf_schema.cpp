@@ -234,7 +234,8 @@ Tree Schema::scalar(const Field& field, std::uint64_t bits) const {
     case kEnum:
       if (const auto names = enums_.find(field.type_name); names != enums_.end()) {
         const auto name = names->second.find(static_cast<std::int32_t>(low));
-        if (name != names->second.end()) return Tree::of_text(name->second);
+        if (name != names->second.end())
+          return {.kind = Tree::Kind::text, .text = name->second, .is_enumerator_zero = low == 0};
       }
       [[fallthrough]];
     default:

@@ -40,6 +40,41 @@ TEST(DescribedClient, keys_and_values_stay_data) {
                rpc::Undecodable);
 }
 
+std::string record(char tag, const std::string& bytes) {
+  std::string size(1, static_cast<char>(bytes.size()));
+  if (bytes.size() > 127)
+    size = {static_cast<char>(bytes.size() | 128U), static_cast<char>(bytes.size() >> 7U)};
+  return static_cast<char>(tag << 3 | 2) + size + bytes;
+}
+
+// enum E { NONE = 0; BUSY = 1; }  message M { map<string, string> m = 1; E error = 2; }
+// service S { rpc Put(M) returns (M); }
+std::string small_schema() {
+  const std::string entry = record(1, "P") + record(2, record(1, "key") + "\x18\1\x28\x09") +
+                            record(2, record(1, "value") + "\x18\2\x28\x09") + record(7, "\x38\1");
+  const std::string message =
+      record(1, "M") + record(2, record(1, "m") + "\x18\1\x20\3\x28\x0b" + record(6, ".M.P")) +
+      record(2, record(1, "error") + "\x18\2\x28\x0e" + record(6, ".E")) + record(3, entry);
+  const std::string names = record(1, "E") + record(2, record(1, "NONE") + '\x10' + '\0') +
+                            record(2, record(1, "BUSY") + "\x10\1");
+  const std::string service =
+      record(1, "S") + record(2, record(1, "Put") + record(2, ".M") + record(3, ".M"));
+  return rpc::base64_of(record(1, record(4, message) + record(5, names) + record(6, service)));
+}
+
+TEST(DescribedClient, null_matches_an_enum_that_is_not_set) {
+  const Description client("{}", small_schema());
+  const auto holds = [&client](const char* json, const char* bytes) {
+    Reply reply(true, {}, "");
+    reply.fields = client.schema().decode(".M", bytes);
+    const Tree condition = rpc::parse_json(json);
+    return holding(&condition, reply) != nullptr;
+  };
+  EXPECT_TRUE(holds(R"({"error":null})", ""));
+  EXPECT_TRUE(holds(R"({"error":"NONE"})", ""));
+  EXPECT_FALSE(holds(R"({"error":null})", "\x10\1"));
+}
+
 // How a store answers over HTTP while all is well. In a body, <key>, <value>, <old> and <n> are
 // the key, its value after and before the request, and the number of the request.
 struct Style {
