@@ -175,7 +175,10 @@ Request Description::request(const Tree& described, const Values& values) const 
   }
   const rpc::Schema::Method& method = schema_.method(described.text_at("grpc"));
   const Tree* body = described.find("body");
-  const Tree message = body != nullptr ? filled_tree(structured(*body), values) : Tree{};
+  // Before it is filled in, so that a key named "value" cannot change the form.
+  const Tree form =
+      body != nullptr ? schema_.with_map_entries(method.input, structured(*body)) : Tree{};
+  const Tree message = filled_tree(form, values);
   return {grpc, port, schema_.encode(method.input, message), &method};
 }
 

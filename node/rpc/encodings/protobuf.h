@@ -41,6 +41,9 @@ class Schema {
   Tree decode(const std::string& type, std::string_view bytes) const;
   // Whether the bytes decode, and have no field that the message lacks.
   bool fits(const std::string& type, std::string_view bytes) const;
+  // Turns each map that is given for a map field into the list of its entries, which encode()
+  // takes. A map with only `key` and `value` is one entry already.
+  Tree with_map_entries(const std::string& type, Tree value) const;
   std::string encode(const std::string& type, const Tree& value) const;
 
  private:

@@ -310,6 +310,35 @@ std::uint64_t Schema::bits_of(const Field& field, const Tree& value) const {
   return static_cast<std::uint64_t>(*number);
 }
 
+Tree Schema::with_map_entries(const std::string& type, Tree value) const {
+  const auto is_of_entry = [](const Tree& part) {
+    return part.key == "key" || part.key == "value";
+  };
+  const Message& fields = message(type);
+  for (Tree& given : value.children) {
+    if (value.kind == Tree::Kind::list) {
+      given = with_map_entries(type, std::move(given));
+      continue;
+    }
+    const auto field = std::ranges::find(fields, given.key, &Field::name);
+    if (field == fields.end() || field->type != kMessage) continue;
+    const bool is_entry =
+        !given.children.empty() && std::ranges::all_of(given.children, is_of_entry);
+    if (map_entries_.contains(field->type_name) && given.kind == Tree::Kind::map && !is_entry) {
+      given.kind = Tree::Kind::list;
+      for (Tree& one : given.children) {
+        const bool is_flag = one.key == "true" || one.key == "false";
+        Tree entry{Tree::Kind::map};
+        entry.add("key", is_flag ? Tree::of_flag(one.key == "true") : Tree::of_text(one.key));
+        entry.add("value", std::move(one));
+        one = std::move(entry);
+      }
+    }
+    given = with_map_entries(field->type_name, std::move(given));
+  }
+  return value;
+}
+
 std::string Schema::encode(const std::string& type, const Tree& value) const {
   const Message& fields = message(type);
   if (value.kind != Tree::Kind::map && value.kind != Tree::Kind::null)

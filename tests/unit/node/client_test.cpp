@@ -75,6 +75,17 @@ TEST(DescribedClient, null_matches_an_enum_that_is_not_set) {
   EXPECT_FALSE(holds(R"({"error":null})", "\x10\1"));
 }
 
+TEST(DescribedClient, a_map_of_protobuf_may_be_written_as_a_map) {
+  for (const std::string map : {R"({"{key}":"{value}"})", R"({"key":"{key}","value":"{value}"})",
+                                R"([{"key":"{key}","value":"{value}"}])"}) {
+    const Description client(R"({"write":{"grpc":"Put","body":{"m":)" + map + "}}}",
+                             small_schema());
+    const Request request = client.request(
+        *client.find("write"), {{"key", Tree::of_text("value")}, {"value", Tree::of_text("v")}});
+    EXPECT_EQ(request.bytes, record(1, record(1, "value") + record(2, "v"))) << map;
+  }
+}
+
 // How a store answers over HTTP while all is well. In a body, <key>, <value>, <old> and <n> are
 // the key, its value after and before the request, and the number of the request.
 struct Style {
