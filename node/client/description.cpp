@@ -102,6 +102,21 @@ std::vector<std::string> filled_words(const Tree& list, const Values& values) {
   return words;
 }
 
+std::string lower_case(std::string_view text) {
+  std::string lower(text);
+  std::ranges::transform(lower, lower.begin(),
+                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  return lower;
+}
+
+std::map<std::string, std::string> metadata_of(const Tree* headers, const Values& values) {
+  std::map<std::string, std::string> metadata;
+  for (const Tree& header : headers != nullptr ? headers->children : std::vector<Tree>())
+    if (may_be_metadata(header.key))
+      metadata[lower_case(header.key)] = escaped(header.shown(), values, within_line);
+  return metadata;
+}
+
 }  // namespace
 
 Description::Description(std::string_view json, std::string_view schema)
@@ -148,7 +163,7 @@ std::string Description::http_request(const Tree& described, const Values& value
   const Tree* stated = setting(described, "headers");
   for (const Tree& header : stated != nullptr ? stated->children : std::vector<Tree>()) {
     std::erase_if(headers, [&header](const auto& usual) {
-      return std::ranges::equal(usual.first, header.key, {}, ::tolower, ::tolower);
+      return lower_case(usual.first) == lower_case(header.key);
     });
     headers[header.key] = escaped(header.shown(), values, within_line);
   }
@@ -179,7 +194,8 @@ Request Description::request(const Tree& described, const Values& values) const 
   const Tree form =
       body != nullptr ? schema_.with_map_entries(method.input, structured(*body)) : Tree{};
   const Tree message = filled_tree(form, values);
-  return {grpc, port, schema_.encode(method.input, message), &method};
+  return {grpc,    port, schema_.encode(method.input, message),
+          &method, {},   metadata_of(setting(described, "headers"), values)};
 }
 
 void Description::try_all() const {
@@ -234,6 +250,13 @@ std::string Description::decoded_value(const std::string& text) const {
 
 std::string filled(std::string_view text, const Values& values) {
   return escaped(text, values, as_it_is);
+}
+
+bool may_be_metadata(std::string_view header) {
+  constexpr std::array kReserved{"connection", "content-length",    "content-type",
+                                 "host",       "keep-alive",        "proxy-connection",
+                                 "te",         "transfer-encoding", "upgrade"};
+  return !header.starts_with(':') && std::ranges::count(kReserved, lower_case(header)) == 0;
 }
 
 bool is_answered_by_call(const Tree& described) {

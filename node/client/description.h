@@ -23,6 +23,7 @@ struct Request {
   std::string bytes{};                          // for gRPC, those of the message alone
   const rpc::Schema::Method* method = nullptr;  // of gRPC
   std::vector<std::string> command{};
+  std::map<std::string, std::string> metadata{};  // of gRPC
 };
 
 // The functions throw rpc::Undecodable.
@@ -59,6 +60,9 @@ class Description {
 
 // Replaces the placeholders that have a value.
 std::string filled(std::string_view text, const Values& values);
+
+// False for a header that HTTP/2 forbids, or that gRPC sets itself.
+bool may_be_metadata(std::string_view header);
 
 // Whether the server answers on a connection of its own, to the port in {reply_port}.
 bool is_answered_by_call(const Tree& described);

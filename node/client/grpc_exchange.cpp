@@ -48,6 +48,7 @@ class GrpcExchange final : public Exchange {
         {":authority", fmt::format("{}:{}", client_.host(), request.port)},
         {"content-type", "application/grpc"},
         {"te", "trailers"}};
+    texts.insert(texts.end(), request.metadata.begin(), request.metadata.end());
     std::vector<nghttp2_nv> headers;
     headers.reserve(texts.size());
     for (auto& [name, value] : texts)

@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "node/client/exchange.h"
 #include "node/client/operation.h"
 
 namespace node::client {
@@ -84,6 +85,18 @@ TEST(DescribedClient, a_map_of_protobuf_may_be_written_as_a_map) {
         *client.find("write"), {{"key", Tree::of_text("value")}, {"value", Tree::of_text("v")}});
     EXPECT_EQ(request.bytes, record(1, record(1, "value") + record(2, "v"))) << map;
   }
+}
+
+TEST(DescribedClient, the_headers_of_grpc_are_its_metadata) {
+  const Description client(
+      R"({"headers":{"X-Key":"{key}","Content-Type":"text/plain"},"write":{"grpc":"Put"}})",
+      small_schema());
+  // HPACK has no shorter code for these signs, so it sends them as they are.
+  const Request request = client.request(*client.find("write"), {{"key", Tree::of_text("<^>")}});
+  EXPECT_THAT(request.metadata, testing::ElementsAre(testing::Pair("x-key", "<^>")));
+  const auto exchange = exchange_for(request.protocol, client);
+  exchange->begin(request);
+  EXPECT_THAT(exchange->take_output(), testing::HasSubstr("<^>"));
 }
 
 // How a store answers over HTTP while all is well. In a body, <key>, <value>, <old> and <n> are
