@@ -144,6 +144,11 @@ std::chrono::microseconds Description::timeout() const {
   return std::chrono::microseconds(stated != nullptr ? stated->number : 0);
 }
 
+std::optional<std::string> Description::packed(const Tree& body, const Values& values) const {
+  if (!uses_msgpack() || structured(body).is_scalar()) return std::nullopt;
+  return rpc::msgpack_of(filled_tree(structured(body), values));
+}
+
 std::string Description::http_request(const Tree& described, const Values& values,
                                       std::uint16_t port) const {
   std::string head = escaped(described.text_at("http"), values, percent_encoded) + " HTTP/1.1\r\n";
@@ -151,7 +156,12 @@ std::string Description::http_request(const Tree& described, const Values& value
   std::map<std::string, std::string> headers{{"Host", fmt::format("{}:{}", host(), port)},
                                              {"Connection", "close"}};
   std::string content;
-  if (const Tree* body = described.find("body")) {
+  if (uses_msgpack()) headers["Accept"] = "application/msgpack";
+  const Tree* body = described.find("body");
+  if (const auto bytes = body != nullptr ? packed(*body, values) : std::nullopt) {
+    content = *bytes;
+    headers["Content-Type"] = "application/msgpack";
+  } else if (body != nullptr) {
     const bool is_form = !is_json(*body) && body->text.find('=') < body->text.find_first_of(" {");
     content = text_of_body(*body, values, is_form ? percent_encoded : as_it_is);
     headers["Content-Type"] = is_json(*body) ? "application/json"
@@ -176,10 +186,15 @@ Request Description::request(const Tree& described, const Values& values) const 
   using enum Request::Protocol;
   const std::uint16_t port = port_of(described);
   if (described.find("http") != nullptr) return {http, port, http_request(described, values, port)};
-  if (const Tree* text = described.find("line"))
+  if (const Tree* text = described.find("line")) {
+    if (const auto bytes = packed(*text, values)) return {msgpack_stream, port, *bytes};
     return {line, port, text_of_body(*text, values, within_line) + '\n'};
-  if (const Tree* text = described.find("frame"))
-    return {frame, port, rpc::with_length32(text_of_body(*text, values, as_it_is))};
+  }
+  if (const Tree* text = described.find("frame")) {
+    const auto bytes = packed(*text, values);
+    return {frame, port,
+            rpc::with_length32(bytes ? *bytes : text_of_body(*text, values, as_it_is))};
+  }
   if (const Tree* words = described.find("command"))
     return {.protocol = command, .command = filled_words(*words, values)};
   if (const Tree* words = described.find("redis")) {

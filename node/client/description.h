@@ -16,7 +16,7 @@ using rpc::Tree;
 using Values = std::map<std::string, Tree, std::less<>>;
 
 struct Request {
-  enum class Protocol : std::uint8_t { http, grpc, redis, line, frame, command };
+  enum class Protocol : std::uint8_t { http, grpc, redis, line, msgpack_stream, frame, command };
 
   Protocol protocol{};
   std::uint16_t port = 0;
@@ -40,6 +40,7 @@ class Description {
   std::string host() const { return keys_.text_at("host"); }
   const NodeLayout& layout() const { return layout_; }
   std::chrono::microseconds timeout() const;
+  bool uses_msgpack() const { return keys_.text_at("encoding") == "msgpack"; }
 
   Request request(const Tree& described, const Values& values) const;
   // Makes each request once, so that a wrong method or field shows before any run.
@@ -51,6 +52,8 @@ class Description {
 
  private:
   std::uint16_t port_of(const Tree& described) const;
+  // Nothing if the body is sent as a text.
+  std::optional<std::string> packed(const Tree& body, const Values& values) const;
   std::string http_request(const Tree& described, const Values& values, std::uint16_t port) const;
 
   Tree keys_;

@@ -9,8 +9,22 @@ namespace {
 
 using decoders::append_bounded, decoders::HttpStream;
 
+// Errors are often plain texts all the same. Each ASCII character is also a number of msgpack, so a
+// body that begins with one is a text.
+std::optional<Tree> unpacked(const Description& client, std::string_view bytes) try {
+  constexpr unsigned char kLastAscii = 127;
+  if (!client.uses_msgpack() || bytes.empty() || static_cast<unsigned char>(bytes[0]) <= kLastAscii)
+    return std::nullopt;
+  std::optional<Tree> body = rpc::msgpack_encoding()->take(bytes);
+  return bytes.empty() ? body : std::nullopt;
+} catch (const rpc::Undecodable&) {
+  return std::nullopt;
+}
+
 class HttpExchange final : public Exchange {
  public:
+  explicit HttpExchange(const Description& client) : client_(client) {}
+
   void begin(const Request& request) override {
     http_.expect_response(!request.bytes.starts_with("HEAD "));
     Exchange::begin(request);
@@ -28,12 +42,16 @@ class HttpExchange final : public Exchange {
       if (event.kind == HttpStream::Event::kHead) status_ = event.status;
       append_bounded(body_, event.body);
       if (event.kind != HttpStream::Event::kEnd || status_ < HttpStream::kFirstSuccess) continue;
+      const bool is_good = status_ < HttpStream::kFirstRedirect;
+      if (const std::optional<Tree> body = unpacked(client_, body_))
+        return Reply::of_body(is_good, Tree::of_number(status_), *body);
       if (body_.ends_with('\n')) body_.pop_back();
-      return Reply(status_ < HttpStream::kFirstRedirect, Tree::of_number(status_), body_);
+      return Reply(is_good, Tree::of_number(status_), body_);
     }
     return std::nullopt;
   }
 
+  const Description& client_;
   HttpStream http_{HttpStream::kResponses, ""};
   unsigned status_ = 0;
   std::string body_;
@@ -81,8 +99,22 @@ class LineExchange final : public Exchange {
   std::string read_;
 };
 
+// A value of msgpack shows its own end.
+class MsgpackExchange final : public Exchange {
+ public:
+  std::optional<Reply> on_bytes(std::string_view bytes) override {
+    const std::optional<Tree> body = encoding_->take(bytes);
+    return body ? std::optional(Reply::of_body(true, {}, *body)) : std::nullopt;
+  }
+
+ private:
+  std::unique_ptr<rpc::Encoding> encoding_ = rpc::msgpack_encoding();
+};
+
 class FrameExchange final : public Exchange {
  public:
+  explicit FrameExchange(const Description& client) : client_(client) {}
+
   std::optional<Reply> on_bytes(std::string_view bytes) override {
     constexpr std::size_t kPrefixBytes = 4;
     append_bounded(read_, bytes);
@@ -90,10 +122,13 @@ class FrameExchange final : public Exchange {
     for (const char byte : read_.substr(0, kPrefixBytes))
       size = size << 8U | static_cast<unsigned char>(byte);
     if (read_.size() < kPrefixBytes + size) return std::nullopt;
-    return Reply(true, {}, read_.substr(kPrefixBytes, size));
+    const std::string_view text = std::string_view(read_).substr(kPrefixBytes, size);
+    const std::optional<Tree> body = unpacked(client_, text);
+    return body ? Reply::of_body(true, {}, *body) : Reply(true, {}, text);
   }
 
  private:
+  const Description& client_;
   std::string read_;
 };
 
@@ -103,10 +138,11 @@ std::unique_ptr<Exchange> exchange_for(Request::Protocol protocol, const Descrip
   using enum Request::Protocol;
   RAFT_ASSERT(protocol != command);
   if (protocol == grpc) return grpc_exchange(client);
-  if (protocol == http) return std::make_unique<HttpExchange>();
+  if (protocol == http) return std::make_unique<HttpExchange>(client);
   if (protocol == redis) return std::make_unique<RedisExchange>();
   if (protocol == line) return std::make_unique<LineExchange>();
-  return std::make_unique<FrameExchange>();
+  if (protocol == msgpack_stream) return std::make_unique<MsgpackExchange>();
+  return std::make_unique<FrameExchange>(client);
 }
 
 }  // namespace node::client

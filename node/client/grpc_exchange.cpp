@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A unary call of gRPC. A connection carries one at a time, so closing it cancels just that one.
 // Unlike gRPC's own clients, this never sends a call again.
-#include <algorithm>
-
 #include <fmt/format.h>
 #include <nghttp2/nghttp2.h>
 
@@ -83,11 +81,8 @@ class GrpcExchange final : public Exchange {
     const std::optional<rpc::GrpcMessage> message = rpc::take_grpc_message(rest);
     if (!message || message->is_compressed)
       throw rpc::Undecodable("the reply is missing or compressed");
-    Tree body = client_.schema().decode(call.method->output, message->bytes);
-    Reply reply(true, status, "");
-    reply.fields.children.back().text = json_of(body);
-    std::ranges::move(body.children, std::back_inserter(reply.fields.children));
-    return reply;
+    return Reply::of_body(true, status,
+                          client_.schema().decode(call.method->output, message->bytes));
   }
 
   bool is_reusable() const override { return nghttp2_session_check_request_allowed(session_) != 0; }

@@ -37,6 +37,12 @@ std::optional<raft::NodeId> node_in(const Tree& value, const NodeLayout& layout)
   return value.children.empty() ? std::nullopt : node_in(value.children.front(), layout);
 }
 
+void add_body(const Tree& body, Tree& fields) {
+  for (std::size_t i = 0; i < body.children.size(); ++i)
+    fields.add(body.kind == Tree::Kind::list ? std::to_string(i) : body.children[i].key,
+               body.children[i]);
+}
+
 }  // namespace
 
 Reply::Reply(bool has_good_status, Tree status, std::string_view text) : is_good(has_good_status) {
@@ -44,13 +50,17 @@ Reply::Reply(bool has_good_status, Tree status, std::string_view text) : is_good
   fields.add(kTextKey, Tree::of_text(text));
   if (!text.starts_with('{') && !text.starts_with('[')) return;
   try {
-    const Tree body = rpc::parse_json(text);
-    for (std::size_t i = 0; i < body.children.size(); ++i)
-      fields.add(text.starts_with('[') ? std::to_string(i) : body.children[i].key,
-                 body.children[i]);
+    add_body(rpc::parse_json(text), fields);
   } catch (const rpc::Undecodable&) {
     return;  // it is a plain text
   }
+}
+
+Reply Reply::of_body(bool has_good_status, Tree status, const Tree& body) {
+  Reply reply(has_good_status, std::move(status), "");
+  if (body.kind != Tree::Kind::null) reply.fields.children.back().text = body.shown();
+  add_body(body, reply.fields);
+  return reply;
 }
 
 std::string Reply::quoted() const {

@@ -13,6 +13,8 @@ inline constexpr std::string_view kTextKey = "$text";
 struct Reply {
   // A body in JSON adds its fields.
   Reply(bool has_good_status, Tree status, std::string_view text);
+  // For a body in another encoding. Its text is that of a scalar, or else JSON.
+  static Reply of_body(bool has_good_status, Tree status, const Tree& body);
 
   std::string status() const { return fields.text_at(kStatusKey); }
   std::string text() const { return fields.text_at(kTextKey); }

@@ -35,4 +35,7 @@ std::unique_ptr<Encoding> json_encoding();
 std::unique_ptr<Encoding> msgpack_encoding();
 std::unique_ptr<Encoding> gob_encoding();
 
+// Texts become strings, and not binaries.
+std::string msgpack_of(const Tree& tree);
+
 }  // namespace node::rpc

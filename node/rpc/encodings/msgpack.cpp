@@ -4,6 +4,8 @@
 #define MSGPACK_NO_BOOST
 #include <msgpack/null_visitor.hpp>
 #include <msgpack/object.hpp>
+#include <msgpack/pack.hpp>
+#include <msgpack/sbuffer.hpp>
 #include <msgpack/unpack.hpp>
 
 #include "node/rpc/encodings/encoding.h"
@@ -74,6 +76,24 @@ Tree tree_of_packed(const msgpack::object& value) {
   }
 }
 
+void pack_tree(const Tree& tree, msgpack::packer<msgpack::sbuffer>& packer) {
+  const auto pack_text = [&packer](const std::string& text) {
+    const auto size = static_cast<std::uint32_t>(text.size());
+    packer.pack_str(size).pack_str_body(text.data(), size);
+  };
+  const auto count = static_cast<std::uint32_t>(tree.children.size());
+  if (tree.kind == Tree::Kind::null) packer.pack_nil();
+  if (tree.kind == Tree::Kind::flag) tree.number != 0 ? packer.pack_true() : packer.pack_false();
+  if (tree.kind == Tree::Kind::number) packer.pack_int64(tree.number);
+  if (tree.kind == Tree::Kind::text) pack_text(tree.text);
+  if (tree.kind == Tree::Kind::list) packer.pack_array(count);
+  if (tree.kind == Tree::Kind::map) packer.pack_map(count);
+  for (const Tree& child : tree.children) {
+    if (tree.kind == Tree::Kind::map) pack_text(child.key);
+    pack_tree(child, packer);
+  }
+}
+
 class MsgpackEncoding final : public Encoding {
  public:
   std::optional<Tree> take(std::string_view& bytes) override {
@@ -101,6 +121,13 @@ class MsgpackEncoding final : public Encoding {
 };
 
 }  // namespace
+
+std::string msgpack_of(const Tree& tree) {
+  msgpack::sbuffer bytes;
+  msgpack::packer packer(bytes);
+  pack_tree(tree, packer);
+  return {bytes.data(), bytes.size()};
+}
 
 std::unique_ptr<Encoding> msgpack_encoding() {
   return std::make_unique<MsgpackEncoding>();

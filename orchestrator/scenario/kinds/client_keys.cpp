@@ -197,11 +197,14 @@ void client_fields(Form& f, ServerKind& kind, Duration& timeout) {
   f.optional("proto", one_or_more_texts(kind.client_proto));
   f.optional("timeout", duration(timeout, std::chrono::milliseconds(1), std::chrono::minutes(10)));
   f.optional("headers", of_form("a map from names to texts", is_map_of_values));
-  for (const char* key : {"key_encoding", "value_encoding"}) {
-    Value value = word(checked, {"hex", "base64"});
+  const auto one_of = [&checked](const std::vector<std::string_view>& words) {
+    Value value = word(checked, words);
     value.write = [] { return std::nullopt; };
-    f.optional(key, value);
-  }
+    return value;
+  };
+  f.optional("encoding", one_of({"json", "msgpack"}));
+  for (const char* key : {"key_encoding", "value_encoding"})
+    f.optional(key, one_of({"hex", "base64"}));
   f.optional("ok", condition_value());
   f.optional("refused", condition_value());
   f.required("read", request_value("read", defaults));

@@ -99,6 +99,38 @@ TEST(DescribedClient, the_headers_of_grpc_are_its_metadata) {
   EXPECT_THAT(exchange->take_output(), testing::HasSubstr("<^>"));
 }
 
+std::string http_reply(const std::string& body) {
+  return fmt::format("HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{}", body.size(), body);
+}
+
+TEST(DescribedClient, a_body_and_its_reply_may_be_msgpack) {
+  // It ends like a line, which it is not.
+  const std::string packed = "\x82\xa1n\x92\1\xc3\xa1v\xa2x\n";
+  const std::string framed = std::string(3, '\0') + '\x0b' + packed;
+  for (const auto& [keys, sent, received] :
+       {std::tuple(R"("http":"PUT /","body")", "\r\n\r\n" + packed, http_reply(packed)),
+        {R"("frame")", framed, framed},
+        {R"("line")", packed, packed}}) {
+    const Description client(
+        fmt::format(R"({{"encoding":"msgpack","write":{{{}:{{"n":[1,true],"v":"{{value}}"}}}}}})",
+                    keys),
+        "");
+    const Request request =
+        client.request(*client.find("write"), {{"value", Tree::of_text("x\n")}});
+    EXPECT_THAT(request.bytes, EndsWith(sent));
+    const auto exchange = exchange_for(request.protocol, client);
+    EXPECT_FALSE(exchange->on_bytes(received.substr(0, 5)));
+    EXPECT_EQ(exchange->on_bytes(received.substr(5)).value().fields.text_at("v"), "x\n");
+  }
+  const Description client(R"({"encoding":"msgpack"})", "");
+  for (const char* body : {"a",
+                           "\xa1"
+                           "a"})
+    EXPECT_EQ(
+        exchange_for(Request::Protocol::http, client)->on_bytes(http_reply(body)).value().text(),
+        "a");
+}
+
 // How a store answers over HTTP while all is well. In a body, <key>, <value>, <old> and <n> are
 // the key, its value after and before the request, and the number of the request.
 struct Style {
