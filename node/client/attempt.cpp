@@ -161,9 +161,8 @@ class CommandAttempt final : public Attempt {
     if (streams_[0].get() >= 0 || streams_[1].get() >= 0) return std::nullopt;
     const int status = await_exit(std::exchange(pid_, 0));
     if (!WIFEXITED(status)) throw std::runtime_error("the command was killed by a signal");
-    std::string text = status == 0 ? texts_[0] : texts_[0] + texts_[1];
-    if (text.ends_with('\n')) text.pop_back();
-    return Reply(status == 0, Tree::of_number(WEXITSTATUS(status)), text);
+    const std::string text = status == 0 ? texts_[0] : texts_[0] + texts_[1];
+    return Reply::of_output(status == 0, Tree::of_number(WEXITSTATUS(status)), text);
   }
 
  private:

@@ -13,52 +13,13 @@
 namespace node::client {
 namespace {
 
-using Escape = std::string (*)(const std::string&);
-
-std::string as_it_is(const std::string& text) {
-  return text;
-}
-
-std::string percent_encoded(const std::string& text) {
-  std::string encoded;
-  for (const char byte : text) {
-    const auto c = static_cast<unsigned char>(byte);
-    const bool is_unreserved = std::isalnum(c) != 0 || c == '-' || c == '_' || c == '~' ||
-                               (c == '.' && text != "." && text != "..");
-    encoded += is_unreserved ? std::string(1, byte) : fmt::format("%{:02X}", c);
-  }
-  return encoded;
-}
-
-std::string within_line(const std::string& text) {
-  if (text.find_first_of("\r\n") == std::string::npos) return text;
-  throw rpc::Undecodable("a line break cannot be sent; set `value_encoding` or `key_encoding`");
-}
-
-std::string escaped(std::string_view text, const Values& values, Escape escape) {
-  std::string result;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const std::size_t end = text[at] == '{' ? text.find('}', at) : std::string_view::npos;
-    const auto value = end == std::string_view::npos
-                           ? values.end()
-                           : values.find(text.substr(at + 1, end - at - 1));
-    if (value == values.end()) {
-      result += text[at];
-    } else {
-      result += escape(value->second.shown());
-      at = end;
-    }
-  }
-  return result;
-}
-
 // A text that is only the placeholder of a number becomes that number.
 Tree filled_tree(Tree tree, const Values& values) {
   for (const auto& [name, value] : values) {
     if (tree.text != '{' + name + '}') continue;
     return {value.kind, value.number, value.text, tree.key};
   }
-  tree.text = filled(tree.text, values);
+  tree.text = escaped(tree.text, values);
   for (Tree& child : tree.children) {
     child = filled_tree(std::move(child), values);
     child.key = filled(child.key, values);
@@ -83,22 +44,40 @@ bool is_json(const Tree& body) {
          (first > 0 && first < body.text.size() && body.text[first] == '"');
 }
 
-std::string within_quotes(const std::string& text) {
-  const std::string json = json_of(Tree::of_text(text));
-  return json.substr(1, json.size() - 2);
+constexpr std::string_view kFormType = "application/x-www-form-urlencoded";
+
+bool is_form(const Tree& body) {
+  return !is_json(body) && body.text.find('=') < body.text.find_first_of(" {<");
+}
+
+bool is_json_string(std::string_view text) try {
+  return rpc::parse_json(text).kind == Tree::Kind::text;
+} catch (const rpc::Undecodable&) {
+  return false;
 }
 
 std::string text_of_body(const Tree& body, const Values& values, Escape escape) {
   const Tree tree = structured(body);
-  if (is_json(body)) escape = within_quotes;
-  return tree.is_scalar() ? escaped(tree.shown(), values, escape)
-                          : json_of(filled_tree(tree, values));
+  if (!tree.is_scalar()) return json_of(filled_tree(tree, values));
+  if (!is_json_string(body.text)) return escaped(tree.shown(), values, escape);
+  return spelled(body.text, values, [](std::string_view, const auto& named) {
+    return within_quotes(named.second.shown());
+  });
+}
+
+// A body such as {key}={value} may also be meant for a server that splits it at the sign, and
+// decodes nothing. So it is changed as little as possible, unless its type says that it is a form.
+Escape escape_of_body(const Tree& body, std::string_view type) {
+  if (is_json(body)) return as_it_is;
+  const bool may_be_form = body.text.find('=') < body.text.find_first_of(" <");
+  if (is_form(body) || (may_be_form && type.starts_with(kFormType))) return percent_encoded;
+  return may_be_form && type.empty() ? within_form : as_it_is;
 }
 
 std::vector<std::string> filled_words(const Tree& list, const Values& values) {
   std::vector<std::string> words;
   for (const Tree& word : list.children)
-    words.push_back(filled(word.shown(), values));
+    words.push_back(escaped(word.shown(), values));
   return words;
 }
 
@@ -115,6 +94,12 @@ std::map<std::string, std::string> metadata_of(const Tree* headers, const Values
     if (may_be_metadata(header.key))
       metadata[lower_case(header.key)] = escaped(header.shown(), values, within_line);
   return metadata;
+}
+
+std::string content_type_in(const Tree* headers) {
+  for (const Tree& header : headers != nullptr ? headers->children : std::vector<Tree>())
+    if (lower_case(header.key) == "content-type") return lower_case(header.text);
+  return {};
 }
 
 }  // namespace
@@ -155,6 +140,7 @@ std::string Description::http_request(const Tree& described, const Values& value
   // A server with one thread would serve nobody else while a connection stays open.
   std::map<std::string, std::string> headers{{"Host", fmt::format("{}:{}", host(), port)},
                                              {"Connection", "close"}};
+  const Tree* stated = setting(described, "headers");
   std::string content;
   if (uses_msgpack()) headers["Accept"] = "application/msgpack";
   const Tree* body = described.find("body");
@@ -162,15 +148,13 @@ std::string Description::http_request(const Tree& described, const Values& value
     content = *bytes;
     headers["Content-Type"] = "application/msgpack";
   } else if (body != nullptr) {
-    const bool is_form = !is_json(*body) && body->text.find('=') < body->text.find_first_of(" {");
-    content = text_of_body(*body, values, is_form ? percent_encoded : as_it_is);
-    headers["Content-Type"] = is_json(*body) ? "application/json"
-                              : is_form      ? "application/x-www-form-urlencoded"
-                                             : "text/plain";
+    content = text_of_body(*body, values, escape_of_body(*body, content_type_in(stated)));
+    headers["Content-Type"] = is_json(*body)   ? "application/json"
+                              : is_form(*body) ? kFormType
+                                               : "text/plain";
   }
   if (!head.starts_with("GET ") || !content.empty())
     headers["Content-Length"] = std::to_string(content.size());
-  const Tree* stated = setting(described, "headers");
   for (const Tree& header : stated != nullptr ? stated->children : std::vector<Tree>()) {
     std::erase_if(headers, [&header](const auto& usual) {
       return lower_case(usual.first) == lower_case(header.key);
@@ -261,10 +245,6 @@ std::string Description::decoded_value(const std::string& text) const {
     bytes += static_cast<char>(byte);
   }
   return bytes;
-}
-
-std::string filled(std::string_view text, const Values& values) {
-  return escaped(text, values, as_it_is);
 }
 
 bool may_be_metadata(std::string_view header) {

@@ -7,13 +7,10 @@
 #include <map>
 
 #include "node/protocol/node_layout.h"
+#include "node/client/escaping.h"
 #include "node/rpc/encodings/protobuf.h"
 
 namespace node::client {
-
-using rpc::Tree;
-// By the name of their placeholder. They are inserted as data, and are not searched for others.
-using Values = std::map<std::string, Tree, std::less<>>;
 
 struct Request {
   enum class Protocol : std::uint8_t { http, grpc, redis, line, msgpack_stream, frame, command };
@@ -60,9 +57,6 @@ class Description {
   rpc::Schema schema_;
   NodeLayout layout_;
 };
-
-// Replaces the placeholders that have a value.
-std::string filled(std::string_view text, const Values& values);
 
 // False for a header that HTTP/2 forbids, or that gRPC sets itself.
 bool may_be_metadata(std::string_view header);

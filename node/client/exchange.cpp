@@ -45,8 +45,7 @@ class HttpExchange final : public Exchange {
       const bool is_good = status_ < HttpStream::kFirstRedirect;
       if (const std::optional<Tree> body = unpacked(client_, body_))
         return Reply::of_body(is_good, Tree::of_number(status_), *body);
-      if (body_.ends_with('\n')) body_.pop_back();
-      return Reply(is_good, Tree::of_number(status_), body_);
+      return Reply::of_output(is_good, Tree::of_number(status_), body_);
     }
     return std::nullopt;
   }

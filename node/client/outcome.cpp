@@ -74,8 +74,11 @@ class Classifier {
                        : stated != nullptr
                            ? *stated
                            : Tree::of_text(reply_.has_body_fields() ? "value" : kTextKey);
-    const std::optional<std::string> value = value_at(place, reply_);
+    std::optional<std::string> value = value_at(place, reply_);
     if (!value) return unclear();
+    // A server that adds no line break has returned the value's own.
+    const bool adds_no_break = confirmed != nullptr && !confirmed->had_line_break;
+    if (place.text == kTextKey && reply_.had_line_break && adds_no_break) *value += '\n';
     if (value->empty()) {
       // squall writes no empty value. But the value may be elsewhere, until one has been there.
       const bool is_stated_success = ok_ != nullptr && !ok_->is_zero();

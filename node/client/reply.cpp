@@ -56,6 +56,14 @@ Reply::Reply(bool has_good_status, Tree status, std::string_view text) : is_good
   }
 }
 
+Reply Reply::of_output(bool has_good_status, Tree status, std::string_view text) {
+  const bool has_break = text.ends_with('\n');
+  Reply reply(has_good_status, std::move(status),
+              text.substr(0, text.size() - (has_break ? 1 : 0)));
+  reply.had_line_break = has_break;
+  return reply;
+}
+
 Reply Reply::of_body(bool has_good_status, Tree status, const Tree& body) {
   Reply reply(has_good_status, std::move(status), "");
   if (body.kind != Tree::Kind::null) reply.fields.children.back().text = body.shown();
@@ -86,7 +94,8 @@ std::optional<std::string> value_at(const Tree& place, const Reply& reply) {
     const Tree& pattern = place.children.at(0);
     const std::string text = reply.fields.text_at(pattern.key);
     if (!rpc::matches(pattern.text, text)) return std::nullopt;
-    return text.substr(pattern.text.find('*'), text.size() + 1 - pattern.text.size());
+    const std::size_t star = pattern.text.find('*');
+    return unescaped(text, star, star + text.size() + 1 - pattern.text.size());
   }
   if (place.text != kJsonString) return reply.fields.text_at(place.shown());
   try {

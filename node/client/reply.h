@@ -13,6 +13,8 @@ inline constexpr std::string_view kTextKey = "$text";
 struct Reply {
   // A body in JSON adds its fields.
   Reply(bool has_good_status, Tree status, std::string_view text);
+  // For a text that may end with a line break, which is then left out.
+  static Reply of_output(bool has_good_status, Tree status, std::string_view text);
   // For a body in another encoding. Its text is that of a scalar, or else JSON.
   static Reply of_body(bool has_good_status, Tree status, const Tree& body);
 
@@ -25,6 +27,7 @@ struct Reply {
 
   bool is_good = false;  // by its status alone
   Tree fields{Tree::Kind::map};
+  bool had_line_break = false;
   bool is_unframed = false;  // only the close ended it, so a dying server may have cut it short
 };
 

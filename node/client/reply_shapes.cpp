@@ -101,6 +101,7 @@ ReplyShapes::Sample::Sample(std::string its_request, Meaning its_meaning, const 
       meaning(its_meaning),
       fields(leaves_of(reply)),
       has_good_status(reply.is_good),
+      had_line_break(reply.had_line_break),
       condition(condition_for(reply)) {
   for (Tree& field : fields.children) {
     field.key = with_placeholders(field.key, values);
@@ -114,7 +115,7 @@ ReplyShapes::Sample::Sample(std::string its_request, Meaning its_meaning, const 
 
 ReplyShapes::Sample::Sample(std::string_view word) {
   const Tree all = rpc::parse_json(rpc::from_base64(word).value_or(""));
-  constexpr std::size_t kParts = 6;
+  constexpr std::size_t kParts = 7;
   if (all.children.size() != kParts) throw rpc::Undecodable("a sample of a reply is damaged");
   request = all.children[0].text;
   meaning = static_cast<Meaning>(all.children[1].number);
@@ -122,13 +123,15 @@ ReplyShapes::Sample::Sample(std::string_view word) {
   has_good_status = !all.children[3].is_zero();
   condition = all.children[4].text;
   place = all.children[5];
+  had_line_break = !all.children[6].is_zero();
 }
 
 std::string ReplyShapes::Sample::word() const {
-  return rpc::base64_of(rpc::json_of(
-      {.kind = Tree::Kind::list,
-       .children = {Tree::of_text(request), Tree::of_number(static_cast<int>(meaning)), fields,
-                    Tree::of_flag(has_good_status), Tree::of_text(condition), place}}));
+  return rpc::base64_of(
+      rpc::json_of({.kind = Tree::Kind::list,
+                    .children = {Tree::of_text(request), Tree::of_number(static_cast<int>(meaning)),
+                                 fields, Tree::of_flag(has_good_status), Tree::of_text(condition),
+                                 place, Tree::of_flag(had_line_break)}}));
 }
 
 bool ReplyShapes::Sample::is_whole(std::string_view word) try {

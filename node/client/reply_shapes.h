@@ -39,6 +39,7 @@ class ReplyShapes {
     Meaning meaning = Meaning::refuted;
     Tree fields{Tree::Kind::map};  // by their paths, with placeholders in the texts
     bool has_good_status = false;
+    bool had_line_break = false;
     std::string condition;  // as a kind file would state it
     Tree place{};           // of the value, in a read that is done
   };

@@ -41,6 +41,28 @@ TEST(DescribedClient, keys_and_values_stay_data) {
                rpc::Undecodable);
 }
 
+TEST(DescribedClient, a_value_is_escaped_for_the_text_around_it) {
+  const auto sent = [](const std::string& keys, const std::string& text, const char* value) {
+    const std::string write = fmt::format(fmt::runtime(keys), json_of(Tree::of_text(text)));
+    const Description client(R"({"write":{)" + write + "}}", "");
+    const Request request = client.request(
+        *client.find("write"), {{"key", Tree::of_text("k=")}, {"value", Tree::of_text(value)}});
+    return request.command.empty() ? request.bytes : request.command.back();
+  };
+  const std::string body = R"("http":"PUT /","body":{})";
+  EXPECT_THAT(sent(body, "{key}={value}", "a&b+%41 c"), EndsWith("\nk%3D=a%26b%2B%2541 c"));
+  EXPECT_THAT(sent(body + R"(,"headers":{{"content-type":"text/plain"}})", "{key}={value}", "&"),
+              EndsWith("\nk==&"));
+  EXPECT_THAT(sent(body, R"(<a b="{value}"/>)", "<\"&"), EndsWith(R"(<a b="&lt;&quot;&amp;"/>)"));
+  EXPECT_THAT(sent(body, "<a><![CDATA[{value}]]></a>", "&]]>"),
+              EndsWith("[&]]]]><![CDATA[>]]></a>"));
+  EXPECT_THAT(sent(body, R"("{value}")", "\\"), EndsWith(R"("\\")"));
+  EXPECT_THAT(sent(body, R"(j={"v":"{value}"})", "\""), EndsWith(R"(j={"v":"%5C%22"})"));
+  EXPECT_EQ(sent(R"("command":[{}])", R"(-d={"k":"{key}","v":["{value}"]} "{value}")", "\""),
+            R"(-d={"k":"k=","v":["\""]} """)");
+  EXPECT_THAT(sent(R"("redis":[{}])", R"([1,"{value}"])", "\n"), EndsWith("[1,\"\\n\"]\r\n"));
+}
+
 std::string record(char tag, const std::string& bytes) {
   std::string size(1, static_cast<char>(bytes.size()));
   if (bytes.size() > 127)
@@ -161,7 +183,7 @@ class SurveyedClient {
   Tree answer(const std::string& type, const std::vector<Style::Answer>& replies) {
     Operation operation(client_, shapes_, false, line_of(type), 1, {});
     for (const auto& [status, body] : replies)
-      operation.on_reply({status < 300, Tree::of_number(status), body});
+      operation.on_reply(Reply::of_output(status < 300, Tree::of_number(status), body));
     return operation.described() != nullptr ? Tree{}
                                             : *rpc::parse_json(operation.answer()).find("body");
   }
@@ -189,7 +211,7 @@ class SurveyedClient {
     Operation operation(client_, own, true, line_of("write"), 1001, {});
     while (operation.is_probing()) {
       const auto [status, body] = server(operation);
-      operation.on_reply({status < 300, Tree::of_number(status), body});
+      operation.on_reply(Reply::of_output(status < 300, Tree::of_number(status), body));
     }
     for (const ReplyShapes::Sample& sample : operation.take_samples())
       shapes_.add(ReplyShapes::Sample(sample.word()));
@@ -311,6 +333,18 @@ TEST(DescribedClient, the_survey_finds_the_form_of_a_value) {
                          {{"read", R"(,"value":{"$text":"OK *"})"}});
   EXPECT_EQ(starred("read", 200, "OK a b "), "a b ");
   EXPECT_EQ(starred("read", 200, "busy"), "11");
+}
+
+TEST(DescribedClient, a_read_returns_an_awkward_value_as_it_was_written) {
+  SurveyedClient plain({.found = {200, "<value>"}});
+  SurveyedClient lines({.found = {200, "<value>\n"}});
+  for (const std::string value : {"a\n", "\n", " a ", "null", "{}", "[1]", R"({"error":"x"})"}) {
+    EXPECT_EQ(plain("read", 200, value), value);
+    EXPECT_EQ(lines("read", 200, value + '\n'), value);
+  }
+  SurveyedClient xml({.found = {200, "<v><value></v>"}},
+                     {{"read", R"(,"value":{"$text":"<v>*</v>"})"}});
+  EXPECT_EQ(xml("read", 200, "<v>&lt;&amp;amp;&#34;&#xE9;&#8364; & &#;</v>"), "<&amp;\"é€ & &#;");
 }
 
 TEST(DescribedClient, the_condition_of_an_unclear_reply_can_be_pasted) {
