@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "node/protocol/server_spec.h"
+#include "node/client/scripts.h"
 #include "node/rpc/framings/grpc.h"
 
 namespace node::client {
@@ -74,10 +75,9 @@ Escape escape_of_body(const Tree& body, std::string_view type) {
   return may_be_form && type.empty() ? within_form : as_it_is;
 }
 
-std::vector<std::string> filled_words(const Tree& list, const Values& values) {
-  std::vector<std::string> words;
-  for (const Tree& word : list.children)
-    words.push_back(escaped(word.shown(), values));
+std::vector<std::string> words_in(const Tree& list) {
+  std::vector<std::string> words(list.children.size());
+  std::ranges::transform(list.children, words.begin(), &Tree::shown);
   return words;
 }
 
@@ -180,11 +180,13 @@ Request Description::request(const Tree& described, const Values& values) const 
             rpc::with_length32(bytes ? *bytes : text_of_body(*text, values, as_it_is))};
   }
   if (const Tree* words = described.find("command"))
-    return {.protocol = command, .command = filled_words(*words, values)};
+    return {.protocol = command, .command = filled_command(words_in(*words), values)};
   if (const Tree* words = described.find("redis")) {
     std::string bytes = fmt::format("*{}\r\n", words->children.size());
-    for (const std::string& word : filled_words(*words, values))
+    for (const std::string& given : words_in(*words)) {
+      const std::string word = escaped(given, values);
       bytes += fmt::format("${}\r\n{}\r\n", word.size(), word);
+    }
     return {redis, port, bytes};
   }
   const rpc::Schema::Method& method = schema_.method(described.text_at("grpc"));

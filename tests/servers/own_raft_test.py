@@ -163,7 +163,6 @@ class BadInput(OwnRaft):
     def test_a_client_that_cannot_be_right(self):
         read = {"http": "GET /{key}"}
         for write, says in [({"line": "set {key}"}, "'ok' must"),
-                            ({"command": ["sh", "-c", "put {value}"]}, "shell"),
                             ({"http": "PUT /", "body": {"v": {"value": None}}}, "quotes"),
                             ({"http": "PUT /", "redis": ["SET"]}, "exactly one")]:
             self.refuses(says, client={"port": 1, "read": read, "write": write})

@@ -106,20 +106,6 @@ Value port_of_request(node::NodeLayout& layout) {
   return value;
 }
 
-// A shell would run what a key or a value says.
-bool has_data_in_script(const NodeKind::Words& command) {
-  const auto flag = std::ranges::find_if(command, [](const std::string& word) {
-    return word.starts_with('-') && !word.starts_with("--") && word.ends_with('c');
-  });
-  const auto is_interpreter = [](const std::string& word) {
-    return word.ends_with("sh") || word.find("python") != std::string::npos;
-  };
-  if (command.end() - flag < 2 || std::none_of(command.begin(), flag, is_interpreter)) return false;
-  return std::ranges::any_of(
-      std::array{"{key}", "{value}", "{from}", "{to}"},
-      [&](const char* one) { return flag[1].find(one) != std::string::npos; });
-}
-
 // What the requests take from the keys around them.
 struct ClientDefaults {
   bool has_port = false;
@@ -183,9 +169,6 @@ Value request_value(std::string_view name, const ClientDefaults& defaults) {
     f.check(has_status || name == "read" || name == "status" || f.has("ok") || defaults.has_ok,
             {"line", "frame"},
             "this reply has no status, so 'ok' must say what a success looks like");
-    f.check(!has_data_in_script(command), {"command"},
-            "a shell would run the key or the value. Pass them as arguments: "
-            R"([sh, -c, 'put "$1"', sh, "{key}"])");
   });
 }
 
