@@ -24,6 +24,12 @@ bool holds_ok(const Tree& ok, const Reply& reply, const Tree* explained) {
   return held != nullptr && (reply.is_good || held->find(kStatusKey) != nullptr);
 }
 
+Tree place_in(const Asked& asked, const Reply& reply, const ReplyShapes& shapes) {
+  if (const auto* confirmed = shapes.first("read", Meaning::done)) return confirmed->place;
+  const Tree* stated = asked.described.find("value");
+  return stated != nullptr ? *stated : Tree::of_text(reply.has_body_fields() ? "value" : kTextKey);
+}
+
 class Classifier {
  public:
   Classifier(const Asked& asked, const Reply& reply, const ReplyShapes& shapes)
@@ -31,7 +37,10 @@ class Classifier {
         reply_(reply),
         shapes_(shapes),
         request_(asked.described.key),
-        ok_(asked.client.setting(asked.described, "ok")) {}
+        ok_(asked.client.setting(asked.described, "ok")),
+        seen_(request_ == "read"
+                  ? shapes.seen_at(place_in(asked, reply, shapes), reply, asked.values)
+                  : std::nullopt) {}
 
   Outcome outcome() const {
     if (is_refusal(asked_, reply_)) return {Kind::refused};
@@ -44,7 +53,9 @@ class Classifier {
 
  private:
   bool has_shape(std::string_view request, Meaning meaning) const {
-    return shapes_.is_confirmed(request, meaning, reply_, asked_.values);
+    const bool is_of_read = request == "read" && meaning != Meaning::refuted;
+    return shapes_.is_confirmed(request, meaning, is_of_read && seen_ ? *seen_ : reply_,
+                                asked_.values);
   }
 
   bool has_succeeded() const {
@@ -69,12 +80,8 @@ class Classifier {
     if (!has_succeeded()) return unclear();
 
     const ReplyShapes::Sample* confirmed = shapes_.first("read", Meaning::done);
-    const Tree* stated = asked_.described.find("value");
-    const Tree place = confirmed != nullptr ? confirmed->place
-                       : stated != nullptr
-                           ? *stated
-                           : Tree::of_text(reply_.has_body_fields() ? "value" : kTextKey);
-    std::optional<std::string> value = value_at(place, reply_);
+    const Tree place = place_in(asked_, reply_, shapes_);
+    std::optional<std::string> value = seen_ ? value_at(place, *seen_) : std::nullopt;
     if (!value) return unclear();
     // A server that adds no line break has returned the value's own.
     const bool adds_no_break = confirmed != nullptr && !confirmed->had_line_break;
@@ -145,6 +152,7 @@ class Classifier {
   const ReplyShapes& shapes_;
   const std::string& request_;
   const Tree* ok_;
+  const std::optional<Reply> seen_;  // of a read
 };
 
 }  // namespace

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/client/probe.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
+#include "node/client/keyed_reply.h"
 #include "raft/assert.h"
 
 namespace node::client {
@@ -84,6 +87,7 @@ void Probe::on_read_back(const Reply& reply) {
     samples_.push_back(sample_of(read, Meaning::refuted, reply));
     return give_up();
   }
+  if (place) place_ = *place;
   // The first write may have timed out during an election, and have been committed all the same.
   if (place && std::exchange(serves_, true)) {
     samples_.push_back(sample_of(write, Meaning::done, to_confirm_.value()));
@@ -99,10 +103,13 @@ std::optional<Tree> Probe::place_of_value(const Reply& reply) const {
   const Values& values = steps_.front().values;
   if (!may_be_success({client_, read, values}, reply)) return std::nullopt;
   std::vector places{Tree::of_text("value"), Tree::of_text(kTextKey), Tree::of_text(kJsonString)};
+  std::ranges::move(places_by_key(reply, values.at("key").text), std::back_inserter(places));
   if (const Tree* stated = read.find("value")) places = {*stated};
   const std::string written = client_.decoded_value(values.at("value").text);
-  for (const Tree& place : places)
-    if (client_.decoded_value(value_at(place, reply).value_or("")) == written) return place;
+  for (const Tree& place : places) {
+    const std::optional<Reply> seen = ReplyShapes().seen_at(place, reply, values);
+    if (seen && client_.decoded_value(value_at(place, *seen).value_or("")) == written) return place;
+  }
   return std::nullopt;
 }
 
@@ -112,7 +119,16 @@ ReplyShapes::Sample Probe::sample_of(const Tree& described, Meaning meaning,
   // A later read does not know the value that it will get.
   if (described.key == "read")
     std::erase_if(values, [](const auto& one) { return one.first != "key"; });
-  return {described.key, meaning, reply, values, written_};
+  const bool is_keyed =
+      described.key == "read" && meaning != Meaning::refuted && has_key_in(place_);
+  const auto is_entry = [](const std::string& path) {
+    return is_named_like_key(path.substr(path.rfind('.') + 1));
+  };
+  const auto keyed = is_keyed ? keyed_reply(reply, place_, values, is_entry) : std::nullopt;
+  ReplyShapes::Sample sample(described.key, meaning, keyed ? keyed->reply : reply, values,
+                             written_);
+  sample.has_other_keys = keyed && keyed->has_other_keys;
+  return sample;
 }
 
 void Probe::next_step() {

@@ -67,6 +67,7 @@ class Probe {
   std::optional<Reply> to_confirm_;  // of the write that is being read back
   Backoff backoff_;
   bool serves_ = false;
+  Tree place_;                                  // of the value, once the node serves
   std::optional<ReplyShapes::Sample> missing_;  // counts once the node has served after it
   std::vector<ReplyShapes::Sample> samples_;
 };

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "node/client/keyed_reply.h"
 #include "node/rpc/mapping/vocabulary.h"
 #include "proxy/wire/utf8.h"
 #include "raft/assert.h"
@@ -115,7 +116,7 @@ ReplyShapes::Sample::Sample(std::string its_request, Meaning its_meaning, const 
 
 ReplyShapes::Sample::Sample(std::string_view word) {
   const Tree all = rpc::parse_json(rpc::from_base64(word).value_or(""));
-  constexpr std::size_t kParts = 7;
+  constexpr std::size_t kParts = 8;
   if (all.children.size() != kParts) throw rpc::Undecodable("a sample of a reply is damaged");
   request = all.children[0].text;
   meaning = static_cast<Meaning>(all.children[1].number);
@@ -124,14 +125,15 @@ ReplyShapes::Sample::Sample(std::string_view word) {
   condition = all.children[4].text;
   place = all.children[5];
   had_line_break = !all.children[6].is_zero();
+  has_other_keys = !all.children[7].is_zero();
 }
 
 std::string ReplyShapes::Sample::word() const {
-  return rpc::base64_of(
-      rpc::json_of({.kind = Tree::Kind::list,
-                    .children = {Tree::of_text(request), Tree::of_number(static_cast<int>(meaning)),
-                                 fields, Tree::of_flag(has_good_status), Tree::of_text(condition),
-                                 place, Tree::of_flag(had_line_break)}}));
+  return rpc::base64_of(rpc::json_of(
+      {.kind = Tree::Kind::list,
+       .children = {Tree::of_text(request), Tree::of_number(static_cast<int>(meaning)), fields,
+                    Tree::of_flag(has_good_status), Tree::of_text(condition), place,
+                    Tree::of_flag(had_line_break), Tree::of_flag(has_other_keys)}}));
 }
 
 bool ReplyShapes::Sample::is_whole(std::string_view word) try {
@@ -156,6 +158,24 @@ bool ReplyShapes::is_confirmed(std::string_view request, Meaning meaning, const 
   if (fits(request, meaning, reply, values, Match::strict)) return true;
   const bool is_like_refusal = fits(request, Meaning::refuted, reply, values, Match::strict);
   return !is_like_refusal && fits(request, meaning, reply, values, Match::loose);
+}
+
+std::optional<Reply> ReplyShapes::seen_at(const Tree& place, const Reply& reply,
+                                          const Values& values) const {
+  if (!has_key_in(place)) return reply;
+  const auto is_entry = [this](const std::string& path) {
+    const auto is_within = [&path](const Tree& leaf) {
+      return (leaf.key + '.').starts_with(path + '.');
+    };
+    const auto has_it = [&](const Sample& one) {
+      return one.request == "read" && one.meaning != Meaning::refuted &&
+             std::ranges::any_of(one.fields.children, is_within);
+    };
+    return std::ranges::any_of(samples_, &Sample::has_other_keys) &&
+           std::ranges::none_of(samples_, has_it);
+  };
+  std::optional<KeyedReply> keyed = keyed_reply(reply, place, values, is_entry);
+  return keyed ? std::optional(std::move(keyed->reply)) : std::nullopt;
 }
 
 bool ReplyShapes::has_errors_in_good_status() const {

@@ -40,8 +40,9 @@ class ReplyShapes {
     Tree fields{Tree::Kind::map};  // by their paths, with placeholders in the texts
     bool has_good_status = false;
     bool had_line_break = false;
-    std::string condition;  // as a kind file would state it
-    Tree place{};           // of the value, in a read that is done
+    std::string condition;        // as a kind file would state it
+    Tree place{};                 // of the value, in a read that is done
+    bool has_other_keys = false;  // such a read has returned more of the store
   };
 
   ReplyShapes() = default;
@@ -52,6 +53,8 @@ class ReplyShapes {
   const Sample* first(std::string_view request, Meaning meaning) const;
   bool is_confirmed(std::string_view request, Meaning meaning, const Reply& reply,
                     const Values& values) const;
+  // A read's reply without the names of keys (keyed_reply.h). Nothing if `place` does not fit it.
+  std::optional<Reply> seen_at(const Tree& place, const Reply& reply, const Values& values) const;
   // Whether the server has refused a write with a good status, so that any text may be an error.
   bool has_errors_in_good_status() const;
 

@@ -54,7 +54,7 @@ func (n *Node) serveHTTPClients(l net.Listener) {
 		case c.Op == "status":
 			sendJSON(w, http.StatusOK, object{"leader": result.Leader})
 		case result.Status == "ok" && c.Op == "get":
-			sendValue(w, result.Value)
+			sendValue(w, c.Key, result.Value)
 		case result.Status == "ok" && lateStyle == "text":
 			sendText(w, "stored")
 		case result.Status == "ok":
@@ -76,8 +76,10 @@ func (n *Node) serveHTTPClients(l net.Listener) {
 	}))
 }
 
-func sendValue(w http.ResponseWriter, value string) {
+func sendValue(w http.ResponseWriter, key, value string) {
 	switch valueStyle {
+	case "keyed":
+		sendJSON(w, http.StatusOK, object{key: value})
 	case "string":
 		sendJSON(w, http.StatusOK, value)
 	case "text":

@@ -35,6 +35,7 @@ PEERS = ["lines", "length_prefix", "gob_stream", "one_shot", "http", "http_query
 REPLY_STYLES = {"LATE": ["504", "202", "uncommitted", "text"], "NO_LEADER": ["503", "404"],
                 "VALUE": ["field", "string", "text"]}
 ADDRESSES = ["", "", "", "loopback", "loopback,from_zero", "names", "names,from_zero"]
+                "VALUE": ["field", "string", "text", "keyed"]}
 AUTHORS_VARIABLES = ("CLIENT", "SNAPSHOT", "KIND")
 
 

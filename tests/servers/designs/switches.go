@@ -61,7 +61,7 @@ var (
 var (
 	lateStyle     = oneOf("LATE", "504", "202", "uncommitted", "text")
 	noLeaderStyle = oneOf("NO_LEADER", "503", "404")
-	valueStyle    = oneOf("VALUE", "field", "string", "text")
+	valueStyle    = oneOf("VALUE", "field", "string", "text", "keyed")
 )
 
 var electionMin, heartbeat, callTimeout = timers() // the longest election timeout is twice the first

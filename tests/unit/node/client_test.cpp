@@ -179,6 +179,8 @@ class SurveyedClient {
     survey([this](Operation& operation) { return serve(operation); });
   }
 
+  std::string key = "x";  // of the next requests
+
   // The whole answer of the driver, after these replies.
   Tree answer(const std::string& type, const std::vector<Style::Answer>& replies) {
     Operation operation(client_, shapes_, false, line_of(type), 1, {});
@@ -200,9 +202,10 @@ class SurveyedClient {
   }
 
  private:
-  static Tree line_of(const std::string& type) {
-    return rpc::parse_json(
-        R"({"body":{"key":"x","value":"new","from":"a","voters":["n4"],"type":")" + type + "\"}}");
+  Tree line_of(const std::string& type) const {
+    return rpc::parse_json(fmt::format(
+        R"({{"body":{{"key":"{}","value":"new","from":"a","voters":["n4"],"type":"{}"}}}})", key,
+        type));
   }
 
   // The samples pass through their words, as they do between the survey and a run.
@@ -345,6 +348,49 @@ TEST(DescribedClient, a_read_returns_an_awkward_value_as_it_was_written) {
   SurveyedClient xml({.found = {200, "<v><value></v>"}},
                      {{"read", R"(,"value":{"$text":"<v>*</v>"})"}});
   EXPECT_EQ(xml("read", 200, "<v>&lt;&amp;amp;&#34;&#xE9;&#8364; & &#;</v>"), "<&amp;\"é€ & &#;");
+}
+
+TEST(DescribedClient, a_value_may_be_under_its_key) {
+  for (const char* keys : {"", R"(,"value":"{key}")"}) {
+    SurveyedClient client({.found = {200, R"({"done":true,"<key>":"<value>"})"},
+                           .missing = {200, R"({"done":true,"<key>":""})"}},
+                          {{"read", keys}});
+    for (const std::string key : {"x", "a.b", "0", "$text", "{key}"}) {
+      client.key = key;
+      EXPECT_EQ(client("read", 200, R"({"done":true,")" + key + R"(":"a"})"), "a") << key;
+      EXPECT_EQ(client("read", 200, R"({"done":true,")" + key + R"(":""})"), "null") << key;
+      EXPECT_EQ(client("read", 200, R"({"done":false,")" + key + R"(":""})"), "11") << key;
+      EXPECT_EQ(client("read", 200, R"({"done":true,"error":"old",")" + key + R"(":"a"})"), "11");
+    }
+  }
+}
+
+TEST(DescribedClient, a_key_is_missing_if_the_map_of_all_keys_lacks_it) {
+  SurveyedClient top(
+      {.found = {200, R"({"k1":"one","<key>":"<value>"})"}, .missing = {200, R"({"k1":"one"})"}});
+  EXPECT_EQ(top("read", 200, R"({"color":"red","x":"a"})"), "a");
+  EXPECT_EQ(top("read", 200, R"({"color":"red","k7":"a"})"), "null");
+  EXPECT_EQ(top("read", 200, R"({"squall_formed":"1"})"), "null");
+  EXPECT_EQ(top("read", 200, "{}"), "null");
+  for (const char* body : {R"({"error":"no leader"})", "busy", ""})
+    EXPECT_EQ(top("read", 200, body), "11") << body;
+
+  SurveyedClient nested({.found = {200, R"({"ok":true,"data":{"k1":"one","<key>":"<value>"}})"},
+                         .missing = {200, R"({"ok":true,"data":{"k1":"one"}})"}});
+  EXPECT_EQ(nested("read", 200, R"({"ok":true,"data":{"error":"b","x":"a"}})"), "a");
+  EXPECT_EQ(nested("read", 200, R"({"ok":true,"data":{"error":"b"}})"), "null");
+  for (const char* body : {R"({"ok":false,"data":{}})", R"({"ok":true,"data":"busy"})"})
+    EXPECT_EQ(nested("read", 200, body), "11") << body;
+
+  SurveyedClient entries(
+      {.found = {200, R"({"m":[{"key":"k1","value":"one"},{"key":"<key>","value":"<value>"}]})"},
+       .missing = {200, R"({"m":[]})"}});
+  entries.key = "0";
+  EXPECT_EQ(entries("read", 200, R"({"m":[{"key":"y","value":"b"},{"key":"0","value":"a"}]})"),
+            "a");
+  EXPECT_EQ(entries("read", 200, R"({"m":[{"key":"y","value":"b"}]})"), "null");
+  EXPECT_EQ(entries("read", 200, R"({"m":[{"key":"0","value":"b"},{"key":"0","value":"a"}]})"),
+            "11");
 }
 
 TEST(DescribedClient, the_condition_of_an_unclear_reply_can_be_pasted) {
