@@ -68,6 +68,7 @@ class ProtobufEncoding final : public Encoding {
     const bool is_reply = of.is_reply || names_a_reply(of.call);
     std::vector<const std::string*> found;
     for (const auto& [name, fields] : schema_->messages()) {
+      if (name.starts_with(".google.protobuf.")) continue;  // Any looks like an envelope
       const std::string_view own = unqualified(name);
       const bool is_namesake = family_of(own) == family && names_a_reply(own) == is_reply;
       const bool may_be_envelope = family_of(own) == Family::none && !names_entries(own);

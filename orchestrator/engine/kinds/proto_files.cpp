@@ -2,7 +2,10 @@
 #include "orchestrator/engine/kinds/proto_files.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
+#include <fstream>
+#include <sstream>
 
 #include <fmt/format.h>
 
@@ -10,6 +13,8 @@
 #include "node/hosts/program/program.h"
 #include "node/rpc/tree.h"
 #include "orchestrator/cluster/interrupts.h"
+#include "orchestrator/engine/kinds/proto_imports.h"
+#include "orchestrator/engine/kinds/well_known_types.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
 #include "proxy/wire/utf8.h"
@@ -20,35 +25,21 @@ namespace {
 // Two schemas must fit into one argument of squall-node.
 constexpr std::size_t kMaxSchemaBytes = 44'000;
 
-// An import is relative to some folder above its file. protoc names a file by the first folder that
-// holds it, so the farthest comes first, and `nearest_first` is for imports of a sibling.
-std::vector<std::string> protoc_arguments(const std::vector<std::filesystem::path>& files,
-                                          bool nearest_first) {
-  constexpr std::size_t kMaxLevels = 5;
-  std::vector<std::string> words;
-  for (std::filesystem::path folder : files) {
-    for (std::size_t level = 0; level < kMaxLevels && folder.has_relative_path(); ++level) {
-      folder = folder.parent_path();
-      words.push_back("--proto_path=" + folder.string());
-    }
-  }
-  std::ranges::stable_sort(words, [nearest_first](const auto& one, const auto& other) {
-    return nearest_first ? one.size() > other.size() : one.size() < other.size();
-  });
-  words.insert(words.end(), {"--include_imports", "--descriptor_set_out=/dev/stdout"});
-  words.insert(words.end(), files.begin(), files.end());
-  return words;
+std::string path_of_protoc() {
+  return node::find_program("protoc", node::search_path_with({}), "/");
 }
 
-squall::Result<std::string> run_protoc(std::vector<std::string> command) {
+squall::Result<std::string> run_protoc(std::vector<std::string> command, const std::string& folder,
+                                       const node::Variables& environment = {}) {
   constexpr std::chrono::seconds kTimeout{20};
   constexpr std::size_t kMaxQuoted = 600;
-  const cluster::Interrupts interrupts;
-  command.insert(command.begin(), node::find_program("protoc", node::search_path_with({}), "/"));
+  command.insert(command.begin(), path_of_protoc());
   if (command.front().empty())
     return squall::Error{"protoc is not installed. Debian has it in protobuf-compiler"};
-  node::Program protoc(command, "/",
-                       {.errors = node::ProgramOptions::Errors::own_pipe, .grace_seconds = 0});
+  node::Program protoc(command, folder,
+                       {.errors = node::ProgramOptions::Errors::own_pipe,
+                        .environment = environment,
+                        .grace_seconds = 0});
   std::string output;
   std::string errors;
   const auto deadline = std::chrono::steady_clock::now() + kTimeout;
@@ -65,6 +56,55 @@ squall::Result<std::string> run_protoc(std::vector<std::string> command) {
   return squall::Error{fmt::format("protoc says: {}", squall::first_bytes(errors, kMaxQuoted))};
 }
 
+// With this variable, the loader only lists a program's libraries.
+std::string binary_with_well_known_types() {
+  const auto listing = run_protoc({"--version"}, "/", {{"LD_TRACE_LOADED_OBJECTS", "1"}});
+  std::istringstream words(listing ? *listing : "");
+  for (std::string word; words >> word;)
+    if (word.find("/libprotobuf.so") != std::string::npos) return word;
+  return path_of_protoc();
+}
+
+squall::Result<std::string> compile_in(const std::filesystem::path& folder,
+                                       const ProtoSources& sources) {
+  for (const auto& [name, file] : sources.files) {
+    std::error_code ignored;  // protoc then says which file it lacks
+    std::filesystem::create_directories((folder / name).parent_path(), ignored);
+    std::filesystem::create_symlink(file, folder / name, ignored);
+  }
+  std::vector<std::string> words{"--proto_path=.", "--include_imports",
+                                 "--descriptor_set_out=/dev/stdout"};
+  for (const std::string& name : sources.listed)
+    words.push_back("./" + name);
+  const auto lacks = [](const squall::Result<std::string>& result, std::string_view start) {
+    return !result && result.error().find(fmt::format("Import \"{}", start)) != std::string::npos;
+  };
+  squall::Result<std::string> compiled = run_protoc(words, folder);
+  if (!compiled && compiled.error().find(kWellKnownFolder) != std::string::npos) {
+    std::ofstream(folder / ".well_known", std::ios::binary)
+        << well_known_types_in(binary_with_well_known_types());
+    words.emplace_back("--descriptor_set_in=.well_known");
+    compiled = run_protoc(words, folder);
+  }
+  if (lacks(compiled, kWellKnownFolder))
+    return squall::Error{compiled.error() + " Debian has protobuf's own files in libprotobuf-dev"};
+  if (lacks(compiled, ""))
+    return squall::Error{compiled.error() +
+                         " If an import is outside the project, list it under `proto` too"};
+  return compiled;
+}
+
+// protoc sees a folder of links, each under the name of its import.
+squall::Result<std::string> compile_sources(const ProtoSources& sources) {
+  const cluster::Interrupts interrupts;  // defers signals until the folder is removed
+  std::error_code ignored;
+  std::string folder = std::filesystem::temp_directory_path(ignored) / "squall-proto-XXXXXX";
+  if (::mkdtemp(folder.data()) == nullptr) return squall::Error{"cannot make " + folder};
+  squall::Result<std::string> compiled = compile_in(folder, sources);
+  std::filesystem::remove_all(folder, ignored);
+  return compiled;
+}
+
 }  // namespace
 
 squall::Result<std::string> schema_of(const std::vector<std::string>& files,
@@ -78,10 +118,7 @@ squall::Result<std::string> schema_of(const std::vector<std::string>& files,
       return squall::Error{
           fmt::format("`proto` names {}, which is no file", paths.back().string())};
   }
-  squall::Result<std::string> compiled = run_protoc(protoc_arguments(paths, true));
-  if (!compiled && !cluster::Interrupts::has_come()) {
-    if (auto again = run_protoc(protoc_arguments(paths, false))) compiled = std::move(again);
-  }
+  squall::Result<std::string> compiled = compile_sources(with_imports(paths, kind.folder));
   if (!compiled) return compiled;
   if (compiled->size() > kMaxSchemaBytes)
     return squall::Error{"the .proto files compile to more than 44 KB. Name only those in use"};
