@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/kinds/kind_review.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -26,7 +27,8 @@ struct Validated {
 Validated validated_kind(const std::filesystem::path& file) {
   auto found = scenario::find_kind(std::filesystem::absolute(file));
   if (const auto* kind = std::get_if<scenario::NodeKind>(&found))
-    return {fmt::format("a kind that speaks {}", kind->speaks.name)};
+    return {fmt::format("a kind that speaks {}", kind->speaks.name),
+            engine::mistakes_in_schemas(*kind), engine::absent_files_of(*kind)};
   scenario::Errors errors = std::get<scenario::Errors>(std::move(found));
   for (scenario::Error& error : errors)
     error.file = file;
@@ -42,6 +44,9 @@ Validated validated(const std::filesystem::path& file, const scenario::Overrides
   const scenario::ReadResult result = scenario::read_scenario(file, overrides);
   const auto* valid = std::get_if<scenario::Scenario>(&result);
   if (valid == nullptr) return {.errors = std::get<scenario::Errors>(result)};
+  for (const scenario::NodeKind* kind : scenario::kinds_of(*valid))
+    if (scenario::Errors errors = engine::mistakes_in_schemas(*kind); !errors.empty())
+      return {.errors = std::move(errors)};
   return {fmt::format("{}, {}", evidence::count(valid->steps.size(), "step"),
                       evidence::count(valid->cluster.nodes, "node")),
           {},

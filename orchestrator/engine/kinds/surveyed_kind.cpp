@@ -52,6 +52,7 @@ squall::Result<NodeKind::Words> client_of(const NodeKind& kind) try {
 }
 
 std::string why_no_traffic(const QuietRun& run, const node::Port& port) {
+std::string why_no_traffic(const QuietRun& run, std::uint16_t port) {
   if (run.problems.contains(port))
     return fmt::format("The traffic on port {} cannot be read: {}.", port.text(),
                        run.problems.at(port));
@@ -194,6 +195,20 @@ WireSurvey proposal_for(const node::Port& port, const node::rpc::Traffic& traffi
 }
 
 }  // namespace
+
+squall::Result<NodeKind::Words> client_of(const NodeKind& kind) try {
+  NodeKind::Words driver = kind.server().spec.driver;
+  const squall::Result<std::string> schema = schema_of(kind.server().client_proto, kind);
+  if (!schema) return squall::Error{schema.error()};
+  node::client::Description(driver.at(1), *schema).try_all();
+  driver.resize(2);
+  driver.push_back(*schema);
+  return driver;
+} catch (const node::rpc::Undecodable& error) {
+  return squall::Error{
+      fmt::format("in `client`, {}{}", error.what(),
+                  kind.server().client_proto.empty() ? ". Name them under `proto`" : "")};
+}
 
 int exit_code_of_interrupted_survey() {
   return interrupted_with;

@@ -17,6 +17,9 @@ struct WireSurvey {
   std::vector<std::string> samples{};  // of the replies to its `client`
 };
 
+// The driver of a kind with `client`, with its schema, after a test of each request.
+squall::Result<scenario::NodeKind::Words> client_of(const scenario::NodeKind& kind);
+
 // Null unless with_surveyed_kinds() has surveyed it.
 const WireSurvey* known_survey_of(const scenario::NodeKind& kind);
 // For a kind without `wire`.

@@ -8,6 +8,7 @@
 
 #include <gtest/gtest.h>
 
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
 namespace scenario {
@@ -99,6 +100,40 @@ TEST_F(Validate, follows_no_symlink_cycle) {
   fs::create_directory_symlink("..", folder / "a" / "up");
   EXPECT_EQ(run({folder.string()}), 0);
   EXPECT_EQ(out.str(), "ok  " + at("a/b.yaml") + "  (2 steps, 5 nodes)\n");
+}
+
+const std::string kServerHead = "name: db\nspeaks: ip\ncommand: [db]\nready: {port: 1}\n";
+
+TEST_F(Validate, opens_the_files_that_a_kind_names) {
+  const std::string kind = write("db.yaml", kServerHead + "wire: {port: 1, proto: raft.proto}\n");
+  EXPECT_EQ(run({kind}), 4);
+  EXPECT_TRUE(errors.str().starts_with(kind + ":5:24: ")) << errors.str();
+  EXPECT_EQ(run({write("db.yaml", kServerHead + "formed: ['{here}/formed.sh']\n")}), 0);
+  EXPECT_TRUE(errors.str().starts_with(kind + ":5:10: warning: ")) << errors.str();
+}
+
+TEST_F(Validate, finds_the_imports_of_a_schema) {
+  if (!is_program("protoc")) GTEST_SKIP() << "install protobuf-compiler";
+  write("db/api/store.proto", R"(syntax = "proto3";
+      // import "absent.proto";
+      import "google/protobuf/empty.proto"; import public "acme/note.proto"; import "far/far.proto";
+      service S { rpc Get(Note) returns (google.protobuf.Empty); })");
+  write("db/third_party/acme/note.proto", R"(syntax = "proto3";
+      import "google/protobuf/descriptor.proto"; import "google/protobuf/struct.proto";
+      option go_package = "acme";
+      extend google.protobuf.FieldOptions { bool rare = 50000; }
+      message Note { google.protobuf.Value text = 1 [(rare) = true]; })");
+  write("elsewhere/far/far.proto", R"(syntax = "proto3"; message Far {})");
+  const auto with = [this](const std::string& files, const std::string& method = "Get") {
+    return run(
+        {write("db/db.yaml", kServerHead + "client: {port: 1, proto: [api/store.proto" + files +
+                                 "], read: {grpc: Get}, write: {grpc: " + method + "}}\n")});
+  };
+  const std::string far = ", ../elsewhere/far/far.proto";
+  EXPECT_EQ(with(far), 0) << errors.str();
+  EXPECT_EQ(with(far + ", third_party/acme/note.proto"), 0) << errors.str();
+  EXPECT_EQ(with(far, "Put"), 4);
+  EXPECT_EQ(with(""), 4);
 }
 
 }  // namespace
