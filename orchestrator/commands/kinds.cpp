@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/kinds/ignored_keys.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/page.h"
 #include "orchestrator/engine/verify/verify.h"
@@ -91,6 +92,9 @@ int kinds(std::vector<std::string> sources, bool verify, unsigned nodes) {
   for (const std::string& source : sources) {
     const auto found = scenario::find_kind(source);
     const auto* kind = std::get_if<scenario::NodeKind>(&found);
+    for (const auto& warning :
+         kind != nullptr ? engine::ignored_keys_of(*kind) : scenario::Errors{})
+      fmt::print(stderr, "{}\n", report::printable(warning.text()));
     if (kind == nullptr) {
       for (const scenario::Error& error : std::get<scenario::Errors>(found))
         fmt::print(stderr, "{}\n",

@@ -3,8 +3,10 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 
+#include "orchestrator/engine/kinds/ignored_keys.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
@@ -61,7 +63,10 @@ int fit_to_time_scales(std::vector<engine::ScenarioFile>& files, const engine::R
 // --kind.
 void warn_of_surprises(const std::vector<engine::ScenarioFile>& files,
                        const engine::RunOptions& options, report::ConsoleLog& console) {
+  std::set<std::string> said_of_kinds;
   for (engine::ScenarioFile file : files) {
+    for (const auto& warning : engine::ignored_keys_of(file.scenario))
+      if (said_of_kinds.insert(warning.text()).second) console.warn(warning.text());
     const evidence::RunFolder folder{fs::path(file.path).parent_path()};
     if (std::error_code none; fs::exists(folder.result(), none)) continue;
     if (files.size() > 1 && engine::has_other_kind(options)) file.scenario.scaled_by.reset();

@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/kinds/ignored_keys.h"
 #include "orchestrator/engine/kinds/kind_review.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/files.h"
@@ -24,11 +25,17 @@ struct Validated {
   scenario::Errors warnings{};
 };
 
+scenario::Errors joined(scenario::Errors first, const scenario::Errors& second) {
+  first.insert(first.end(), second.begin(), second.end());
+  return first;
+}
+
 Validated validated_kind(const std::filesystem::path& file) {
   auto found = scenario::find_kind(std::filesystem::absolute(file));
   if (const auto* kind = std::get_if<scenario::NodeKind>(&found))
     return {fmt::format("a kind that speaks {}", kind->speaks.name),
-            engine::mistakes_in_schemas(*kind), engine::absent_files_of(*kind)};
+            engine::mistakes_in_schemas(*kind),
+            joined(engine::ignored_keys_of(*kind), engine::absent_files_of(*kind))};
   scenario::Errors errors = std::get<scenario::Errors>(std::move(found));
   for (scenario::Error& error : errors)
     error.file = file;
@@ -50,7 +57,7 @@ Validated validated(const std::filesystem::path& file, const scenario::Overrides
   return {fmt::format("{}, {}", evidence::count(valid->steps.size(), "step"),
                       evidence::count(valid->cluster.nodes, "node")),
           {},
-          scenario::surprises_in(file, overrides, *valid)};
+          joined(engine::ignored_keys_of(*valid), scenario::surprises_in(file, overrides, *valid))};
 }
 
 std::string validated_json(const std::string& file, const scenario::Errors& errors) {

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/cluster/interrupts.h"
+#include "orchestrator/engine/kinds/ignored_keys.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/output/output_file.h"
@@ -273,6 +274,8 @@ class Soak {
   // exit code if the measurement fails, or 0.
   int fit_to_time_scale() {
     const scenario::Scenario sample = scenario_of({options_.seed});
+    for (const scenario::Error& warning : engine::ignored_keys_of(sample))
+      console_.warn(warning.text());
     if (const auto surveyed = engine::with_surveyed_kinds(sample, options_.simulate); !surveyed) {
       if (const int exit_code = engine::exit_code_of_interrupted_survey()) return exit_code;
       console_.warn(surveyed.error());

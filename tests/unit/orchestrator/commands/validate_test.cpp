@@ -136,5 +136,32 @@ TEST_F(Validate, finds_the_imports_of_a_schema) {
   EXPECT_EQ(with(""), 4);
 }
 
+TEST_F(Validate, warns_of_each_key_that_has_no_effect) {
+  const std::string kind = write("db.yaml", kServerHead + R"(client:
+  port: 1
+  headers: {a: b}
+  ok: {$status: ok}
+  read: {redis: [GET],
+    headers: {a: b}}
+  write: {command: [put],
+    port: 2}
+  status: {redis: [INFO], leader: $text,
+    refused: {$status: error}}
+wire:
+  port: 3
+  messages: {"*": Envelope}
+  leases: true
+  mapping:
+    request_vote: {term: t,
+      success: ok}
+)");
+  EXPECT_EQ(run({kind}), 0);
+  std::vector<int> lines;
+  std::istringstream said(errors.str());
+  for (std::string line; std::getline(said, line);)
+    lines.push_back(std::stoi(line.substr(kind.size() + 1)));
+  EXPECT_EQ(lines, (std::vector{7, 10, 12, 14, 17, 18, 21})) << errors.str();
+}
+
 }  // namespace
 }  // namespace scenario
