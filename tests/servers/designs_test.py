@@ -98,7 +98,8 @@ class Transports(Designs):
         self.is_decoded("PEERS=gob_stream", "stream", "gob")
 
     def test_votes_in_the_query(self):
-        self.is_decoded("PEERS=http_query", "http", "json")
+        self.is_decoded("PEERS=http_query HABIT=upgrade,head CLIENT=http VALUE=keyed", "http",
+                        "json")
 
     @needs_x86_64
     def test_0_is_an_id(self):

@@ -62,7 +62,16 @@ func httpCaller(address string) caller {
 		if usesQuery(m.Type) {
 			target, body = target+"?"+asQuery(body), nil
 		}
-		response, err := client.Post(target, "application/json", bytes.NewReader(body))
+		if checksHealth && m.Type == "RequestVote" {
+			client.Head("http://" + address + "/health")
+		}
+		request, _ := http.NewRequest(http.MethodPost, target, bytes.NewReader(body))
+		request.Header.Set("Content-Type", "application/json")
+		if offersUpgrade {
+			request.Header.Set("Connection", "Upgrade")
+			request.Header.Set("Upgrade", "h2c")
+		}
+		response, err := client.Do(request)
 		if err != nil {
 			client.CloseIdleConnections() // each of them might cost another timeout
 			return Message{}, err

@@ -29,7 +29,7 @@ DESIGNS = {
                      "lazy_term"], 0.3),
     **dict.fromkeys(["lease", "sticky", "backoff", "slow_timers"], 0.15), "no_disk": 0.05}
 HABITS = {**dict.fromkeys(["warm_up", "reject", "maps", "no_match_index"], 0.3),
-          "json_errors": 0.5, "zeros": 0.5, "short_deadline": 0.08}
+          "upgrade": 0.3, "head": 0.3, "json_errors": 0.5, "zeros": 0.5, "short_deadline": 0.08}
 KIND_HABITS = {"no_status": 0.4, "no_cas": 0.3, "no_refused": 0.5, "states_missing": 0.3}
 PEERS = ["lines", "length_prefix", "gob_stream", "one_shot", "http", "http_query", "gob", "jsonrpc"]
 REPLY_STYLES = {"LATE": ["504", "202", "uncommitted", "text"], "NO_LEADER": ["503", "404"],

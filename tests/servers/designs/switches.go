@@ -52,6 +52,8 @@ var (
 	statesZeros   = habit("zeros")          // JSON omits no field. jsonrpc always does so, gob never
 	shortDeadline = habit("short_deadline") // it gives up on a call after 100 ms
 	commandMaps   = habit("maps")           // a command is a map, in a new order each time
+	offersUpgrade = habit("upgrade")        // in HTTP, each request offers h2c, which is ignored
+	checksHealth  = habit("head")           // in HTTP, a HEAD precedes each request for a vote
 
 	// Without a match index, only its request shows what a reply acknowledges, as in Figure 2.
 	statesMatch = !habit("no_match_index") && transport != "gob" && transport != "jsonrpc"
