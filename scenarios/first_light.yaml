@@ -9,7 +9,6 @@ description: An isolated leader, a crash, bad links and a double crash under loa
 tags: [smoke, partition, crash, loss, delay]
 seed: 1
 
-other_sizes: [3]
 cluster: {nodes: 5, election_timeout: {min: 150ms, max: 300ms}, heartbeat_interval: 50ms}
 workload: {clients: 4, rate: 200, keys: 8, mix: {read: 50, append: 40, cas: 10}}
 

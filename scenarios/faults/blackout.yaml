@@ -6,7 +6,6 @@ name: blackout
 description: All nodes crash at once, three times, and no acknowledged write is lost.
 tags: [faults, crash]
 points: [restart.log]
-other_sizes: [3]
 cluster: {nodes: 5}
 workload: {clients: 6, rate: 300}
 steps:

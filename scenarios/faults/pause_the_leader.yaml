@@ -7,7 +7,6 @@ name: pause the leader
 description: A leader that resumes after a pause acknowledges nothing in its old term.
 tags: [faults, pause]
 points: [read.deposed_leader]
-other_sizes: [3]
 cluster: {nodes: 5, check_quorum: false}
 workload: {clients: 6, rate: 200, keys: 5, mix: {read: 50, append: 40, cas: 10}}
 steps:

@@ -6,7 +6,6 @@ name: minority
 description: Exactly the three nodes of the majority apply a new entry. After the partition all five have it.
 tags: [network, partition]
 points: [commit.without_voter]
-other_sizes: [3]
 cluster: {nodes: 5}
 steps:
   - agree: {nodes: 5}

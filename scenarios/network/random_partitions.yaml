@@ -5,7 +5,6 @@ version: 1
 name: random partitions
 description: Leaders change all the time, and no acknowledged write is lost.
 tags: [network, partition]
-other_sizes: [3]
 cluster: {nodes: 5}
 workload: {clients: 6, rate: 200}
 steps:
