@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "node/protocol/server_spec.h"
 #include "node/client/scripts.h"
+#include "node/protocol/server_spec.h"
 #include "node/rpc/framings/grpc.h"
 
 namespace node::client {

@@ -6,8 +6,8 @@
 #include <chrono>
 #include <map>
 
-#include "node/protocol/node_layout.h"
 #include "node/client/escaping.h"
+#include "node/protocol/node_layout.h"
 #include "node/rpc/encodings/protobuf.h"
 
 namespace node::client {

@@ -36,23 +36,7 @@ std::vector<unsigned> scales_to_try(const NodeKind& kind) {
   return {*kind.time_scale, std::min(3 * *kind.time_scale, scenario::kMaxTimeScale)};
 }
 
-// The driver with its schema, after a test of each request.
-squall::Result<NodeKind::Words> client_of(const NodeKind& kind) try {
-  NodeKind::Words driver = kind.server().spec.driver;
-  const squall::Result<std::string> schema = schema_of(kind.server().client_proto, kind);
-  if (!schema) return squall::Error{schema.error()};
-  node::client::Description(driver.at(1), *schema).try_all();
-  driver.resize(2);
-  driver.push_back(*schema);
-  return driver;
-} catch (const node::rpc::Undecodable& error) {
-  return squall::Error{
-      fmt::format("in `client`, {}{}", error.what(),
-                  kind.server().client_proto.empty() ? ". Name them under `proto`" : "")};
-}
-
 std::string why_no_traffic(const QuietRun& run, const node::Port& port) {
-std::string why_no_traffic(const QuietRun& run, std::uint16_t port) {
   if (run.problems.contains(port))
     return fmt::format("The traffic on port {} cannot be read: {}.", port.text(),
                        run.problems.at(port));
