@@ -5,7 +5,7 @@ import re
 
 import designs_test
 from designs_test import FAILOVER, OLDER_LOG, setups
-from kit import PASS, UNKNOWN, USAGE, needs_x86_64
+from kit import HARNESS_ERROR, PASS, UNKNOWN, USAGE, needs_x86_64
 
 UP_TO_DATE = "conformance.up_to_date"
 
@@ -38,8 +38,7 @@ class Addresses(designs_test.Designs):
             with self.subTest(setup):
                 keys = setups.kind(f"SETUP={setup}")
                 del keys[key]
-                said = self.squall(None if key != "hosts" else 3, "kinds", "--verify",
-                                   self.kind(**keys))
+                said = self.squall(HARNESS_ERROR, "kinds", "--verify", self.kind(**keys))
                 line = re.search(rf"`({key}: [^`]*)`\.", said)[1]
                 rest = "".join(f"{one}: {json.dumps(keys[one])}\n" for one in keys)
                 self.squall(PASS, "run", "--simulate", "--kind",
