@@ -124,6 +124,11 @@ const Tree* Description::setting(const Tree& request, std::string_view key) cons
   return own != nullptr ? own : keys_.find(key);
 }
 
+std::int64_t Description::time_scale() const {
+  const Tree* stated = keys_.find("time_scale");
+  return stated != nullptr ? stated->number : 1;
+}
+
 std::chrono::microseconds Description::timeout() const {
   const Tree* stated = keys_.find("timeout_us");
   return std::chrono::microseconds(stated != nullptr ? stated->number : 0);

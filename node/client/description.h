@@ -36,6 +36,8 @@ class Description {
   const rpc::Schema& schema() const { return schema_; }
   std::string host() const { return keys_.text_at("host"); }
   const NodeLayout& layout() const { return layout_; }
+  // Of the survey that runs it.
+  std::int64_t time_scale() const;
   std::chrono::microseconds timeout() const;
   bool uses_msgpack() const { return keys_.text_at("encoding") == "msgpack"; }
 

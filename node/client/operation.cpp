@@ -125,7 +125,7 @@ void Operation::on_members(const Reply& status) {
 void Operation::on_step_done(bool has_changed) {
   has_changed_members_ = has_changed_members_ || has_changed;
   looks_at_members_ = false;
-  backoff_ = {};
+  backoff_.reset();
   if (steps_.size() > 1) return steps_.pop_front();
   has_changed_members_ ? succeed() : fail(kAlreadyDone, "");
 }

@@ -173,7 +173,8 @@ Value request_value(std::string_view name, const ClientDefaults& defaults) {
 }
 
 void client_fields(Form& f, ServerKind& kind, Duration& timeout) {
-  const ClientDefaults defaults{f.has("port"), f.has("ok"), kind.spec.layout};
+  const ClientDefaults defaults{f.has("port") || kind.spec.processes.front().ready_port.is_set(),
+                                f.has("ok"), kind.spec.layout};
   std::string checked;
   f.optional("port", port_value(kind.spec.layout.client_port, kind.spec.layout));
   f.optional("host", of_form("an IPv4 address, or localhost", is_text));
@@ -215,9 +216,12 @@ Value client_value(ServerKind& kind) {
         {YamlKind::scalar, {}, std::to_string(timeout->count()), false, "timeout_us"});
     if (node.find("host") == nullptr)
       keys.children.push_back({YamlKind::scalar, {}, "{address}", true, "host"});
+    const node::Port& ready = kind.spec.processes.front().ready_port;
     kind.has_client = true;
     kind.spec.driver = {(shipped_folder() / "../../../bin/squall-client").lexically_normal(),
                         json_of_yaml(keys)};
+    if (node.find("port") == nullptr && ready.is_set())
+      kind.spec.driver[1].insert(1, fmt::format(R"("port":{},)", ready.text()));
   };
   return value;
 }

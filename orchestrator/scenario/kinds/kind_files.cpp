@@ -434,6 +434,8 @@ void kind_fields(Form& f, NodeKind& k) {
   k.sessions = k.has_store();
   if (!k.speaks.gets_requests_once) f.optional("sessions", flag(k.sessions));
   f.optional("persists", flag(k.persists));
+  // Its own logs and the like need no fsync.
+  if (!k.persists && k.speaks.is_binary()) k.as_server().promises.survives_power_loss = false;
   f.optional("time_scale", maybe<unsigned>(k.time_scale, time_scale_value));
   f.optional("start_date", start_date_value(k.start_date));
   std::vector<std::string_view> servable{"message_types", "log_indexes", "terms",
