@@ -13,12 +13,13 @@ namespace node::client {
 bool Backoff::wait_longer() {
   constexpr std::chrono::milliseconds kFirstPause(10);
   constexpr std::chrono::milliseconds kLastPause(640);
-  if (pause_ >= kLastPause) return false;
+  if (pause_ >= time_scale_ * kLastPause) return false;
   pause_ = std::max(kFirstPause, 2 * pause_);
   return true;
 }
 
-Probe::Probe(const Description& client, std::int64_t id) : client_(client), id_(id) {
+Probe::Probe(const Description& client, std::int64_t id)
+    : client_(client), id_(id), backoff_(client.time_scale()) {
   constexpr int kNone = 0;
   constexpr int kNeverWritten = 9;
   plan("write", Meaning::done, 'a', kNone, 1);
@@ -134,7 +135,7 @@ ReplyShapes::Sample Probe::sample_of(const Tree& described, Meaning meaning,
 void Probe::next_step() {
   steps_.pop_front();
   to_confirm_.reset();
-  backoff_ = {};
+  backoff_.reset();
 }
 
 }  // namespace node::client

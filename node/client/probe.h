@@ -24,11 +24,15 @@ inline constexpr std::string_view kSurveyArgument = "--survey";
 // A read may lag behind its write, so it is repeated after these pauses.
 class Backoff {
  public:
+  // `time_scale` is that of the kind, whose heartbeats may be seconds apart.
+  explicit Backoff(std::int64_t time_scale = 1) : time_scale_(time_scale) {}
+  void reset() { pause_ = {}; }
   // Returns false once it has waited long enough.
   bool wait_longer();
   std::chrono::milliseconds pause() const { return pause_; }
 
  private:
+  std::int64_t time_scale_;
   std::chrono::milliseconds pause_{};
 };
 
