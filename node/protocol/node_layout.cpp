@@ -81,7 +81,7 @@ std::optional<raft::NodeId> NodeLayout::owner_of(std::uint16_t port) const {
   std::optional<raft::NodeId> owner;
   for (const Port& one : ports) {
     const auto found = std::ranges::find(one.numbers, port);
-    if (!one.is_per_node() || found == one.numbers.end()) continue;
+    if (!one.is_per_node() || std::ranges::count(one.numbers, port) != 1) continue;
     const raft::NodeId node{static_cast<std::uint64_t>(found - one.numbers.begin()) + 1};
     owner = std::min(node, owner.value_or(node));
   }

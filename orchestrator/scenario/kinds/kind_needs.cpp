@@ -64,6 +64,9 @@ const std::vector<KindNeed>& kind_needs() {
   constexpr std::string_view kOwnIndexes = "numbers its entries in its own way";
   constexpr std::string_view kOwnClock = "is a program with its own clock";
   constexpr std::string_view kUnseen = "is a server, whose terms and messages squall does not see";
+  static const std::vector<std::string_view> of_entries{
+      "agree",         "start",        "submit",           "applied",
+      "applied_index", "commit_index", "only_if.accepted", "unless.accepted"};
   static const std::vector<KindNeed> all = {
       {kRequests,
        {"get", "put", "cas", "append", "acknowledged", "operation", "availability_gap",
@@ -83,10 +86,10 @@ const std::vector<KindNeed>& kind_needs() {
       {{[](Kind k) { return !k.server().spec.layout.is_on_loopback; },
         "has all its nodes on the loopback address"},
        {"address=new", "address=swapped", "fault=dns", "fault=resolver"}},
-      {{[](Kind k) { return has(k, kApplied) || (k.has_wire() && k.takes_requests()); },
-        kApplied.lack, "`wire`, and `client` or `driver`"},
-       {"agree", "start", "submit", "applied", "applied_index", "commit_index", "only_if.accepted",
-        "unless.accepted"}},
+      {{[](Kind k) { return has(k, kApplied) || k.has_wire(); }, kApplied.lack, kWireKey},
+       of_entries},
+      {{[](Kind k) { return has(k, kApplied) || k.takes_requests(); }, kRequests.lack, kClientKey},
+       of_entries},
       {kApplied,
        {"converged", "is=accepted", "expect.accepted", "wait_for.accepted", "when.accepted",
         "until.accepted"}},

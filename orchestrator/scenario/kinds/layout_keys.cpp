@@ -73,7 +73,7 @@ Value loopback_value(node::NodeLayout& layout) {
 // Whether a command or a file tells the server who the other nodes are.
 bool is_told_of_peers(const NodeKind& kind) {
   const auto tells = [](const std::string& text) {
-    return std::ranges::any_of(std::array{"{peers:", "{members:", "_lines:", "{nodes}"},
+    return std::ranges::any_of(std::array{"{peers:", "{members:", "_lines:", "_args:", "{nodes}"},
                                [&](const char* one) { return text.find(one) != text.npos; });
   };
   const auto value_tells = [&](const auto& entry) { return tells(entry.second); };
@@ -89,7 +89,9 @@ bool is_told_of_peers(const NodeKind& kind) {
 unsigned max_nodes_of(const node::NodeLayout& layout) {
   for (raft::NodeId node{1}; node.value <= kMaxNodes; ++node) {
     const auto is_own = [&](const node::Port& port) {
-      return !port.is_per_node() || (port.of(node) != 0 && layout.owner_of(port.of(node)) == node);
+      return !port.is_per_node() ||
+             (port.of(node) != 0 &&
+              (!layout.is_on_loopback || layout.owner_of(port.of(node)) == node));
     };
     if (!std::ranges::all_of(layout.ports, is_own)) return static_cast<unsigned>(node.value - 1);
   }
@@ -116,8 +118,8 @@ void settle_size(Form& f, NodeKind& kind) {
   const bool has_own_layout = layout.has_per_node_ports() || !layout.hosts.empty();
   f.check(!has_own_layout || server.fixed.nodes > 0 || is_told_of_peers(kind),
           {"loopback", "hosts", "ready"},
-          "no command or file names the peers, so the server must have its size built in. State "
-          "it, as in `fixed: {nodes: 3}`");
+          "no command or file has {peers:...} or {members:...}, so the server has one size only. "
+          "State it, as in `fixed: {nodes: 3}`");
 }
 
 // squall-client reads ports and leaders by it.
@@ -143,8 +145,7 @@ Value port_value(node::Port& field, node::NodeLayout& layout) {
     if (node.kind == YamlNode::Kind::sequence) {
       std::vector<std::uint16_t> ports;
       std::ranges::transform(node.children, std::back_inserter(ports), read_number);
-      if (ports.empty() || !are_distinct(ports))
-        return reading.fail(node.at, "expected one port for each node, and no port twice");
+      if (ports.empty()) return reading.fail(node.at, "expected one port for each node");
       field = node::Port::of_list(std::move(ports));
     } else if (has_number_placeholder(node.text)) {
       field = node::Port::of_pattern(node.text, layout.first_number);

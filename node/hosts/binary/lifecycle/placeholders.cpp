@@ -52,13 +52,14 @@ std::optional<std::string> single_value(const Placeholders& values, raft::NodeId
 
 std::optional<std::string> list_value(const Placeholders& values, std::string_view name,
                                       std::string_view each) {
-  const bool of_peers = name == "peers" || name == "peer_lines";
-  if (!of_peers && name != "members" && name != "member_lines") return std::nullopt;
+  const bool of_peers = name == "peers" || name == "peer_lines" || name == "peer_args";
+  if (!of_peers && name != "members" && name != "member_lines" && name != "member_args")
+    return std::nullopt;
   std::string list;
   for (const raft::NodeId member : values.members) {
     if (of_peers && member == values.settings.raft.self) continue;
     list += fill_for(values, member, each);
-    list += name.ends_with("_lines") ? '\n' : ',';
+    list += name.ends_with("_lines") ? '\n' : name.ends_with("_args") ? ' ' : ',';
   }
   if (!list.empty()) list.pop_back();
   return list;

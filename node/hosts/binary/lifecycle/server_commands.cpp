@@ -186,8 +186,14 @@ WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,
   WatchedProcess::Plan plan{.folder = folder};
   plan.options.site = &site_;
   const Placeholders values = with_shared();
-  for (const std::string& word : command)
-    plan.command.push_back(values.fill(word));
+  for (const std::string& word : command) {
+    const bool is_several = !plan.command.empty() &&
+                            (word.starts_with("{peer_args:") || word.starts_with("{member_args:"));
+    if (!is_several) plan.command.push_back(values.fill(word));
+    std::istringstream words(is_several ? values.fill(word) : "");
+    for (std::string one; words >> one;)
+      plan.command.push_back(one);
+  }
   plan.options.inherits = inherits_;
   Variables& environment = plan.options.environment;
   stated.insert(spec_.environment.begin(), spec_.environment.end());
