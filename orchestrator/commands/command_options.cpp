@@ -202,7 +202,12 @@ Command declare_kinds(CLI::App& kinds) {
       ->check(whole_number(3, scenario::kMaxNodes))
       ->type_name("N")
       ->needs(verify);
-  return [=] { return commands::kinds(*sources, verify->count() > 0, *nodes); };
+  CLI::Option* simulate = kinds.add_flag("--simulate")
+                              ->disable_flag_override()
+                              ->description("with --verify: run a server's steps in virtual time")
+                              ->needs(verify);
+  return
+      [=] { return commands::kinds(*sources, verify->count() > 0, *nodes, simulate->count() > 0); };
 }
 
 Command declare_test(CLI::App& test) {

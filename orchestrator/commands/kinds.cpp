@@ -84,7 +84,7 @@ std::string kind_text(const scenario::NodeKind& kind) {
 
 }  // namespace
 
-int kinds(std::vector<std::string> sources, bool verify, unsigned nodes) {
+int kinds(std::vector<std::string> sources, bool verify, unsigned nodes, bool simulate) {
   const bool all = sources.empty();
   if (all) sources = scenario::shipped_kinds();
   engine::Page page(true);
@@ -104,7 +104,7 @@ int kinds(std::vector<std::string> sources, bool verify, unsigned nodes) {
       page.print((source == sources.front() ? "" : "\n") + kind_text(*kind));
     } else if (!all ||
                (!scenario::is_scheduled(*kind) && scenario::why_unavailable(*kind, true).empty())) {
-      exit_code = std::max(exit_code, engine::verify_kind(*kind, nodes, page));
+      exit_code = std::max(exit_code, engine::verify_kind(*kind, nodes, simulate, page));
       if (exit_code > engine::kSignalled) break;
     }
   }

@@ -11,7 +11,7 @@ namespace commands {
 
 // `squall kinds`: describes these kinds, or all shipped ones. With `verify` it simulates each kind
 // twice with one seed, and returns kFail if the runs differ.
-int kinds(std::vector<std::string> sources, bool verify, unsigned nodes);
+int kinds(std::vector<std::string> sources, bool verify, unsigned nodes, bool simulate);
 
 // `squall check --as`: judges the trace in the file `options.run`. `mapping` is the name of a
 // shipped mapping, or a file.

@@ -209,6 +209,7 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
   std::string text =
       std::string(kQuietHead) + std::string(kind.takes_requests() ? kQuietWrites : "");
   if (kind.server().has_client) {
+    kind.as_server().spec.driver.at(1).insert(1, fmt::format(R"("time_scale":{},)", time_scale));
     kind.as_server().spec.driver.emplace_back(node::client::kSurveyArgument);
     for (const unsigned node : {1U, 2U})
       text += fmt::format(fmt::runtime(kWriteAtNode), node);

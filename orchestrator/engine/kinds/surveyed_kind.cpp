@@ -48,6 +48,14 @@ std::string why_no_traffic(const QuietRun& run, const node::Port& port) {
                      fmt::join(used, " and "));
 }
 
+// Of a library whose protocol squall knows.
+std::optional<node::WireSpec::Protocol> protocol_of(const node::rpc::Traffic& traffic) {
+  using enum node::WireSpec::Protocol;
+  for (const auto protocol : {etcd, hashicorp, nats, ovsdb})
+    if (node::rpc::is_spoken(protocol, traffic)) return protocol;
+  return std::nullopt;
+}
+
 bool has_confirmed_write(const std::vector<std::string>& samples) {
   return node::client::ReplyShapes(samples).first("write", node::client::Meaning::done) != nullptr;
 }
@@ -81,8 +89,16 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
     if (traffic == run.traffic.end()) {
       // If the nodes did not talk at all, the run itself will say why.
       const std::string why = why_no_traffic(run, found.wire.port);
-      if (!why.empty()) found.questions = {why};
+      if (!why.empty() && (!has_broken_off || run.problems.contains(found.wire.port)))
+        found.questions = {why};
       if (has_broken_off || run.problems.contains(found.wire.port)) break;
+      continue;
+    }
+    if (const auto protocol =
+            given == node::RpcSpec{} ? protocol_of(traffic->second) : std::nullopt) {
+      found.wire.protocol = *protocol;
+      found.questions.clear();
+      if (has_broken_off || !kind.server().has_client || has_confirmed_write(found.samples)) break;
       continue;
     }
     node::rpc::Trial trial = node::rpc::survey(given, traffic->second);
@@ -161,9 +177,7 @@ void collect_settings(std::vector<scenario::Step>& steps,
 // The best reading of one port's traffic. With `proto`, it tries each file near the kind.
 WireSurvey proposal_for(const node::Port& port, const node::rpc::Traffic& traffic,
                         const NodeKind& kind) {
-  using enum node::WireSpec::Protocol;
-  for (const auto protocol : {etcd, hashicorp, nats, ovsdb})
-    if (node::rpc::is_spoken(protocol, traffic)) return {{.port = port, .protocol = protocol}};
+  if (const auto protocol = protocol_of(traffic)) return {{.port = port, .protocol = *protocol}};
   node::rpc::Trial best = node::rpc::survey({}, traffic);
   if (best.spec.framing.empty()) {
     for (const std::string& file : proto_files_near(kind)) {

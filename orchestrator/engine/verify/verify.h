@@ -10,16 +10,18 @@
 namespace engine {
 
 // Returns the exit code: kFail if the runs differ.
-int verify_kind(const scenario::NodeKind& kind, unsigned nodes, Page& page);
+int verify_kind(const scenario::NodeKind& kind, unsigned nodes, bool simulate, Page& page);
 
 // `squall kinds --verify` for a server: tries the parts of its kind file one after the other.
 struct VerifiedServer {
-  int exit_code = kPass;  // of the first step that did not pass
+  int exit_code = kPass;  // of the first step that did not pass, or kFail if that had no verdict
+                          // and one has failed
   bool serves = false;    // it has written and read a key, or has no driver and got ready
 };
 
 // Keeps the run of each step that does not pass, and skips the steps that depend on it.
-VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, Page& page);
+VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
+                             Page& page);
 
 // Why the run did not pass, untruncated.
 std::string full_cause(const FinishedRun& run);

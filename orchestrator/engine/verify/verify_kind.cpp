@@ -113,10 +113,10 @@ int verify_repetition(const scenario::NodeKind& kind, unsigned nodes, Page& page
 
 }  // namespace
 
-int verify_kind(const scenario::NodeKind& kind, unsigned nodes, Page& page) {
+int verify_kind(const scenario::NodeKind& kind, unsigned nodes, bool simulate, Page& page) {
   nodes = scenario::size_for(kind, nodes);
   if (!kind.speaks.has_driver) return verify_repetition(kind, nodes, page);
-  const auto [exit_code, serves] = verify_server(kind, nodes, page);
+  const auto [exit_code, serves] = verify_server(kind, nodes, simulate, page);
   if (exit_code > kSignalled || !serves) return exit_code;
   // Real time is the default for a server, so the simulator does not affect the exit code.
   const int simulated = verify_repetition(kind, nodes, page);

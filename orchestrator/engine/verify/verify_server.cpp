@@ -322,9 +322,15 @@ std::string fault_of_server(const scenario::NodeKind& kind, const FinishedRun& r
 std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& scenario,
                        const FinishedRun& run, const Witness& witness) {
   const scenario::NodeKind& kind = *scenario.cluster.settings.kind;
+  const bool may_have_come_early = !witness.has_begun_steps() && run.reason.check == "no_crash" &&
+                                   kind.server().spec.starts == node::Starts::together;
+  if (may_have_come_early)
+    return "A node has exited before the cluster formed. If it needs the first node to be there, "
+           "say `starts: joining`. Otherwise the server is at fault.";
   if (std::string fault = fault_of_server(kind, run); !fault.empty()) return fault;
   if (!witness.were_all_ready(scenario.cluster.nodes))
-    return "Check `command`, `setup` and `ready`, and that a `driver` answers `init`.";
+    return "Check `command`, `setup` and `ready`, and that a `driver` answers `init`. If a node "
+           "exits because the first one is not there yet, say `starts: joining`.";
   if (!witness.has_begun_steps()) {
     return "Do the nodes find each other at their addresses? Do `initiate`, `after_start` and "
            "`formed` succeed? Does the `client` or `driver` get a write through, and does a read "
@@ -336,7 +342,13 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
     return "The nodes sent each other nothing during the fault. Do they form one cluster?";
   const std::string_view on_client =
       kind.server().has_client ? client_advice_for(verify_step, kind, run) : "";
-  return std::string(on_client.empty() ? verify_step.advice : on_client);
+  const bool may_be_stale = kind.server().has_client && kind.server().promises.fresh_reads &&
+                            verify_step.shows != kServes && !verify_step.wipes_all &&
+                            verify_step.steps.find("- get: ") != std::string::npos;
+  return std::string(on_client.empty() ? verify_step.advice : on_client) +
+         (may_be_stale ? " If a node answers reads from its own copy, they can be stale: say "
+                         "`promises: {stale: [read]}`."
+                       : "");
 }
 
 void explain_failure(std::string_view advice, const FinishedRun& run, const Witness& witness,
@@ -375,11 +387,11 @@ void list_unjudged(const FinishedRun& run, Page& page) {
 
 // `failed` has the numbers of the failed steps, each with what it should have shown.
 std::string why_step_skipped(const VerifyStep& verify_step, const scenario::NodeKind& kind,
-                             const std::map<unsigned, unsigned>& failed) {
+                             bool simulate, const std::map<unsigned, unsigned>& failed) {
   for (const auto& [number, ability] : failed) {
     if ((verify_step.needs & ability) != 0) return fmt::format("It depends on step {}.", number);
   }
-  return verify_step.needs_supervisor ? why_no_disk_faults(kind, false) : "";
+  return verify_step.needs_supervisor ? why_no_disk_faults(kind, simulate) : "";
 }
 
 void print_survey(const WireSurvey& survey, std::string_view heading, Page& page) {
@@ -396,8 +408,12 @@ void print_survey(const WireSurvey& survey, std::string_view heading, Page& page
 // Runs the steps of one kind, and prints each.
 class Verification {
  public:
-  Verification(scenario::NodeKind kind, unsigned nodes, std::string out, Page& page)
-      : kind_(std::move(kind)), nodes_(nodes), out_(std::move(out)), page_(page) {}
+  Verification(scenario::NodeKind kind, unsigned nodes, bool simulate, std::string out, Page& page)
+      : kind_(std::move(kind)),
+        nodes_(nodes),
+        simulates_(simulate),
+        out_(std::move(out)),
+        page_(page) {}
 
   VerifiedServer run() {
     if (kind_.server().spec.wire.uses_rpc() || kind_.server().has_client) survey();
@@ -425,7 +441,8 @@ class Verification {
   }
 
   void fail(int exit_code, unsigned ability) {
-    if (failed_.empty()) verified_.exit_code = exit_code;
+    if (failed_.empty() || (verified_.exit_code == kUnknown && exit_code == kFail))
+      verified_.exit_code = exit_code;
     failed_[number_] = ability;
   }
 
@@ -445,7 +462,7 @@ class Verification {
     page_.flush();
     scenario::Scenario plain = scenario_for(steps_without_driver().front(), kind_);
     plain.cluster.nodes = nodes_;
-    const auto surveyed = quietly([&] { return with_surveyed_kinds(plain, false); });
+    const auto surveyed = quietly([&] { return with_surveyed_kinds(plain, simulates_); });
     if (verified_.exit_code > kSignalled) return;
     const WireSurvey* found =
         kind_.server().spec.wire.uses_rpc() ? known_survey_of(kind_) : nullptr;
@@ -466,7 +483,7 @@ class Verification {
 
   void propose() {
     page_.flush();
-    const WireSurvey proposal = quietly([&] { return propose_wire(kind_, nodes_, false); });
+    const WireSurvey proposal = quietly([&] { return propose_wire(kind_, nodes_, simulates_); });
     if (!proposal.wire.port.is_set() && proposal.questions.empty()) return;
     page_.print(report::indented(
         fmt::format("The kind has no `wire`, so no rule of Raft is checked on its messages.{}",
@@ -479,7 +496,8 @@ class Verification {
 
   void try_step(const VerifyStep& verify_step) {
     page_.flush();
-    if (const std::string why = why_step_skipped(verify_step, kind_, failed_); !why.empty()) {
+    if (const std::string why = why_step_skipped(verify_step, kind_, simulates_, failed_);
+        !why.empty()) {
       announce("skip", verify_step.title);
       page_.print(report::indented(why, kIndent));
       return;
@@ -491,11 +509,12 @@ class Verification {
     std::optional<BusyThreads> threads;
     std::string busy_thread;
     const auto watch_threads = [&](int step) {
-      if (verify_step.steps == kIdleSteps && step == 1) threads.emplace();
+      if (!simulates_ && verify_step.steps == kIdleSteps && step == 1) threads.emplace();
       if (threads && step == 2) busy_thread = threads->describe();
     };
     FinishedRun run = run_scenario(scenario,
-                                   {.out = out_,
+                                   {.simulate = simulates_,
+                                    .out = out_,
                                     .keep = Keep::failed,
                                     .run_again = "",
                                     .observer = &witness,
@@ -520,23 +539,28 @@ class Verification {
       page_.print(report::indented("The reply to such a write is " + *write + '.', kIndent));
     if (is_ok && verify_step.word == "wire") list_unjudged(run, page_);
     if (is_ok) return;
-    explain_failure(advice_for(verify_step, scenario, run, witness), run, witness, page_);
     fail(run.exit_code, verify_step.shows);
-    if (fault_of_server(kind_, run).empty() || !witness.has_begun_steps()) name_dead_ends();
+    const bool may_be_setup = fault_of_server(kind_, run).empty() || !witness.has_begun_steps();
+    const DeadEnds found = may_be_setup ? dead_ends() : DeadEnds{};
+    const std::string usual =
+        found.lines.empty() ? advice_for(verify_step, scenario, run, witness) : "";
+    explain_failure(usual + (usual.empty() || found.text.empty() ? "" : " ") + found.text, run,
+                    witness, page_);
   }
 
   // A port to which only requests are forwarded may be missed in any step.
-  void name_dead_ends() {
-    if (std::exchange(has_watched_dials_, true)) return;
+  DeadEnds dead_ends() {
+    if (std::exchange(has_watched_dials_, true)) return {};
     page_.flush();
     int exit_code = kPass;
-    const DeadEnds found = find_dead_ends(kind_, nodes_, exit_code);
+    DeadEnds found = find_dead_ends(kind_, nodes_, exit_code);
     if (exit_code > kSignalled) verified_.exit_code = exit_code;
-    if (!found.text.empty()) page_.print(report::indented(found.text, kIndent));
+    return found;
   }
 
   const scenario::NodeKind kind_;
   const unsigned nodes_;
+  const bool simulates_;
   const std::string out_;
   Page& page_;
   VerifiedServer verified_;
@@ -554,12 +578,17 @@ std::string full_cause(const FinishedRun& run) {
   return check == run.result.checks.end() ? run.error : check->message;
 }
 
-VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, Page& page) {
+VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
+                             Page& page) {
   std::string out = std::filesystem::temp_directory_path() / "squall-verify-XXXXXX";
   if (::mkdtemp(out.data()) == nullptr)
     throw std::system_error(errno, std::generic_category(), out);
   page.print(report::indented(kind.name + ':', 0));
-  return Verification(kind, nodes, out, page).run();
+  constexpr unsigned kSlowTimeScale = 5;
+  if (!simulate && kind.time_scale > kSlowTimeScale && kind.server().has_client)
+    page.print(report::indented(
+        "With these timers each step takes a while. --simulate skips the waits.", 2));
+  return Verification(kind, nodes, simulate, out, page).run();
 }
 
 }  // namespace engine
