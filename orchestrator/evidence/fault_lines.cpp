@@ -329,7 +329,7 @@ void write(JsonLine& line, const FaultStarted& e) {
   const squall::FaultTraits traits = e.traits();
   if (traits.acts_on == squall::ActsOn::connections) line.field("may_not_match", e.may_not_match);
   if (!e.machine) return;
-  if (traits.touches_disk() || traits.acts_on == squall::ActsOn::names)
+  if (traits.touches_disk() || traits.acts_on == squall::ActsOn::names || e.may_not_match)
     line.field("may_not_match", e.may_not_match);
   std::visit([&](const auto& fault) { squall::append_parameters(line, fault); }, *e.machine);
 }

@@ -437,18 +437,23 @@ node::Starts Interpreter::starts() const {
   return scenario::kind_of(scenario_.cluster.settings).server().spec.starts;
 }
 
+// A first node may commit nothing while it is alone, so the next one waits only for some elections.
 Running Interpreter::await_cluster(raft::NodeId last) {
+  constexpr raft::Duration kMinTimeToJoin = std::chrono::seconds(5);
+  const raft::Duration time_to_join =
+      std::max(kMinTimeToJoin, 3 * scenario_.cluster.settings.raft.election_timeout_max);
+  const raft::Duration limit = last.value < scenario_.cluster.nodes
+                                   ? std::min(time_to_join, forming_limit_.value())
+                                   : forming_limit_.value();
   return scenario::offers(scenario_, scenario::can::kRequests)
-             ? begin_forming(started_at_, forming_limit_.value(), last, context_)
-             : begin_quiet_start(forming_limit_.value(), context_);
+             ? begin_forming(started_at_, limit, last, context_)
+             : begin_quiet_start(limit, context_);
 }
 
-// Only the whole cluster counts as formed, so a success is not recorded.
+// Only the whole cluster counts as formed, so no outcome is recorded.
 bool Interpreter::advance_joining() {
   if (!running_->advance(context_)) return false;
-  const Running over = std::move(running_);
-  if (over->outcome && !over->outcome->met) conclude(*over->outcome);
-  if (phase_ == Phase::over) return false;
+  running_.reset();
   phase_ = Phase::booting;
   return true;
 }

@@ -105,7 +105,9 @@ class MissedWrite {
           candidacies.at(m.node)->term != m.term)
         continue;
       const Message& request = *candidacies.extract(m.node).mapped();
-      const bool lacks_it = request.log_index && request.end.index < first_;
+      // A leader that took over before the answer may have appended the write itself.
+      const bool lacks_it =
+          request.at > write_.ended.at && request.log_index && request.end.index < first_;
       clue = m.clue(
           lacks_it ? "leader_lacks_write" : "new_leader", m.node,
           fmt::format("{} took over in term {}{}{}.", name(m.node), m.term,

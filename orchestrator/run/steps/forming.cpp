@@ -76,7 +76,7 @@ class RunningFormation final : public RunningStep {
     if (reply.client != kFormingClient || !members_.contains(from)) return;
     Member& member = members_.at(from);
     const auto* error = std::get_if<node::ClientError>(&reply.outcome);
-    if (error == nullptr && !written_at_) return begin_reading(context.now());
+    if (error == nullptr && !written_at_) return begin_reading(context);
     if (reply.request < first_read_) return;
     member.lacks_key = error == nullptr && has_not_joined(reply, context);
     member.serves = member.serves || (error == nullptr && !member.lacks_key);
@@ -136,7 +136,9 @@ class RunningFormation final : public RunningStep {
     context.send(node, node::ClientRequest{kFormingClient, requests_, std::move(operation), {}});
   }
 
-  void begin_reading(raft::Time now) {
+  void begin_reading(const RunContext& context) {
+    const raft::Time now = context.now();
+    leaders_when_written_ = context.view().leaders().size();
     written_at_ = now;
     first_read_ = requests_ + 1;
     for (auto& [node, member] : members_)
@@ -207,6 +209,10 @@ class RunningFormation final : public RunningStep {
     const bool is_presumed =
         nodes.size() < members_.size() && !scenario::knows_leader(context.scenario());
     context.formed = {context.now() - started_, nodes, is_presumed};
+    // Two leaders that have served in turn do not show that followers serve.
+    const bool has_changed_leader =
+        context.view().leaders().size() > std::max<std::size_t>(leaders_when_written_, 1);
+    if (has_changed_leader) context.formed.serving.resize(1);
     const std::string took = measured_text(context.formed.took);
     std::string observed = is_presumed
                                ? fmt::format(
@@ -226,6 +232,7 @@ class RunningFormation final : public RunningStep {
   std::map<std::string, std::vector<raft::NodeId>> awaited_;  // with the nodes that await it
   std::uint64_t requests_ = 0;
   std::optional<raft::Time> written_at_;
+  std::size_t leaders_when_written_ = 0;
   std::uint64_t first_read_ = 0;  // the number of that request
 };
 
