@@ -326,6 +326,7 @@ class Examiner {
     std::map<raft::NodeId, std::int64_t> last;
     std::set<std::int64_t> offsets;
     std::optional<std::int64_t> when_empty;
+    bool has_unset = false;
     for (const Seen& one : seen({append_entries, request_vote, pre_vote})) {
       std::int64_t& own = last[one.sighting.node];
       if (one.rule.type == append_entries) {
@@ -333,7 +334,11 @@ class Examiner {
       } else if (one.sighting.is_sent && one.rule.log_index.is_mapped()) {
         const std::int64_t index = one.rule.log_index.raw(one.body);
         if (own == 0) when_empty = std::min(when_empty.value_or(index), index);
-        if (own > 0) offsets.insert(own - index);
+        // Fields that a server never sets would pass for an empty log.
+        const bool is_unset =
+            index == 0 && one.rule.log_term.is_mapped() && one.rule.log_term.number(one.body) <= 0;
+        if (own > 0 && !is_unset) offsets.insert(own - index);
+        has_unset = has_unset || (own > 0 && is_unset);
       }
     }
     // An index of 0 can stand for both an empty log and its first entry.
@@ -341,7 +346,7 @@ class Examiner {
       return !when_empty || *when_empty + offset == 0 || (when_empty == 0 && offset == 1);
     };
     std::optional<std::int64_t> offset;
-    if (offsets.contains(base_) || (offsets.empty() && when_empty == -base_)) {
+    if (offsets.contains(base_) || (offsets.empty() && !has_unset && when_empty == -base_)) {
       offset = base_;
     } else if (offsets.size() == 1 && suits_empty_log(*offsets.begin()) &&
                std::abs(*offsets.begin() - base_) == 1) {
@@ -351,7 +356,7 @@ class Examiner {
       if (!rules_.contains(type) || !rules_.at(type).log_index.is_mapped()) continue;
       fit(rules_.at(type).log_index, offset.value_or(base_));
       if (offset || rules_.at(type).log_index.has_offset) continue;
-      if (!offsets.empty()) {
+      if (!offsets.empty() || has_unset) {
         doubt(type, Role::log_index, "It is not the index of the candidate's last entry.");
       } else if (!is_given(type, Role::log_index)) {
         trial_.notes.emplace_back("No candidate had an entry, so its last index is not mapped.");
