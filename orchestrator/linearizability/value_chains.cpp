@@ -229,7 +229,8 @@ void ValueChains::mark_held(std::uint32_t state, std::uint32_t observer) {
       return;
     }
     if (it.origin == Origin::unexplained) {
-      reject("an operation observed a value that no operation wrote", {observer});
+      reject("an operation observed a value that no successful or open operation wrote",
+             {observer});
       return;
     }
     if (it.origin == Origin::initial) return;

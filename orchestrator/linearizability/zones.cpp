@@ -93,7 +93,8 @@ void Zones::find_unwritten() {
   const auto index = find_unwritten_value(history_, operations_);
   if (!index) return;
   result_.verdict = Verdict::not_linearizable;
-  result_.rule = "an operation observed a value that no operation wrote before it returned";
+  result_.rule =
+      "an operation observed a value that no successful or open operation wrote before it returned";
   result_.operations = {*index};
 }
 

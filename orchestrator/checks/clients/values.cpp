@@ -30,6 +30,9 @@ const Rule kUnwrittenValue{"only_written_values.never_written", Rule::safety, "R
 const Rule kRepeatedWrite{"only_written_values.repeated_write", Rule::safety, "Registers",
                           "no value reflects a duplicated or failed write.",
                           by::kWipe | by::kRepeatedWrites};
+const Rule kRefusedWrite{"only_written_values.refused_write", Rule::safety, "Section 8",
+                         "a write that was refused has no effect.",
+                         by::kWipe | by::kRepeatedWrites};
 const Rule kAnswersDiffer{"convergence.answers_differ", Rule::safety, "Section 2",
                           "in the end all nodes return the same value for a register.",
                           by::kLossOnNode};
@@ -215,6 +218,11 @@ class NothingMissed final : public ByValues {
     std::optional<Violation> miss{};  // of the last one
   };
 
+  // The final reads ask each server once, and it may lag although its kind does not say so.
+  bool may_read_own_copy() const {
+    return model().fresh_reads && run().offers(evidence::offer::kWire);
+  }
+
   const Metric& metric() const {
     if (at_the_end_) return kLost;
     return model().fresh_reads ? kMissed : kStale;
@@ -255,14 +263,14 @@ class NothingMissed final : public ByValues {
     const bool follows_loss = cause && cause->hit_majority_of_disks;
     if (follows_loss && model().fresh_reads && model().keeps_writes && !is_repeated(read))
       missing_.insert(newest.name);
-    Violation miss =
-        wrong_answer(metric(), read,
-                     fmt::format("{} {} acknowledged the write {} of {} to {}. Later {}{}.",
-                                 at_the_end_ || follows_loss ? kLostWrite : kStaleOrLost,
-                                 node::node_name(newest.node), newest.name, newest.shown,
-                                 evidence::in_quotes(read.key), answer_of(read),
-                                 seen.invoked == 0 ? "" : ", the older value of " + seen.name),
-                     {newest.where, seen.where});
+    Violation miss = wrong_answer(
+        metric(), read,
+        fmt::format(
+            "{} {} acknowledged the write {} of {} to {}. Later {}{}.",
+            (at_the_end_ && !may_read_own_copy()) || follows_loss ? kLostWrite : kStaleOrLost,
+            node::node_name(newest.node), newest.name, newest.shown, evidence::in_quotes(read.key),
+            answer_of(read), seen.invoked == 0 ? "" : ", the older value of " + seen.name),
+        {newest.where, seen.where});
     miss.missing = newest.as_write();
     miss.misses_only_that = true;
     miss.acknowledged = newest.answered_at;
@@ -330,6 +338,7 @@ class OnlyWrittenValues final : public ByValues {
       &kRepeatedWrite, {}, "writes took effect twice, or although they had failed"};
 
   void on_read(const evidence::Operation& read, const Parts& parts, const ValueWrite*) override {
+    if (!has_weaker_model()) judge_refusals(read, parts);
     if (!has_weaker_model() && !has_damage_) return;
     if (parts.is_garbage || !parts.writes.empty()) ++reads_;
     if (parts.is_garbage) {
@@ -343,6 +352,22 @@ class OnlyWrittenValues final : public ByValues {
     judge_extra_effects(
         kRepeated, "Repeated write: a write takes effect at most once, and a failed one never.",
         read, parts);
+  }
+
+  void judge_refusals(const evidence::Operation& read, const Parts& parts) {
+    ledger().count(kRefusedWrite);
+    const auto refused = std::ranges::find_if(parts.writes, &ValueWrite::failed);
+    if (refused == parts.writes.end() || std::exchange(has_shown_refused_write_, true)) return;
+    const ValueWrite& write = **refused;
+    report(wrong_answer(
+        {&kRefusedWrite, {}, {}}, read,
+        fmt::format(
+            "{} {} refused the write {} of {}, and later {}. A leader that is deposed cannot know "
+            "whether its open writes will commit. If that reply means just this, the kind must not "
+            "list it as `refused`.",
+            kRefusedWrite.with_source(), node::node_name(write.node), write.name, write.shown,
+            answer_of(read)),
+        {write.where}));
   }
 
   void on_fault(const evidence::FaultEvent& event) override {
@@ -367,6 +392,7 @@ class OnlyWrittenValues final : public ByValues {
   }
 
   bool has_damage_ = false;
+  bool has_shown_refused_write_ = false;
 };
 
 class SameEverywhere final : public ByValues {

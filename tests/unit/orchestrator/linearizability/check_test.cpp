@@ -179,7 +179,7 @@ TEST(Check, rejects_a_value_that_nobody_wrote) {
   read_all(script, "502631453021");
   const KeyResult key = only_key(script);
   EXPECT_EQ(key.verdict, Verdict::not_linearizable);
-  EXPECT_THAT(key.rule, HasSubstr("observed a value that no operation wrote"));
+  EXPECT_THAT(key.rule, HasSubstr("observed a value that no successful or open operation wrote"));
   EXPECT_THAT(key.counterexample, ElementsAre(123));
 }
 
@@ -195,14 +195,16 @@ TEST(Check, rejects_a_value_that_was_written_later) {
   Script script = many_of_unknown_outcome();
   read_all(script, "5026314");
   script.write("c200", 100, 101, "6").write("c201", 102, 103, "6");
-  EXPECT_THAT(only_key(script).rule, HasSubstr("observed a value that no operation wrote"));
+  EXPECT_THAT(only_key(script).rule,
+              HasSubstr("observed a value that no successful or open operation wrote"));
 }
 
 TEST(Check, rejects_a_value_that_no_appends_can_build) {
   Script script;
   script.append("c1", 1, kNever, "ab").append("c2", 1, kNever, "ab").append("c3", 1, kNever, "a");
   script.read("reader", 2, 3, "aab").read("reader", 4, 5, "aabb");
-  EXPECT_THAT(only_key(script).rule, HasSubstr("observed a value that no operation wrote"));
+  EXPECT_THAT(only_key(script).rule,
+              HasSubstr("observed a value that no successful or open operation wrote"));
   EXPECT_THAT(only_key(script).counterexample, testing::Contains(4));
 }
 

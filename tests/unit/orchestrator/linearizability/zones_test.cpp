@@ -50,7 +50,8 @@ TEST(Zones, link_appends_and_cas_into_one_chain) {
 TEST(Zones, reject_a_value_that_nobody_wrote) {
   const CheckerResult result = zones(Script().write("c1", 0, 1, "1").read("c2", 2, 3, "2"));
   EXPECT_EQ(result.verdict, Verdict::not_linearizable);
-  EXPECT_THAT(result.rule, HasSubstr("observed a value that no operation wrote"));
+  EXPECT_THAT(result.rule,
+              HasSubstr("observed a value that no successful or open operation wrote"));
   EXPECT_THAT(result.operations, ElementsAre(1));
 }
 
