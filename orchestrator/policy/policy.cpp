@@ -62,7 +62,9 @@ std::optional<Excuse> unclear_reply_for(const Violation& violation, const replay
   const Rule& rule = *violation.broken.rule;
   const bool is_of_time = violation.late || rule.rule_class == Rule::timing;
   if (!rule.permits(by::kUnclearReply) || !is_of_time) return std::nullopt;
-  const raft::Time since = violation.late ? violation.late->since : raft::Time{};
+  // The finish reports its wait only at the end, and does not say when that began.
+  const bool has_period = violation.late && violation.late->since < violation.seen;
+  const raft::Time since = has_period ? violation.late->since : raft::Time{};
   const auto* shape = run.unclear_replies().possible_success(since, violation.seen);
   if (shape == nullptr) return std::nullopt;
   return Excuse{.id = "unclear_reply",

@@ -57,6 +57,30 @@ inline const Rule kPersistentState{
     "Persistent state (Figure 2 and section 5.3, paraphrased)",
     "log indexes are consecutive, terms never decrease, and durable state survives a crash.",
     by::kWipe | by::kDeparture};
+inline const Rule kPreviousEntry{
+    "conformance.previous_entry", Rule::safety, "AppendEntries (Figure 2, section 5.3)",
+    "\"Reply false if log doesn't contain an entry at prevLogIndex whose term matches "
+    "prevLogTerm\".",
+    by::kWipe | by::kDeparture};
+inline const Rule kConflictingEntry{
+    "conformance.conflict", Rule::safety, "AppendEntries (Figure 2, section 5.3)",
+    "\"If an existing entry conflicts with a new one (same index but different "
+    "terms), delete the existing entry and all that follow it\"; without a "
+    "conflict, nothing is deleted (students' guide).",
+    by::kWipe | by::kDeparture};
+inline const Rule kMatchIndex{
+    "conformance.match_index", Rule::safety, "matchIndex (Figure 2)",
+    "\"index of highest log entry known to be replicated on server (initialized to 0, increases "
+    "monotonically)\"; only a positive acknowledgement advances it, and only a rejection moves "
+    "nextIndex back (students' guide).",
+    by::kWipe | by::kDeparture};
+inline const Rule kEarlyReply{"commit_safety.early_reply", Rule::safety, "Section 5.3",
+                              "a write is acknowledged only when a quorum has stored its entry.",
+                              by::kWipe | by::kDeparture};
+inline const Rule kUncommittedRead{
+    "commit_safety.uncommitted_read", Rule::safety, "Section 5.3",
+    "a node applies only committed entries, so a read shows no value that a quorum lacks.",
+    by::kWipe | by::kDeparture};
 inline const Rule kVoteNotDurable{"election_safety.vote_not_durable", Rule::safety, "Figure 2",
                                   "a term and a vote are durable before they are used.",
                                   by::kWipe | by::kDeparture};

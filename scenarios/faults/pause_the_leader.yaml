@@ -16,6 +16,7 @@ steps:
   - {name: it will hear clients before it hears nodes, fault: hold, id: news, dst: first}
   - wait_for: {leader: one, is_not: first, as: second}
   - agree: {nodes: 4}
+  - put: {key: x, at: second}
   - heal: still
   - get: {key: x, at: first, retry: false, may_fail: true, timeout: 300ms}
   - heal: all

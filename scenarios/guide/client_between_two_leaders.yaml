@@ -12,7 +12,7 @@ steps:
   - elect: {node: n1, keep: true}
   - agree: {nodes: 3}
   - {fault: partition, isolate: n1}
-  - put: {client: bob, key: y, value: b, at: n1, wait: false, retry: false, may_fail: true}
+  - put: {client: bob, key: y, at: n1, wait: false, retry: false, may_fail: true}
   - elect: {node: n2, keep: true}
   - put: {client: alice, key: x, value: a, at: n2}
   - sleep: 100ms

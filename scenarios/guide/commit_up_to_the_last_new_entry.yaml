@@ -13,7 +13,7 @@ steps:
   - agree: {nodes: 3}
   - {fault: loss, percent: 100, dst: n1, messages: [append_entries], entries: some}
   - {name: its entries are lost, fault: loss, percent: 100, id: unsent, src: n1, messages: [append_entries], entries: some}
-  - put: {client: bob, key: x, value: b, at: n1, wait: false, retry: false, may_fail: true}
+  - put: {client: bob, key: x, at: n1, wait: false, retry: false, may_fail: true}
   - sleep: 100ms
   - {fault: partition, id: cut, isolate: n1}
   - heal: unsent
@@ -26,3 +26,7 @@ steps:
     skip_if_unmet: true
   - sleep: 300ms
   - {get: {key: x, value: "", at: n2}, premise: true}
+  - heal: all
+  - agree: {nodes: 3}
+  - {name: n1 shows its store, elect: {node: n1, may_fail: true}}
+  - get: {key: x}

@@ -12,7 +12,7 @@ steps:
   - elect: {node: n1, keep: true}
   - agree: {nodes: 3}
   - {name: its entries are lost, fault: loss, percent: 100, id: unsent, src: n1, messages: [append_entries], entries: some}
-  - put: {client: bob, key: x, value: b, at: n1, wait: false, retry: false, may_fail: true}
+  - put: {client: bob, key: x, at: n1, wait: false, retry: false, may_fail: true}
   - sleep: 100ms
   - {fault: partition, id: cut, isolate: n1}
   - heal: unsent

@@ -17,9 +17,13 @@ void FollowerPoints::on_step(const Step& step, PointCounts& reached) {
   if (incarnation_ != step.event.incarnation) {
     incarnation_ = step.event.incarnation;
     unanswered_ = {};
+    has_late_append_ = false;
     to_show_ = committed_at_restart_ = step.before.commit_index;
   }
   look_for_kept_log(step, reached);
+  if (step.wire.is_sent && message.type == WireType::request_vote &&
+      std::exchange(has_late_append_, false))
+    ++reached[Point::conflict_late_append];
   if (step.takes_office) led_term_ = message.term;
   if (step.wire.is_sent && message.answers_leader()) return on_answer(step, reached);
   if (step.wire.is_sent || !message.is_append()) return;
@@ -66,7 +70,8 @@ void FollowerPoints::on_append(const Step& step) {
       unanswered_.if_accepted.insert(Point::follower_unchecked_tail);
   }
   const std::uint64_t end = previous + append.entries.size();
-  if (!is_heartbeat && end < matched) unanswered_.if_accepted.insert(Point::conflict_late_append);
+  // Only a request for votes would show that it has cut its log, until the leader repairs that.
+  if (!is_heartbeat) has_late_append_ = end < matched || (has_late_append_ && end < own.last.index);
   if (is_heartbeat || end <= matched) return;
   if (append.commit_index > std::max(previous, matched))
     unanswered_.if_accepted.insert(Point::retry_catch_up);

@@ -5,7 +5,7 @@
 // it has acknowledged to the present leader:
 //
 //   it gets an append after entry 8, and rejects it      check_beyond_log
-//   it gets entries 2 and 3 again, and accepts them      conflict_late_append
+//   it gets entries 2 and 3 again, and then campaigns    conflict_late_append
 //   it gets entry 6, syncs, and acknowledges it          sync_before_ack
 //   it gets entry 6, and crashes before it answers       no point
 #pragma once
@@ -41,6 +41,7 @@ class FollowerPoints {
   std::uint32_t incarnation_ = 0;
   std::uint64_t led_term_ = 0;
   bool has_installed_ = false;
+  bool has_late_append_ = false;
   std::uint64_t committed_at_restart_ = 0;
   std::uint64_t to_show_ = 0;  // that index, until it has shown it or got it again
 };

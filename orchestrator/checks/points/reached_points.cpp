@@ -54,10 +54,20 @@ void ReachedPoints::on_step(const replay::wire::Step& step) {
 }
 
 void ReachedPoints::on_operation(const evidence::Operation& operation) {
-  if (operation.phase != evidence::Operation::Phase::invoke || operation.op != node::OpKind::get)
+  using Phase = evidence::Operation::Phase;
+  if (!node::is_of_register(operation.op)) return;
+  if (operation.op != node::OpKind::get) {
+    const bool has_written =
+        operation.phase == Phase::ok && (operation.op != node::OpKind::cas || operation.swapped);
+    if (operation.phase == Phase::invoke) invoked_[operation.client] = operation.at;
+    if (has_written)
+      written_[operation.key] = std::max(written_[operation.key], invoked_[operation.client]);
     return;
+  }
+  const auto written = written_.find(operation.key);
+  if (operation.phase != Phase::invoke || written == written_.end()) return;
   for (auto& [cluster, group] : groups_)
-    group.roles.on_read(operation.node, operation.at);
+    group.roles.on_read(operation.node, operation.at, written->second);
 }
 
 void ReachedPoints::on_network(const evidence::NetworkEvent& event) {

@@ -51,6 +51,8 @@ class ReachedPoints {
 
   const replay::Replay& run_;
   PointCounts reached_;
+  std::map<std::string, raft::Time> invoked_;  // by client: its latest write
+  std::map<std::string, raft::Time> written_;  // by key: the start of its newest acknowledged write
   std::map<const replay::wire::Cluster*, Group> groups_;  // null: squall's own Raft
   TransitionPoints transitions_;
 };

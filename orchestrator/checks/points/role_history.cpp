@@ -44,11 +44,12 @@ RoleHistory::State RoleHistory::state_at(raft::NodeId node, raft::Time at) const
 }
 
 void RoleHistory::judge_read(const Span& read, PointCounts& reached) const {
-  const State asked = state_at(read.node, read.from);
+  const State asked = state_at(read.node, read.until);
   if (asked.role != raft::Role::leader) return;
-  if (state_at(read.node, read.from + kTimeToArrive).since != asked.since) return;
-  if (has_exited(read.node, asked.since, read.from + kTimeToArrive)) return;
+  if (state_at(read.node, read.until + kTimeToArrive).since != asked.since) return;
+  if (has_exited(read.node, asked.since, read.until + kTimeToArrive)) return;
   if (!asked.has_committed) ++reached[Point::read_new_leader];
+  // The write has begun under the successor.
   const bool has_successor = std::ranges::any_of(states_, [&](const auto& other) {
     const State state = state_at(other.first, read.from);
     return state.role == raft::Role::leader && state.term > asked.term;

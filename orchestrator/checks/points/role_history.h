@@ -30,7 +30,10 @@ class RoleHistory {
   void on_exit(raft::NodeId node, raft::Time at);
   State latest(raft::NodeId node) const { return state_at(node, raft::Time::max()); }
 
-  void on_read(raft::NodeId node, raft::Time at) { reads_.push_back({node, at, at}); }
+  // `written` is the start of the key's newest acknowledged write. A stale answer would miss it.
+  void on_read(raft::NodeId node, raft::Time at, raft::Time written) {
+    reads_.push_back({node, written, at});
+  }
   // The network has kept a vote for this candidate from one time until the other.
   void on_late_vote(raft::NodeId node, raft::Time from, raft::Time until) {
     votes_.push_back({node, from, until});

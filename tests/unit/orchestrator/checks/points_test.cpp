@@ -125,6 +125,7 @@ TEST(Points, a_snapshot_is_installed_once_its_index_is_acknowledged) {
 TEST(Points, a_read_must_reach_the_leader_before_the_news_of_its_successor) {
   reaches(Point::read_deposed_leader, [](Story& s, bool decides) {
     elect_n2(s);
+    s.write_at(2);
     if (!decides) s.pass(2, 1, append(2, 2, 2, 2));
     s.read_at(1);
   });
@@ -136,7 +137,26 @@ TEST(Points, a_read_at_a_dead_leader_counts_for_nothing) {
     exited.node = {1};
     if (!decides) s.fault(exited);
     elect_n2(s);
+    s.write_at(2);
     s.read_at(1);
+  });
+}
+
+TEST(Points, a_read_at_a_deposed_leader_counts_only_if_its_answer_could_be_stale) {
+  reaches(Point::read_deposed_leader, [](Story& s, bool decides) {
+    s.write_at(1);
+    elect_n2(s);
+    if (decides) s.write_at(2);
+    s.read_at(1);
+  });
+}
+
+TEST(Points, a_late_append_counts_once_the_follower_has_shown_its_log) {
+  reaches(Point::conflict_late_append, [](Story& s, bool decides) {
+    s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}, {1, "c"}}), ack(1, 3));
+    s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+    if (!decides) s.call(1, 2, append(1, 2, 1, 1, {{1, "c"}}), ack(1, 3));
+    s.pass(2, 3, ask(2, 3, 1));
   });
 }
 

@@ -110,11 +110,26 @@ class Story {
     pass(to, from, reply);
   }
 
+  // One phase of the operation of a client that has no other.
+  void operate(evidence::Operation::Phase phase, node::OpKind op, Number node,
+               const std::string& value = "") {
+    evidence::Operation operation;
+    operation.at = now_ += std::chrono::milliseconds(1);
+    operation.phase = phase;
+    operation.client = op == node::OpKind::get ? "reader" : "writer";
+    operation.op = op;
+    operation.value = value;
+    operation.node = {node};
+    points_.on_operation(operation);
+    for (const checks::NamedCheck& one : checks_)
+      one.check->on_operation(operation);
+  }
+  void write_at(Number node) {
+    operate(evidence::Operation::Phase::invoke, node::OpKind::put, node, "a");
+    operate(evidence::Operation::Phase::ok, node::OpKind::put, node);
+  }
   void read_at(Number node) {
-    evidence::Operation read;
-    read.at = now_;
-    read.node = {node};
-    points_.on_operation(read);
+    operate(evidence::Operation::Phase::invoke, node::OpKind::get, node);
     now_ += std::chrono::milliseconds(50);
   }
   std::uint64_t reached(checks::Point point) { return points_.finish()[point]; }
