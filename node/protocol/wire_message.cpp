@@ -21,6 +21,25 @@ void append_node_names(proxy::JsonLine& line, std::string_view key,
 
 }  // namespace
 
+// Only the last letter of a client's name counts, since an encoding may put any byte before it.
+std::string write_named_in(std::string_view text) {
+  constexpr std::string_view kDigits = "0123456789";
+  constexpr std::size_t kMaxNameLength = 32;
+  std::string_view found;
+  for (std::size_t dot = text.find('.', 1); dot != text.npos; dot = text.find('.', dot + 1)) {
+    const std::size_t letter = text.find_last_not_of(kDigits, dot - 1);
+    const std::size_t end = std::min(text.find_first_not_of(kDigits, dot + 1), text.size());
+    const bool has_client = letter != text.npos && text[letter] >= 'a' && text[letter] <= 'z';
+    const bool has_number =
+        end > dot + 1 && end < text.size() && (text[end] == ' ' || text[end] == '_');
+    if (!has_client || !has_number || end - letter > kMaxNameLength) continue;
+    const std::string_view name = text.substr(letter, end - letter);
+    if (!found.empty() && found != name) return {};
+    found = name;
+  }
+  return std::string(found);
+}
+
 void append_fields(proxy::JsonLine& line, const WireMessage& message) {
   line.word("type", squall::json_value(message.type)).field("term", message.term);
   if (message.log_index) line.field("log_index", *message.log_index);
@@ -31,6 +50,7 @@ void append_fields(proxy::JsonLine& line, const WireMessage& message) {
   if (!message.sender_id.empty()) line.field("sender_id", message.sender_id);
   if (!message.group.empty()) line.field("group", message.group);
   if (message.ends_log) line.field("ends_log", true);
+  if (message.claimed_index) line.field("claimed_index", *message.claimed_index);
   if (!message.quote.empty()) line.field("quote", message.quote);
   if (!message.question.empty()) line.field("question", message.question);
   if (!message.voter_ids.empty()) {
@@ -47,6 +67,7 @@ void append_fields(proxy::JsonLine& line, const WireMessage& message) {
     if (!entry.digest.empty()) line.field("digest", entry.digest);
     if (entry.change != WireChange::none) line.word("change", squall::json_value(entry.change));
     if (!entry.member.empty()) line.field("member", entry.member);
+    if (!entry.write.empty()) line.field("write", entry.write);
     if (entry.at_once) line.field("at_once", true);
     append_node_names(line, "nodes", entry.nodes);
     line.end_object();

@@ -52,6 +52,7 @@ struct WireEntry {
   std::vector<raft::NodeId> nodes{};  // all voters after a `set`, or else the node of `member`
   std::string member{};               // the server's own id of the member that changes
   bool at_once = false;               // a `remove` takes effect when it is appended
+  std::string write{};                // write_named_in() its content
 
   friend bool operator==(const WireEntry&, const WireEntry&) = default;
 };
@@ -72,6 +73,8 @@ struct WireMessage {
   std::string group{};                   // of a server that runs several
   std::vector<std::string> voter_ids{};  // in place of `voters`
   bool ends_log = false;  // of a rejection: `log_index` and `log_term` are the sender's last entry
+  // Of an acknowledgement: the match index that it states, if that lies beyond its request.
+  std::optional<std::uint64_t> claimed_index{};
   // These two are for people, and only a mapping gives them.
   std::string quote{};     // the call, with the server's own names and values
   std::string question{};  // why this reply lacks `success`, and the line that settles it
@@ -88,6 +91,10 @@ struct WireMessage {
 
   friend bool operator==(const WireMessage&, const WireMessage&) = default;
 };
+
+// squall's clients write values such as "c1.7 ", which name their operation. Returns "c1.7" if the
+// text has exactly one such name, and otherwise nothing.
+std::string write_named_in(std::string_view text);
 
 // Appends the fields to an open object.
 void append_fields(proxy::JsonLine& line, const WireMessage& message);

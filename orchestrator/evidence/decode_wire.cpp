@@ -14,7 +14,8 @@ node::WireEntry wire_entry(Fields& f) {
   node::WireEntry entry{.term = f.number("term"),
                         .digest = text_if_any(f, "digest"),
                         .member = text_if_any(f, "member"),
-                        .at_once = f.has("at_once") && f.flag("at_once")};
+                        .at_once = f.has("at_once") && f.flag("at_once"),
+                        .write = text_if_any(f, "write")};
   if (f.has("change")) squall::read_value(f, "change", entry.change);
   if (f.has("nodes")) entry.nodes = f.nodes("nodes");
   return entry;
@@ -33,6 +34,7 @@ node::WireMessage wire_message(Fields&& f) {
   if (f.has("log_term")) message.log_term = f.number("log_term");
   if (f.has("commit_index")) message.commit_index = f.number("commit_index");
   if (f.has("success")) message.success = f.flag("success");
+  if (f.has("claimed_index")) message.claimed_index = f.number("claimed_index");
   if (f.has("voters")) message.voters = f.nodes("voters");
   if (f.has("voter_ids")) message.voter_ids = f.texts("voter_ids");
   if (!f.has("entries")) return message;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "node/rpc/mapping/field_names.h"
 #include "node/rpc/mapping/guess.h"
 #include "node/rpc/mapping/reply_outcome.h"
 #include "raft/assert.h"
@@ -165,7 +166,9 @@ void Mapper::read(const Call& call, decoders::Decoded& out) {
   if (!message) {
     const bool is_vote = rule->type == WireType::request_vote && !rule->pre_vote.holds(call.body);
     const bool needs_term = is_vote || rule->count_entries(call.body) > 0;
-    if (needs_term) out.doubt = in_own_words(*rule, call) + " states no term";
+    // Some servers ask with a negative term only to see whether a peer is up.
+    if (needs_term && rule->term.number(call.body) == 0)
+      out.doubt = in_own_words(*rule, call) + " states no term";
     return;
   }
   if (message->type == WireType::append_entries) message->entries = rule->entries_in(call.body);
@@ -226,6 +229,10 @@ std::optional<WireMessage> Mapper::read_reply(const Rule& rule, const Call& call
   // A follower may store only some of the entries, and say how many.
   const std::uint64_t stored = entries > 0 ? reply.log_index.value_or(UINT64_MAX) : UINT64_MAX;
   if (request->log_index && is_whole) {
+    const bool states_match =
+        request->is_append() && raft_name_of(rule.log_index.path) == field::kMatchIndex;
+    if (states_match && reply.log_index > *request->log_index + entries)
+      reply.claimed_index = reply.log_index;
     reply.log_index = std::min(*request->log_index + entries, stored);
   } else if (is_earlier_chunk) {
     reply.log_index = 0;

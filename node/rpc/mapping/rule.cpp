@@ -38,6 +38,13 @@ std::string canonical_digest(const Tree& tree) {
   return decoders::content_digest(fmt::format("{}", fmt::join(parts, ",")));
 }
 
+// JSON carries bytes in base64.
+void append_texts(const Tree& tree, std::string& texts) {
+  if (!tree.text.empty()) texts += from_base64(tree.text).value_or(tree.text) + '\n';
+  for (const Tree& child : tree.children)
+    append_texts(child, texts);
+}
+
 }  // namespace
 
 Selector::Selector(std::string_view text) : path(text == "none" ? "" : text) {
@@ -128,14 +135,17 @@ std::vector<WireEntry> Rule::entries_in(const Tree& body) const {
   std::vector<WireEntry> found;
   for (const Tree& one : all->kind == Tree::Kind::list ? all->children : std::span(all, 1)) {
     std::string content;
+    std::string texts;
     for (std::string_view paths = entry_content.path; !paths.empty();) {
       const std::string_view path = paths.substr(0, paths.find(','));
       paths.remove_prefix(std::min(paths.find_first_not_of(", ", path.size()), paths.size()));
       const Tree* part = one.find(path);
       content += (part != nullptr ? canonical_digest(*part) : "") + ',';
+      if (part != nullptr) append_texts(*part, texts);
     }
     found.push_back({static_cast<std::uint64_t>(std::max<std::int64_t>(entry_term.number(one), 0)),
                      content.empty() ? "" : decoders::content_digest(content)});
+    found.back().write = write_named_in(texts);
   }
   return found;
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "orchestrator/checks/conformance/guards.h"
+#include "orchestrator/policy/shared_rules.h"
 
 namespace checks::spec {
 namespace {
@@ -17,25 +18,12 @@ const Rule kTransferring{"conformance.append_in_transfer", Rule::safety,
                          "\"The prior leader stops accepting new client requests.\""};
 const Rule kAppend{"conformance.follower_appends", Rule::safety, "AppendEntries (Figure 2)",
                    "\"Append any new entries not already in the log\"."};
-const Rule kPrev{"conformance.previous_entry", Rule::safety,
-                 "AppendEntries (Figure 2, section 5.3)",
-                 "\"Reply false if log doesn't contain an entry at prevLogIndex whose term matches "
-                 "prevLogTerm\"."};
-const Rule kConflict{"conformance.conflict", Rule::safety, "AppendEntries (Figure 2, section 5.3)",
-                     "\"If an existing entry conflicts with a new one (same index but different "
-                     "terms), delete the existing entry and all that follow it\"; without a "
-                     "conflict, nothing is deleted (students' guide)."};
 const Rule kCommitted{"conformance.commit_deleted", Rule::safety,
                       "Leader Completeness (Figure 3, section 5.4, paraphrased)",
                       "a server never deletes entries that it knows to be committed."};
 const Rule kTrueRejection{
     "conformance.false_rejection", Rule::safety, "Evidence",
     "the reason for rejecting entries must be true (docs/reference/evidence.md, append_rejected)."};
-const Rule kFollowerMatch{
-    "conformance.match_index", Rule::safety, "matchIndex (Figure 2)",
-    "\"index of highest log entry known to be replicated on server (initialized to 0, increases "
-    "monotonically)\"; only a positive acknowledgement advances it, and only a rejection moves "
-    "nextIndex back (students' guide)."};
 const Rule kBacktrack{"conformance.next_index", Rule::safety,
                       "nextIndex (section 5.3 and students' guide, paraphrased)",
                       "after a rejection, it moves to the entry after the leader's last entry of "
@@ -74,7 +62,7 @@ void guard_leaders_entries(Rules& rules, const State& s, const evidence::NodeEve
   rules.require(s.role == raft::Role::follower && request != nullptr, kAppend,
                 "it received no entries from the leader of its term");
   if (request == nullptr) return;
-  rules.require(has_entry(s, request->prev_log_index, request->prev_log_term), kPrev,
+  rules.require(has_entry(s, request->prev_log_index, request->prev_log_term), kPreviousEntry,
                 "its log lacks the entry at prevLogIndex");
   const evidence::LogEntry& first = e.entries.front();
   rules.require(
@@ -83,20 +71,20 @@ void guard_leaders_entries(Rules& rules, const State& s, const evidence::NodeEve
   rules.require(e.entries.back().term <= request->term, kAppend,
                 "an entry has a later term than the leader");
   if (!s.conflict) return;
-  rules.require(first.index == s.conflict->index && first.term != s.conflict->term, kConflict,
-                "the deleted entry does not conflict with the leader's");
+  rules.require(first.index == s.conflict->index && first.term != s.conflict->term,
+                kConflictingEntry, "the deleted entry does not conflict with the leader's");
 }
 
 void guard_replicate(Rules& rules, const State& s, const evidence::NodeEvent& event,
                      const evidence::ProgressChanged& e, bool its_own) {
   const std::optional<raft::Index> match = acknowledged(event.cause);
-  rules.require(its_own && match, kFollowerMatch, "the follower has not acknowledged anything");
+  rules.require(its_own && match, kMatchIndex, "the follower has not acknowledged anything");
   if (!match) return;
-  rules.require(e.match_index >= *match, kFollowerMatch,
+  rules.require(e.match_index >= *match, kMatchIndex,
                 "the follower has acknowledged more than its matchIndex");
   const Peer* known = s.peer(e.peer);
   if (known == nullptr || known->readded || e.from_replication != "probe") return;
-  rules.require(e.match_index == std::max(*match, known->match), kFollowerMatch,
+  rules.require(e.match_index == std::max(*match, known->match), kMatchIndex,
                 "the follower has acknowledged less than its matchIndex");
 }
 
@@ -117,13 +105,12 @@ void guard_probe(Rules& rules, const State& s, const evidence::NodeEvent& event,
   const auto* appended = message_of<evidence::AppendEntriesReply>(event.cause);
   const bool rejects =
       its_own && appended && !appended->success && appended->prev_log_index > e.match_index;
-  rules.require(rejects && e.from_replication == "replicate", kFollowerMatch,
+  rules.require(rejects && e.from_replication == "replicate", kMatchIndex,
                 "the follower has not rejected anything");
   if (!rejects) return;
   const raft::Index most = appended->prev_log_index;
   const raft::Index least = e.match_index.next();
-  rules.require(e.next_index <= most, kFollowerMatch,
-                "nextIndex is beyond the rejected prevLogIndex");
+  rules.require(e.next_index <= most, kMatchIndex, "nextIndex is beyond the rejected prevLogIndex");
   const auto next = next_after_rejection(s, *appended);
   rules.require(!next || e.next_index == std::clamp(*next, least, most), kBacktrack,
                 "nextIndex does not follow from the rejection");
@@ -153,14 +140,14 @@ void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
 void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::LogTruncated& e) {
   const evidence::AppendEntries* request = of_this_term(s, event);
-  rules.require(s.role == raft::Role::follower && request != nullptr, kConflict,
+  rules.require(s.role == raft::Role::follower && request != nullptr, kConflictingEntry,
                 "it received no entries from the leader of its term");
   rules.require(e.first > s.commit, kCommitted, "it deletes entries that it knows to be committed");
   if (request == nullptr) return;
-  rules.require(has_entry(s, request->prev_log_index, request->prev_log_term), kPrev,
+  rules.require(has_entry(s, request->prev_log_index, request->prev_log_term), kPreviousEntry,
                 "its log lacks the entry at prevLogIndex");
-  rules.require(e.first > request->prev_log_index && e.first <= request->last_new(), kConflict,
-                "the request has no entry at the first deleted index");
+  rules.require(e.first > request->prev_log_index && e.first <= request->last_new(),
+                kConflictingEntry, "the request has no entry at the first deleted index");
 }
 
 void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
@@ -187,21 +174,21 @@ void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
 
 void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::ProgressChanged& e) {
-  rules.require(s.leading.has_value(), kFollowerMatch, "it is not a leader");
+  rules.require(s.leading.has_value(), kMatchIndex, "it is not a leader");
   if (!s.leading) return;
   const Peer* known = s.peer(e.peer);
-  rules.require(known || !s.leading->knows_peers, kFollowerMatch, "the follower is not a member");
+  rules.require(known || !s.leading->knows_peers, kMatchIndex, "the follower is not a member");
   if (known) {
     // The leader may have reset the progress of a member that was removed and added again.
     const bool readded = known->readded && e.from_replication == "probe";
-    rules.require(readded || e.from_replication == known->replication, kFollowerMatch,
+    rules.require(readded || e.from_replication == known->replication, kMatchIndex,
                   "the old replication mode is not the follower's mode");
-    rules.require(e.match_index >= known->match, kFollowerMatch,
+    rules.require(e.match_index >= known->match, kMatchIndex,
                   "the follower's matchIndex decreased");
   }
-  rules.require(e.match_index <= s.log.last_index() && e.next_index > e.match_index, kFollowerMatch,
+  rules.require(e.match_index <= s.log.last_index() && e.next_index > e.match_index, kMatchIndex,
                 "matchIndex is beyond the leader's log or not below nextIndex");
-  rules.require(e.next_index <= s.log.last_index().next(), kFollowerMatch,
+  rules.require(e.next_index <= s.log.last_index().next(), kMatchIndex,
                 "nextIndex is beyond the end of the leader's log");
   const auto* received = std::get_if<evidence::MessageCause>(&event.cause);
   const bool its_own = received && received->src == e.peer;

@@ -13,15 +13,15 @@
 // term too (dissertation, 4.1). Changes in entries 9 and 10, with commit index 8, are too_early.
 #include <fmt/format.h>
 
-#include "orchestrator/checks/wire/wire_check.h"
+#include "orchestrator/checks/wire/quorum_answers.h"
 #include "raft/assert.h"
 
 namespace checks::from_wire {
 namespace {
 
-class Commits final : public WireCheck {
+class Commits final : public QuorumAnswers {
  public:
-  Commits() : WireCheck({&kNoCommitQuorum, &kOldTermCommit}) {}
+  Commits() : QuorumAnswers({&kNoCommitQuorum, &kOldTermCommit, &kEarlyReply, &kUncommittedRead}) {}
 
  private:
   // A removal that has taken effect when its leader appended it.
@@ -60,11 +60,27 @@ class Commits final : public WireCheck {
     });
   }
 
+  // Section 7: a snapshot covers only committed entries.
+  void judge_snapshot(const Step& step) {
+    const Candidacy& leader = *step.leading;
+    const Position last = replay::wire::position_in(step.message).value_or(Position{});
+    const bool is_own = last.term == step.message.term && last.index > leader.commit_index;
+    if (!is_own || !step.message.group.empty() ||
+        step.cluster.membership.has_changed_since_formed() ||
+        share_with(last.index, step) != Share::minority)
+      return;
+    broke_without_quorum(
+        kNoCommitQuorum, step, holders_of(last.index, step),
+        fmt::format("sent a snapshot up to {} at {}, when it knew of copies of that entry on",
+                    entry_text(last), clock(step.event.at)));
+  }
+
   // A leader may announce less than it has committed, so an index of an earlier term is right if an
   // entry of its own term has a quorum.
   void on_step(const Step& step) override {
     if (step.leading == nullptr) return;
     judge_removal(step);
+    if (step.message.type == WireType::install_snapshot) judge_snapshot(step);
     if (step.message.type == WireType::append_entries && !step.message.commit_index) {
       suspend(kNoCommitQuorum, step.event.at, kFieldMissing);
       suspend(kOldTermCommit, step.event.at, kFieldMissing);
@@ -89,8 +105,12 @@ class Commits final : public WireCheck {
     Lines replies;
     for (const auto& [node, follower] : leader.followers)
       replies.push_back(follower.acknowledged);
-    const std::string deed = fmt::format("announced the commit of entry {} in term {} at {}", index,
-                                         term, clock(step.event.at));
+    const bool commits_old_log =
+        step.event.incarnation > 1 && leader.last_entry && leader.last_entry->index == index;
+    const std::string deed = fmt::format(
+        "announced the commit of entry {}{} in term {} at {}", index,
+        commits_old_log ? ", the end of the log that it had when it won after a restart," : "",
+        term, clock(step.event.at));
     if (share_with(index, step) < Share::majority)
       return broke_without_quorum(kNoCommitQuorum, step, holders_of(index, step),
                                   deed + ", when it knew of copies on", replies);
@@ -99,6 +119,11 @@ class Commits final : public WireCheck {
         fmt::format("{}. Its own term begins with entry {}, of which it knew copies on", deed,
                     needed),
         replies);
+  }
+
+  Conclusion conclude(const Ending& ending) override {
+    judge_answers();
+    return WireCheck::conclude(ending);
   }
 
   Known<kOfServer, Removal> removals_;

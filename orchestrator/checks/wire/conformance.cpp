@@ -6,7 +6,8 @@
 //
 //   it votes for a candidate whose log ends at entry 6 of term 2   up_to_date
 //   it votes for a candidate whose log ends at entry 4 of term 3   pass: the term decides first
-//   it asks for votes with a log that ends at entry 6 of term 2    it has lost persistent state
+//   it asks for votes with a log that ends at entry 6 of term 2    persistent_state; after a late
+//   append, conflict
 //
 // A leader grants a read index only when it has committed an entry of its own term, and a majority
 // has answered it since the request (dissertation, 6.4).
@@ -14,7 +15,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/wire/wire_check.h"
+#include "orchestrator/checks/wire/matches.h"
 #include "raft/assert.h"
 
 namespace checks::from_wire {
@@ -25,10 +26,15 @@ struct LogBound {
   Position last;
   std::uint64_t term = 0;  // of that acknowledgement
   Cited acknowledged;
+  std::optional<std::pair<Cited, std::uint64_t>> late_append;  // since then, with its last index
   std::uint64_t offered_term = 0;
   KnownLog offered;  // by the leader of that term
 
-  void on_request(const node::WireMessage& message) {
+  void on_request(const Step& step) {
+    const node::WireMessage& message = step.message;
+    const std::uint64_t end = message.log_index.value_or(last.index) + message.entries.size();
+    if (message.is_append() && message.term == term && end < last.index)
+      late_append = {Cited(step), end};
     if (message.term > offered_term) {
       offered_term = message.term;
       offered = {};
@@ -52,6 +58,7 @@ struct LogBound {
     if (step.message.term != offered_term || step.message.type == WireType::install_snapshot_reply)
       return;
     const Position held = offered.last_up_to(*step.message.log_index);
+    if (held >= last) late_append.reset();
     if (term == offered_term && held <= last) return;
     last = held;
     term = offered_term;
@@ -59,9 +66,11 @@ struct LogBound {
   }
 };
 
-class VotesAndReads final : public WireCheck {
+class VotesAndReads final : public Matches {
  public:
-  VotesAndReads() : WireCheck({&kUpToDate, &kPersistentState, &kReadOwnTerm, &kReadQuorum}) {}
+  VotesAndReads()
+      : Matches({&kUpToDate, &kPersistentState, &kReadOwnTerm, &kReadQuorum, &kConflictingEntry,
+                 &kPreviousEntry, &kMatchIndex}) {}
 
  private:
   static constexpr std::size_t kKeptRequests = 1000;
@@ -78,11 +87,13 @@ class VotesAndReads final : public WireCheck {
 
   void on_step(const Step& step) override {
     if (step.server.is_blind) {
-      for (const Rule* rule : {&kUpToDate, &kPersistentState, &kReadOwnTerm, &kReadQuorum})
+      for (const Rule* rule : {&kUpToDate, &kPersistentState, &kReadOwnTerm, &kReadQuorum,
+                               &kConflictingEntry, &kPreviousEntry, &kMatchIndex})
         suspend(*rule, step.event.at, kUndecoded);
       return;
     }
     const node::WireMessage& message = step.message;
+    judge_matches(step);
     State& state = states_.of(step);
     if (!step.wire.is_sent) return on_received(step, state);
     if (message.type == WireType::request_vote && !replay::wire::position_in(message)) {
@@ -108,13 +119,14 @@ class VotesAndReads final : public WireCheck {
     others.erase(step.event.node);
     if (share_of(others, step) != Share::minority) return;
     own.last = entry;
+    own.late_append.reset();
     own.term = entry.term;
     own.acknowledged = Cited(step);
   }
 
   static void on_received(const Step& step, State& state) {
     const node::WireMessage& message = step.message;
-    if (message.replicates()) state.log.on_request(message);
+    if (message.replicates()) state.log.on_request(step);
     if (const auto last = replay::wire::position_in(message);
         last && message.type == WireType::request_vote) {
       Request& request = state.candidates[{message.term, step.wire.peer}];
@@ -135,31 +147,45 @@ class VotesAndReads final : public WireCheck {
     const node::WireMessage& message = step.message;
     const LogBound& own = state.log;
     RAFT_ASSERT(own.term < message.term);
+    const bool has_restarted = own.acknowledged.incarnation != step.event.incarnation;
     const auto although = [&] {
-      return fmt::format("although it had vouched for {} by {}", entry_text(own.last),
-                         clock(own.acknowledged.at));
+      const std::string since = own.late_append
+                                    ? fmt::format(
+                                          ". At {} it got a late append that ends at entry {}, and "
+                                          "must not have cut its log there",
+                                          clock(own.late_append->first.at), own.late_append->second)
+                                : has_restarted ? ". It has restarted since"
+                                                : "";
+      return fmt::format("although it had vouched for {} by {}{}", entry_text(own.last),
+                         clock(own.acknowledged.at), since);
     };
+    Lines proof{own.acknowledged.where};
+    if (own.late_append) proof.push_back(own.late_append->first.where);
     const bool asks = message.type == WireType::request_vote;
     const std::optional<Position> last = replay::wire::position_in(message);
     const bool shows_end_of_log = last && (asks || message.ends_log);
-    if (shows_end_of_log) ledger().count(kPersistentState);
+    // Without such an append, it may as well have lost its log, or have sent another index.
+    const Rule& rule =
+        asks && own.late_append && !has_restarted ? kConflictingEntry : kPersistentState;
+    if (shows_end_of_log) ledger().count({&kPersistentState, &kConflictingEntry}, 1);
     if (shows_end_of_log && last < own.last) {
-      broke(kPersistentState, Cited(step),
+      broke(rule, Cited(step),
             fmt::format("asked for {} in term {} with a log that ends at {}, {}",
                         asks ? "votes" : "entries", message.term, entry_text(last.value()),
                         although()),
-            {own.acknowledged.where});
+            proof);
     }
     const auto request = state.candidates.find({message.term, step.wire.peer});
     if (!message.grants_vote() || request == state.candidates.end()) return;
     judged("vote");
     ledger().count(kUpToDate);
     if (request->second.last >= own.last) return;
+    proof.insert(proof.begin(), request->second.where);
     broke(
         kUpToDate, Cited(step),
         fmt::format("voted in term {} for {}, whose log ends at {}, {}", message.term,
                     node::node_name(step.wire.peer), entry_text(request->second.last), although()),
-        {request->second.where, own.acknowledged.where});
+        proof);
   }
 
   // A leader has chosen the index of a read when it asks its followers to confirm that read. This
@@ -201,6 +227,11 @@ class VotesAndReads final : public WireCheck {
                                      node::node_name(step.wire.peer), clock(step.event.at),
                                      clock(request->second.at)),
                          {request->second.where});
+  }
+
+  Conclusion conclude(const Ending& ending) override {
+    judge_heartbeats();
+    return WireCheck::conclude(ending);
   }
 
   Known<kWhileRemembered, State> states_;

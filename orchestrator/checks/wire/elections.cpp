@@ -8,6 +8,7 @@
 //   n1 sends appends in term 3, and so does n2                 two_leaders
 //   n1 sends appends before a majority's votes have reached it no_quorum
 //   n1 votes in term 4, then gets and acks an entry of term 3  its term fell
+//   n1 leads term 4, restarts, and asks for votes in term 4    its term fell
 #include <fmt/format.h>
 
 #include "orchestrator/checks/servers/named_leaders.h"
@@ -30,7 +31,8 @@ class Elections final : public WireCheck {
  private:
   static constexpr std::size_t kKeptTerms = 1000;
   struct Request : Cited {
-    std::uint64_t syncs = 0;  // of the voter, when it first arrived
+    std::uint64_t syncs = 0;             // of the voter, when it first arrived
+    std::optional<Cited> later_promise;  // by then
   };
   struct Vote : Cited {
     raft::NodeId candidate;
@@ -38,19 +40,65 @@ class Elections final : public WireCheck {
   };
   struct Offers {
     std::uint64_t highest_index = 0;  // that the server may rightly have
-    // By their term and last index, the appends that have come after a vote in a later term.
-    std::map<Position, std::pair<Cited, Vote>> outdated;
+    // By their term and last index, the appends that have come after a promise in a later term.
+    std::map<Position, std::pair<Cited, Cited>> outdated;
   };
+
+  // The newest term that a server has led.
+  struct Reign {
+    std::uint64_t term = 0;
+    Cited began;
+    std::uint64_t last_pre_vote = 0;
+    std::uint64_t last_campaign = 0;
+    bool names_next_term = false;  // in a pre-vote; others name their present term
+  };
+
+  // A later process has written all its messages after it has read its disk.
+  void judge_term_after_restart(const Step& step) {
+    const node::WireMessage& message = step.message;
+    Reign& reign = reigns_.of(step);
+    const bool is_pre_vote = message.type == WireType::pre_vote;
+    const bool asks = message.type == WireType::request_vote;
+    if (is_pre_vote && message.term > reign.last_campaign) reign.last_pre_vote = message.term;
+    if (asks) reign.last_campaign = std::max(reign.last_campaign, message.term);
+    if (step.takes_office && message.term > reign.term) {
+      reign.term = message.term;
+      reign.began = Cited(step);
+      reign.names_next_term = reign.last_pre_vote == message.term;
+    }
+    if (reign.term == 0 || reign.began.incarnation == step.event.incarnation || message.term == 0 ||
+        !message.group.empty())
+      return;
+    const bool names_next_term = asks || (is_pre_vote && reign.names_next_term);
+    const bool accepts = message.grants_vote() ||
+                         (message.type == WireType::append_entries_reply && message.acknowledges());
+    if (!names_next_term && !is_pre_vote && !accepts) return;
+    ledger().count(kTermFell);
+    if (message.term - (names_next_term ? 1 : 0) >= reign.term) return;
+    broke(kTermFell, Cited(step),
+          fmt::format("led term {} at {}, and restarted. At {} it {} term {}, so it had not stored "
+                      "the term that it led",
+                      reign.term, clock(reign.began.at), clock(step.event.at),
+                      !accepts                ? "campaigned for"
+                      : message.grants_vote() ? "voted in"
+                                              : "accepted entries of the leader of",
+                      message.term),
+          {reign.began.where});
+  }
 
   void on_step(const Step& step) override {
     const node::WireMessage& message = step.message;
     const bool asks = message.type == WireType::request_vote;
+    if (step.wire.is_sent) judge_term_after_restart(step);
     if (message.replicates()) on_offer(step);
     if (step.wire.is_sent && message.acknowledges()) judge_term(step);
     if (!step.wire.is_sent) {
       if (!asks) return;
       auto& requests = requests_.of(step);
-      requests.try_emplace({message.term, step.wire.peer}, Request{Cited(step), step.server.syncs});
+      const Cited* promise = promise_after(message.term, step);
+      requests.try_emplace({message.term, step.wire.peer},
+                           Request{Cited(step), step.server.syncs,
+                                   promise != nullptr ? std::optional(*promise) : std::nullopt});
       return keep_latest(requests, kKeptTerms);
     }
     if (asks || step.takes_office) on_vote(step, {Cited(step), step.event.node, asks});
@@ -77,6 +125,15 @@ class Elections final : public WireCheck {
     const auto& requests = requests_.of(step);
     const auto request = requests.find({message.term, step.wire.peer});
     if (request == requests.end()) return;
+    const std::optional<Cited>& promise = request->second.later_promise;
+    if (promise && request->second.incarnation == step.event.incarnation && message.group.empty()) {
+      broke(kTermFell, Cited(step),
+            fmt::format("voted for {} in term {}. That request had first arrived at {}, after its "
+                        "vote or acknowledgement in a later term at {}",
+                        node::node_name(step.wire.peer), message.term, clock(request->second.at),
+                        clock(promise->at)),
+            {request->second.where, promise->where});
+    }
     const bool is_judged = judges_syncs(kVoteNotDurable, step);
     const bool has_synced = request->second.syncs != step.server.syncs;
     if (is_judged && !has_synced) {
@@ -96,27 +153,41 @@ class Elections final : public WireCheck {
                                          step.event.at + replay::Incidents::kLogDelay));
   }
 
+  // The message by which the server has bound itself to a later term than this one, if any.
+  const Cited* promise_after(std::uint64_t term, const Step& step) {
+    const auto& votes = votes_.of(step);
+    if (!votes.empty() && votes.rbegin()->first > term &&
+        !may_be_undone(votes.rbegin()->second, step))
+      return &votes.rbegin()->second;
+    // Some servers store a new term only with a vote or an entry.
+    const auto& [acknowledged_term, acknowledgement] = acknowledgements_.of(step);
+    const bool binds =
+        acknowledged_term > term && acknowledgement.incarnation == step.event.incarnation;
+    return binds ? &acknowledgement : nullptr;
+  }
+
   void on_offer(const Step& step) {
     const node::WireMessage& message = step.message;
     const std::uint64_t last =
         message.log_index ? *message.log_index + message.entries.size() : UINT64_MAX;
     if (message.type == WireType::heartbeat) return;
-    const auto& votes = votes_.of(step);
     Offers& offers = offers_.of(step);
-    const bool has_voted_in_later_term = !votes.empty() && votes.rbegin()->first > message.term &&
-                                         !may_be_undone(votes.rbegin()->second, step);
-    if (step.wire.is_sent || !has_voted_in_later_term) {
+    const Cited* promise = promise_after(message.term, step);
+    if (step.wire.is_sent || promise == nullptr) {
       offers.highest_index = std::max(offers.highest_index, last);
     } else if (last > offers.highest_index) {
       const bool is_judged =
           judges(kTermFell, step.event.at, step.server.is_blind ? kUndecoded : "");
       if (!is_judged) return;
-      offers.outdated.try_emplace({message.term, last}, Cited(step), votes.rbegin()->second);
+      offers.outdated.try_emplace({message.term, last}, Cited(step), *promise);
       keep_latest(offers.outdated, kKeptTerms);
     }
   }
 
   void judge_term(const Step& step) {
+    auto& newest = acknowledgements_.of(step);
+    if (step.message.group.empty() && step.message.term > newest.first)
+      newest = {step.message.term, Cited(step)};
     const Offers& offers = offers_.of(step);
     const auto found = offers.outdated.find({step.message.term, *step.message.log_index});
     if (found == offers.outdated.end() || found->first.index <= offers.highest_index) return;
@@ -124,7 +195,7 @@ class Elections final : public WireCheck {
     if (append.incarnation != step.event.incarnation) return;
     broke(kTermFell, Cited(step),
           fmt::format("acknowledged entry {} in term {}. That had first arrived at {}, after its "
-                      "vote in a later term at {}",
+                      "vote or acknowledgement in a later term at {}",
                       found->first.index, step.message.term, clock(append.at), clock(vote.at)),
           {append.where, vote.where});
   }
@@ -178,6 +249,8 @@ class Elections final : public WireCheck {
   }
 
   from_servers::NamedLeaders named_;
+  Known<kWhileRemembered, std::pair<std::uint64_t, Cited>> acknowledgements_;  // the newest term
+  Known<kWhileRemembered, Reign> reigns_;
   Known<kOfServer, Offers> offers_;
   Known<kOfServer, std::map<std::pair<std::uint64_t, raft::NodeId>, Request>> requests_;
   Known<kWhileRemembered, std::map<std::uint64_t, Vote>> votes_;  // by term

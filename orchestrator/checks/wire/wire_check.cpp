@@ -25,7 +25,7 @@ Violation violation_at(Offence offence, const Cited& message, const std::string&
   // A power loss makes a server forget. It does not make it count a reply that has not come.
   const bool may_have_forgotten =
       std::ranges::count(std::array{&kTwoVotes, &kTwoLeaders, &kUpToDate, &kPersistentState,
-                                    &kLogsDiffer, &kMissingEntry, &kTermFell},
+                                    &kLogsDiffer, &kMissingEntry, &kTermFell, &kConflictingEntry},
                          offence.rule) > 0;
   lines.insert(lines.begin(), message.where);
   return {.broken = std::move(offence),
@@ -87,7 +87,9 @@ void WireCheck::report_found() {
 Findings WireCheck::conclude(const Ending& /*ending*/) {
   for (auto& [node, violations] : awaiting_sync_) {
     for (Violation& violation : violations) {
-      violation.account += " No fsync of its log followed.";
+      violation.account +=
+          " No fsync of its log followed. If the server does not sync yet, `promises: {survives: "
+          "[failover]}` leaves this rule for later.";
       found_.push_back(std::move(violation));
     }
   }

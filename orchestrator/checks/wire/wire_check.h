@@ -107,12 +107,11 @@ class WireCheck : public Check {
   bool judges_quorum(const Rule& rule, const Step& step, Share share);
   bool judges_syncs(const Rule& rule, const Step& step);
   std::string clock(raft::Time at) const { return run().incidents().clock(at, 4); }
-
- private:
-  // Nothing if this process has broken the rule before.
+  // As broke(), without a report. Nothing if this process has broken the rule before.
   std::optional<Violation> first_violation(Offence offence, const Cited& message,
                                            const std::string& deed, Lines more);
 
+ private:
   void report_found();
 
   void note_unseen_traffic();

@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/wire/quorum_answers.h"
+
+#include <fmt/format.h>
+
+#include "orchestrator/evidence/describe.h"
+#include "raft/assert.h"
+
+namespace checks::from_wire {
+namespace {
+
+constexpr std::size_t kKeptLeadersOfNode = 1000;
+
+}  // namespace
+
+QuorumAnswers::NamedWrite& QuorumAnswers::write_named(const std::string& name) {
+  NamedWrite& write = writes_[name];
+  write.generation = generation_;
+  return write;
+}
+
+void QuorumAnswers::on_node(const evidence::NodeEvent& event) {
+  WireCheck::on_node(event);
+  Machine& machine = machines_[event.node];
+  if (const auto* synced = std::get_if<evidence::LogSynced>(&event.detail))
+    machine.syncs.emplace_back(synced->first, event.at);
+  const Step* step = run().wire().step();
+  if (step == nullptr) return;
+  machine.heard_at = event.at;
+  machine.sees_syncs = step->server.sees_syncs;
+  has_other_voters_ =
+      has_other_voters_ || !step->message.group.empty() ||
+      (!run().wire().is_forming(event.at) && step->cluster.membership.has_changed_since_formed());
+  if (!step->wire.is_sent && step->message.replicates()) {
+    machine.leaders.try_emplace(step->message.term, event.at);
+    keep_latest(machine.leaders, kKeptLeadersOfNode);
+  }
+  on_entries(*step);
+}
+
+void QuorumAnswers::on_entries(const Step& step) {
+  replay::wire::for_each_entry(step.message, [&](Position at, const node::WireEntry& entry) {
+    if (entry.write.empty()) return;
+    NamedWrite& write = write_named(entry.write);
+    const raft::NodeId node = step.event.node;
+    // A leader has had its copy for some time when it sends it.
+    const raft::Time since = step.wire.is_sent ? raft::Time{} : step.event.at;
+    const bool is_own = step.wire.is_sent && at.term == step.message.term;
+    if (is_own && (!write.sent || step.event.at < write.sent->at)) {
+      write.sent = Cited(step);
+      write.entry = at;
+    }
+    if (is_own) write.copies[node] = since;
+    write.copies.try_emplace(node, since);
+  });
+}
+
+void QuorumAnswers::on_operation(const evidence::Operation& operation) {
+  using Phase = evidence::Operation::Phase;
+  if (!node::is_of_register(operation.op)) return;
+  const bool is_read = operation.op == node::OpKind::get;
+  if (operation.phase == Phase::invoke) {
+    const std::string& name = open_[operation.client] =
+        is_read ? "" : node::write_named_in(operation.value);
+    if (name.empty()) return;
+    ++write_named(name).invocations;
+    write_named(name).invoked_at = operation.at;
+    return;
+  }
+  const bool is_mismatch = operation.op == node::OpKind::cas && !operation.swapped;
+  if (operation.phase != Phase::ok || is_mismatch) return;
+  const auto found =
+      writes_.find(is_read ? node::write_named_in(operation.value) : open_[operation.client]);
+  if (found == writes_.end()) return;
+  std::optional<Answer>& first = is_read ? found->second.read : found->second.acknowledged;
+  if (first) return;
+  found->second.generation = generation_;
+  first = {evidence::request_name(operation.client, operation.request), operation.node,
+           operation.at, operation.where};
+}
+
+// All lines that precede an answer have been read by the call after the next.
+void QuorumAnswers::settle(const replay::Horizon& /*horizon*/) {
+  std::erase_if(writes_, [this](const auto& named) {
+    const bool is_settled = named.second.generation + 1 < generation_;
+    if (is_settled) judge(named.first, named.second);
+    return is_settled;
+  });
+  ++generation_;
+  raft::Time oldest = raft::Time::max();
+  for (const auto& [name, write] : writes_) {
+    if (write.invocations > 0) oldest = std::min(oldest, write.invoked_at);
+  }
+  for (auto& [node, machine] : machines_) {
+    while (machine.syncs.size() > 1 && machine.syncs[1].second < oldest)
+      machine.syncs.pop_front();
+  }
+}
+
+void QuorumAnswers::judge_answers() {
+  std::vector<std::pair<std::string, NamedWrite>> all(writes_.begin(), writes_.end());
+  std::ranges::stable_sort(all, {}, [](const auto& named) { return named.second.invoked_at; });
+  for (const auto& [name, write] : all)
+    judge(name, write);
+  writes_.clear();
+}
+
+void QuorumAnswers::judge(const std::string& name, const NamedWrite& write) {
+  const replay::wire::WireState& wire = run().wire();
+  const node::Promises& promises = run().incidents().promises();
+  if (write.invocations != 1 || !write.sent || !promises.survives_failover) return;
+  const bool knows_voters = !has_other_voters_ && !promises.members_may_change;
+  const bool sees_all = wire.totals().undecoded == 0 && !wire.lost_writes_at();
+  const std::string_view obstacle = !sees_all       ? kUndecoded
+                                    : !knows_voters ? "the voters may have changed"
+                                                    : "";
+  for (const bool is_read : {false, true}) {
+    const std::optional<Answer>& answer = is_read ? write.read : write.acknowledged;
+    const Rule& rule = is_read ? kUncommittedRead : kEarlyReply;
+    if (!answer || !judges(rule, answer->at, obstacle)) continue;
+    NodeSet holders;
+    for (const auto& [node, since] : write.copies) {
+      if (since <= answer->at) holders.insert(node);
+    }
+    RAFT_ASSERT(holders.contains(write.sent->node));
+    if (replay::wire::share_of(holders, {wire.first_voters()}) == Share::majority) {
+      if (!is_read) judge_own_copy(name, write, holders);
+      continue;
+    }
+    accuse(rule, write, *answer,
+           fmt::format("{} {} at {}. Only {} had that write then, as {}.{}",
+                       is_read ? "answered the read " + answer->operation + " with"
+                               : "acknowledged the write " + answer->operation + " of",
+                       evidence::in_quotes(name), clock(answer->at), names_of(holders),
+                       entry_text(write.entry), successor_text(write, *answer)));
+    return;
+  }
+}
+
+// Dissertation, 10.2.1: a leader may sync while it replicates, but counts itself only afterwards.
+void QuorumAnswers::judge_own_copy(const std::string& name, const NamedWrite& write,
+                                   const NodeSet& holders) {
+  const Answer& answer = write.acknowledged.value();
+  const raft::NodeId leader = write.sent.value().node;
+  const Machine& machine = machines_[leader];
+  NodeSet others = holders;
+  others.erase(leader);
+  const bool needs_own_copy =
+      replay::wire::share_of(others, {run().wire().first_voters()}) != Share::majority;
+  const bool knows_syncs = run().incidents().promises().survives_power_loss && machine.sees_syncs &&
+                           machine.heard_at > answer.at && !machine.syncs.empty();
+  const auto may_cover_it = [&](const auto& period) {
+    return period.first <= answer.at && period.second >= write.invoked_at;
+  };
+  if (!needs_own_copy || !knows_syncs || std::ranges::any_of(machine.syncs, may_cover_it)) return;
+  accuse({kEarlyReply, "before the leader's sync"}, write, answer,
+         fmt::format("acknowledged the write {} of {} at {}. Only {} had that write then, and the "
+                     "leader {} had not synced its log since the request at {}. It has counted its "
+                     "own copy before that was durable.",
+                     answer.operation, evidence::in_quotes(name), clock(answer.at),
+                     names_of(holders), node::node_name(leader), clock(write.invoked_at)));
+}
+
+std::string QuorumAnswers::successor_text(const NamedWrite& write, const Answer& answer) {
+  const raft::NodeId author = write.sent.value().node;
+  const auto& leaders = machines_[author].leaders;
+  const auto later = leaders.upper_bound(write.entry.term);
+  if (later == leaders.end() || later->second > answer.at) return {};
+  return fmt::format(
+      " {} had heard the leader of term {} since. It may have taken the commit of another entry at "
+      "index {} for that of its own.",
+      node::node_name(author), later->first, write.entry.index);
+}
+
+// One violation for each rule will do: a server that does this once does it all the time.
+void QuorumAnswers::accuse(Offence offence, const NamedWrite& write, const Answer& answer,
+                           const std::string& deed) {
+  if (!accused_.emplace(offence.rule, offence.detail).second) return;
+  std::string account =
+      fmt::format("{} {} {}", offence.rule->with_source(), node::node_name(answer.node), deed);
+  report({.broken = std::move(offence),
+          .account = std::move(account),
+          .lines = {answer.where, write.sent.value().where},
+          .seen = answer.at,
+          .nodes = {{answer.node, answer.at}},
+          .needs_whole_evidence = true,
+          .misses_only_that = true,
+          .is_of_one_step = true});
+}
+
+}  // namespace checks::from_wire

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// No client sees a write before a quorum has its entry (section 5.3).
+//
+// An entry shows the value that it writes (node::write_named_in). Of three voters, n1 leads, and
+// has the write "c1.7":
+//
+//   the entry reaches n2, and then n1 answers its client             pass
+//   n1 answers, and then the entry reaches n2                        early_reply
+//   it reaches n2, n1 answers, and only then n1 syncs its own copy   early_reply
+//   it reaches nobody, and a read returns "c1.7"                     uncommitted_read
+//
+// A copy counts from the time when it has reached a node. A write that no entry shows is not
+// judged.
+#pragma once
+
+#include <deque>
+
+#include "orchestrator/checks/wire/wire_check.h"
+
+namespace checks::from_wire {
+
+class QuorumAnswers : public WireCheck {
+ public:
+  void on_node(const evidence::NodeEvent& event) override;
+  void on_operation(const evidence::Operation& operation) override;
+  void settle(const replay::Horizon& horizon) override;
+
+ protected:
+  using WireCheck::WireCheck;
+
+  // Call it before the conclusion.
+  void judge_answers();
+
+ private:
+  struct Answer {
+    std::string operation;
+    raft::NodeId node;
+    raft::Time at{};
+    evidence::Where where;
+  };
+  struct NamedWrite {
+    std::uint64_t generation = 0;
+    unsigned invocations = 0;
+    raft::Time invoked_at{};
+    std::optional<Cited> sent;  // by the leader that has made the entry
+    Position entry;
+    std::map<raft::NodeId, raft::Time> copies;
+    std::optional<Answer> acknowledged;
+    std::optional<Answer> read;  // first
+  };
+  struct Machine {
+    std::deque<std::pair<raft::Time, raft::Time>> syncs;  // each period had at least one
+    raft::Time heard_at{};                                // up to then, all syncs are known
+    bool sees_syncs = false;
+    std::map<std::uint64_t, raft::Time> leaders;  // by term: when it first heard that leader
+  };
+
+  NamedWrite& write_named(const std::string& name);
+  void on_entries(const Step& step);
+  void judge(const std::string& name, const NamedWrite& write);
+  void judge_own_copy(const std::string& name, const NamedWrite& write, const NodeSet& holders);
+  std::string successor_text(const NamedWrite& write, const Answer& answer);
+  void accuse(Offence offence, const NamedWrite& write, const Answer& answer,
+              const std::string& deed);
+
+  std::map<std::string, NamedWrite> writes_;
+  std::map<std::string, std::string> open_;  // by client: the name of its write
+  std::map<raft::NodeId, Machine> machines_;
+  std::set<std::pair<const Rule*, std::string>> accused_;
+  std::uint64_t generation_ = 0;
+  bool has_other_voters_ = false;  // than those of the scenario, at some time
+};
+
+}  // namespace checks::from_wire

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rules that name a mistake before it has lost any data. Each wrong story has a correct twin.
+#include <functional>
+
+#include "tests/unit/orchestrator/checks/wire_story.h"
+
+namespace wire_stories::mistakes {
+namespace {
+
+using Phase = evidence::Operation::Phase;
+using node::OpKind;
+
+void names(const std::string& rule, const std::function<void(Story&, bool is_wrong)>& tell) {
+  for (const bool is_wrong : {false, true}) {
+    Story story;
+    tell(story, is_wrong);
+    EXPECT_EQ(story.broken(), is_wrong ? Ids{rule} : Ids{}) << story.said;
+  }
+}
+
+WireMessage rejected(Number term) {
+  return {.type = append_entries_reply, .term = term, .success = false};
+}
+
+// n1 has entries 2 and 3 of term 1 alone. n2 leads term 2, and has committed its entry 2.
+void depose_n1(Story& s) {
+  s.lose(1, 2, append(1, 1, 1, 1, {{1, "b"}, {1, "c"}}));
+  s.call(2, 3, ask(2, 1, 1), vote(2));
+  s.call(2, 3, append(2, 1, 1, 1, {{2, "x"}}), ack(2, 2));
+}
+
+WireMessage with_write() {
+  return append(1, 1, 1, 1, {{.term = 1, .digest = "b", .write = "c1.7"}});
+}
+
+TEST(WireMistakes, a_value_names_its_write_within_any_encoding) {
+  EXPECT_EQ(node::write_named_in("PUT k1c12.7 "), "c12.7");
+  EXPECT_EQ(node::write_named_in("clerk.2___ "), "k.2");
+  EXPECT_EQ(node::write_named_in("cas c1.7 c2.3 "), "");
+  EXPECT_EQ(node::write_named_in(". 1.5 v1.2.3"), "");
+}
+
+TEST(WireMistakes, a_leader_that_restarts_campaigns_above_its_term) {
+  names("election_safety.term_fell", [](Story& s, bool is_wrong) {
+    s.start(1);
+    s.pass(1, 2, ask(is_wrong ? 1 : 2, 1, 1));
+  });
+}
+
+TEST(WireMistakes, a_pre_vote_may_name_the_present_term) {
+  names("election_safety.term_fell", [](Story& s, bool is_wrong) {
+    s.pass(2, 3, {pre_vote, is_wrong ? 2U : 1U, 1, 1});
+    s.call(2, 3, ask(2, 1, 1), vote(2));
+    s.call(2, 3, append(2, 1, 1, 1, {{2, "x"}}), ack(2, 2));
+    s.start(2);
+    s.pass(2, 3, {pre_vote, 2, 2, 2});
+  });
+}
+
+TEST(WireMistakes, a_follower_of_a_newer_leader_denies_an_older_candidate) {
+  names("election_safety.term_fell", [](Story& s, bool is_wrong) {
+    s.call(2, 1, ask(3, 1, 1), vote(3));
+    if (!is_wrong) s.pass(1, 3, ask(2, 5, 2));
+    s.call(2, 3, append(3, 1, 1, 1), ack(3, 1));
+    s.call(1, 3, ask(2, 5, 2), vote(2));
+  });
+}
+
+TEST(WireMistakes, an_entry_in_place_of_the_previous_one_is_no_match) {
+  names("conformance.previous_entry", [](Story& s, bool is_wrong) {
+    depose_n1(s);
+    s.call(2, 1, append(2, 5, 2, 2), rejected(2));
+    s.call(2, 1, append(2, 2, 2, 2, {{2, "y"}}), is_wrong ? ack(2, 3) : rejected(2));
+  });
+}
+
+TEST(WireMistakes, appends_may_be_read_in_another_order) {
+  names("conformance.previous_entry", [](Story& s, bool is_wrong) {
+    s.pass(1, 2, append(1, 2, 1, 1, {{1, "c"}}));
+    if (!is_wrong) s.pass(1, 2, append(1, 1, 1, 1, {{1, "b"}}));
+    s.sync(2);
+    s.pass(2, 1, ack(1, 3));
+  });
+}
+
+TEST(WireMistakes, a_follower_that_has_seen_a_gap_may_have_fetched_the_entries) {
+  names("conformance.previous_entry", [](Story& s, bool is_wrong) {
+    s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+    if (!is_wrong) s.call(1, 2, append(1, 3, 1, 1, {{1, "d"}}), rejected(1));
+    s.call(1, 2, append(1, 3, 1, 1, {{1, "d"}}), ack(1, 4));
+  });
+}
+
+TEST(WireMistakes, a_heartbeat_is_checked_if_the_leader_has_its_previous_entry) {
+  names("conformance.previous_entry", [](Story& s, bool is_wrong) {
+    depose_n1(s);
+    s.call(2, 1, is_wrong ? append(2, 2, 2, 2) : append(2, 1, 2, 2), ack(2, is_wrong ? 2 : 1));
+  });
+}
+
+TEST(WireMistakes, a_match_index_covers_no_stale_tail) {
+  names("conformance.match_index", [](Story& s, bool is_wrong) {
+    depose_n1(s);
+    s.call(2, 1, append(2, 2, 2, 2, {{2, "y"}}), rejected(2));
+    WireMessage reply = ack(2, 1);
+    if (is_wrong) reply.claimed_index = 3;
+    s.call(2, 1, append(2, 1, 1, 1), reply);
+  });
+}
+
+TEST(WireMistakes, a_late_append_cuts_off_nothing) {
+  names("conformance.conflict", [](Story& s, bool is_wrong) {
+    s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}, {1, "c"}}), ack(1, 3));
+    s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+    s.pass(2, 3, ask(2, is_wrong ? 2 : 3, 1));
+  });
+}
+
+TEST(WireMistakes, a_snapshot_covers_only_what_a_quorum_has) {
+  names("commit_safety.no_quorum", [](Story& s, bool is_wrong) {
+    if (!is_wrong) s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+    s.pass(1, 3, {install_snapshot, 1, 2, 1});
+  });
+}
+
+TEST(WireMistakes, a_write_is_acknowledged_after_it_has_reached_a_quorum) {
+  names("commit_safety.early_reply", [](Story& s, bool is_wrong) {
+    s.operate(Phase::invoke, OpKind::put, 1, "c1.7 ");
+    s.sync(1);
+    if (is_wrong) s.operate(Phase::ok, OpKind::put, 1);
+    s.call(1, 2, with_write(), ack(1, 2));
+    s.operate(Phase::ok, OpKind::put, 1);
+  });
+}
+
+TEST(WireMistakes, a_leader_that_needs_its_own_copy_has_synced_it) {
+  names("commit_safety.early_reply", [](Story& s, bool is_wrong) {
+    s.operate(Phase::invoke, OpKind::put, 1, "c1.7 ");
+    s.call(1, 2, with_write(), ack(1, 2));
+    if (!is_wrong) s.pass(1, 3, with_write());
+    s.operate(Phase::ok, OpKind::put, 1);
+    s.sync(1);
+    s.pass(1, 2, append(1, 2, 1, 2));
+  });
+}
+
+TEST(WireMistakes, a_read_shows_no_value_that_a_quorum_lacks) {
+  names("commit_safety.uncommitted_read", [](Story& s, bool is_wrong) {
+    s.operate(Phase::invoke, OpKind::put, 1, "c1.7 ");
+    is_wrong ? s.lose(1, 2, with_write()) : s.pass(1, 2, with_write());
+    s.operate(Phase::ok, OpKind::get, 1, "c1.7 ");
+  });
+}
+
+}  // namespace
+}  // namespace wire_stories::mistakes
