@@ -22,8 +22,8 @@ void clerk_fields(Form& f, OperationStep& step) {
   f.optional("may_fail", as_criterion(flag(step.may_fail)));
   f.check(step.wait || step.times == 1, {"times"},
           "a clerk has one open operation: 'times' needs 'wait: true'");
-  f.check(step.wait || !step.past_snapshot, {"wait"},
-          "a clerk has one open operation: 'past_snapshot' needs 'wait: true'");
+  f.check(step.wait || !(step.past_snapshot || step.near_snapshot), {"wait"},
+          "a clerk has one open operation: 'past_snapshot' and 'near_snapshot' need 'wait: true'");
   const bool expects = step.swapped || (step.kind == node::OpKind::get && step.value);
   f.check(step.wait || !expects, {"wait"},
           "the step cannot judge a result that it does not wait for: use the condition 'operation' "
@@ -47,6 +47,8 @@ void operation_fields(Form& f, OperationStep& step) {
                               "a put has either 'value' or 'value_size'");
                  if (step.past_snapshot || !inside.writing())
                    inside.optional("past_snapshot", as_criterion(flag(step.past_snapshot)));
+                 if (step.near_snapshot || !inside.writing())
+                   inside.optional("near_snapshot", as_criterion(flag(step.near_snapshot)));
                }
                inside.shared("clerks", [&step](Form& common) { clerk_fields(common, step); });
              })));

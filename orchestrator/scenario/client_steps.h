@@ -29,6 +29,7 @@ struct OperationStep {
   bool may_fail = false;
   unsigned value_bytes = 0;    // put: a unique value is padded to this size
   bool past_snapshot = false;  // put: repeat it until the nodes have compacted all earlier entries
+  bool near_snapshot = false;  // put: repeat it until the log is just short of its next snapshot
   friend bool operator==(const OperationStep&, const OperationStep&) = default;
 };
 

@@ -26,9 +26,17 @@ raft::Duration time_until_copy(raft::Duration timeout, const RunContext& context
 // A server may keep as many entries behind its snapshot as there are between two snapshots.
 std::uint64_t times_of(const scenario::OperationStep& step, const RunContext& context) {
   constexpr std::uint64_t kMargin = 5;
+  const std::uint64_t threshold = scenario::snapshot_threshold_of(context.scenario());
+  if (step.near_snapshot && threshold > 0) {
+    constexpr std::uint64_t kShortBy = 3;
+    std::uint64_t last = 0;
+    for (const raft::NodeId node : context.view().all())
+      last =
+          std::max(last, context.view().at(node).status.value_or(node::Status{}).log_index.value);
+    return threshold - (last + kShortBy) % threshold;
+  }
   if (!step.past_snapshot) return step.times;
-  return std::max<std::uint64_t>(step.times,
-                                 2 * scenario::snapshot_threshold_of(context.scenario()) + kMargin);
+  return std::max<std::uint64_t>(step.times, 2 * threshold + kMargin);
 }
 
 // Without a fault, the clerk stays with the node that has answered last.
