@@ -57,6 +57,14 @@ var (
 	timeoutIsSuccess = newBug("31", "timeout_is_success")
 	// A node that knows no leader says that the key is missing.
 	missingWithoutLeader = newBug("32", "missing_without_leader")
+	// A new leader keeps the match indexes of its last term.
+	keepsMatchIndex = newBug("33", "keeps_match_index")
+	// A candidate whose log is all in its snapshot sends a last term of 0.
+	lostSnapshotTerm = newBug("34", "lost_snapshot_term")
+	// A follower does not compare the term of the previous entry.
+	ignoresPrevTerm = newBug("35", "ignores_prev_term")
+	// A follower accepts any heartbeat.
+	specialHeartbeats = newBug("36", "special_heartbeats")
 )
 
 var tracing = os.Getenv("TRACE") == "1"

@@ -56,6 +56,9 @@ func (n *Node) campaign(trial bool) {
 	if n.restarted && request.LastLogTerm > 0 && lostLastTerm.strikes() {
 		request.LastLogTerm = 0
 	}
+	if len(n.log) == 0 && n.snapshot.Index > 0 && lostSnapshotTerm.strikes() {
+		request.LastLogTerm = 0
+	}
 	n.stepDown()
 	if !trial {
 		request.Type = "RequestVote"

@@ -9,10 +9,15 @@ import (
 )
 
 func (n *Node) onAppend(m Message) Message {
+	if len(m.Entries) == 0 && n.termAt(m.PrevLogIndex) != m.PrevLogTerm && specialHeartbeats.strikes() {
+		n.commitTo(min(m.LeaderCommit, n.last()))
+		return Message{Success: true}
+	}
 	if m.PrevLogIndex > n.last() {
 		return Message{ConflictIndex: n.last() + 1}
 	}
-	if term := n.termAt(m.PrevLogIndex); m.PrevLogIndex > n.snapshot.Index && term != m.PrevLogTerm {
+	if term := n.termAt(m.PrevLogIndex); m.PrevLogIndex > n.snapshot.Index && term != m.PrevLogTerm &&
+		!ignoresPrevTerm.strikes() {
 		first := m.PrevLogIndex
 		for first-1 > n.snapshot.Index && n.termAt(first-1) == term {
 			first--

@@ -15,7 +15,11 @@ func (n *Node) lead() {
 	n.role, n.leader, n.synced = leader, n.self, n.last()
 	n.ballot++
 	for _, p := range n.peers {
+		match := p.match
 		p.progress = progress{next: n.last() + 1, heard: time.Now()}
+		if match > 0 && keepsMatchIndex.strikes() {
+			p.match = match
+		}
 		p.failures, p.retryAt = 0, time.Time{}
 	}
 	n.sendHeartbeats() // before the disk is touched, to stop other campaigns
