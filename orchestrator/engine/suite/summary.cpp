@@ -97,7 +97,7 @@ SuiteSummary::RuleRow row_of(const checks::RaftRule& rule, const RunRecords& run
       row.unjudged += run.figures.unjudged[situation.point];
     row.violations += violates(run, rule) ? 1U : 0U;
     row.missed_attempts += aims_at_it && run.figures.is_not_reached ? 1U : 0U;
-    row.failed_attempts += aims_at_it && has_unexplained_failure(run) ? 1U : 0U;
+    row.failed_attempts += aims_at_it && !run.broken.empty() ? 1U : 0U;
   }
   return row;
 }
@@ -181,9 +181,9 @@ std::vector<Group> causes_of(const RunRecord& run) {
 
 std::string SuiteSummary::RuleRow::status() const {
   if (violations > 0) return fmt::format("VIOLATED in {}", evidence::grouped(violations));
-  if (held == 0 && unjudged > 0) return "not judged";
-  if (held == 0) return is_in_doubt() ? "not shown*" : "never exercised";
-  return "held " + evidence::count(held, "time") + (is_in_doubt() ? "*" : "");
+  if (is_in_doubt()) return "IN DOUBT*";
+  if (has_held()) return "held " + evidence::count(held, "time");
+  return unjudged > 0 ? "not judged" : "never exercised";
 }
 
 SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScenario>& skipped,

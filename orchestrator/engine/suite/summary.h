@@ -24,7 +24,7 @@ struct SuiteSummary {
   static constexpr std::array<std::string_view, 5> kOutcomeNames{"failed", "unknown", "not reached",
                                                                  "passed", "skipped"};
   static constexpr std::string_view kDoubt =
-      "* A scenario that aims at this rule failed, for a reason outside this table.";
+      "* A scenario that aims at this rule failed, perhaps because of another rule.";
   using Counts = std::array<std::size_t, 5>;  // by Outcome
 
   // A scenario counts once, with the worst outcome of its runs.
@@ -40,15 +40,15 @@ struct SuiteSummary {
   struct RuleRow {
     const checks::RaftRule* rule = nullptr;
     std::uint64_t held = 0;
-    std::uint64_t violations = 0;  // runs
-    // Runs that aimed at the rule, and broke one that is not in the table.
-    std::uint64_t failed_attempts = 0;
+    std::uint64_t violations = 0;       // runs
+    std::uint64_t failed_attempts = 0;  // runs that aimed at the rule, and broke any
     std::uint64_t unjudged = 0;         // times that it was exercised, but waived or suspended
     std::uint64_t missed_attempts = 0;  // runs that aimed at the rule, and were not reached
 
     // Its scenarios apply to the kind, and yet no run has shown that it holds.
     bool is_untested() const { return missed_attempts > 0 && held + violations + unjudged == 0; }
     bool is_in_doubt() const { return violations == 0 && failed_attempts > 0; }
+    bool has_held() const { return held > 0 && violations + failed_attempts == 0; }
     std::string status() const;
   };
   struct Topic {

@@ -107,7 +107,7 @@ std::string rules_part(const SuiteSummary& summary) {
   for (const SuiteSummary::RuleRow& row : summary.rules) {
     const std::string_view style = row.violations > 0  ? "fail"
                                    : row.is_in_doubt() ? "unknown"
-                                   : row.held > 0      ? "pass"
+                                   : row.has_held()    ? "pass"
                                                        : "";
     html += fmt::format(
         R"(<tr><td><b>{}</b> <span class="soft">{}</span><blockquote>{}</blockquote><td>{}<td>)",

@@ -52,6 +52,21 @@ TEST(SuiteSummary, only_a_rule_of_the_checks_violates_one_of_raft) {
   EXPECT_TRUE(row_with(summary, Point::commit_old_term).is_in_doubt());
 }
 
+TEST(SuiteSummary, a_rule_has_not_held_if_a_scenario_that_aims_at_it_failed) {
+  RunRecord passed = run_that_breaks("a", {});
+  passed.figures.reached[Point::follower_unchecked_tail] = 3;
+  EXPECT_TRUE(
+      row_with(SuiteSummary({passed}, {}, kPass), Point::follower_unchecked_tail).has_held());
+  for (const char* rule : {"acknowledged_writes_survive.lost_write", "commit_safety.no_quorum"}) {
+    RunRecord failed = run_that_breaks("b", {rule});
+    failed.figures.named[Point::follower_unchecked_tail] = 1;
+    const auto row =
+        row_with(SuiteSummary({passed, failed}, {}, kFail), Point::follower_unchecked_tail);
+    EXPECT_FALSE(row.has_held()) << rule;
+    EXPECT_TRUE(row.is_in_doubt()) << rule;
+  }
+}
+
 TEST(SuiteSummary, a_missed_point_matters_only_if_no_run_exercises_its_rule) {
   RunRecord missed = run_that_breaks("a", {});
   missed.figures.exit_code = kUnknown;
