@@ -58,7 +58,26 @@ struct Problem {
   }
 };
 
-// The failures in the order of their first wrong lines, then the unknown verdicts.
+// On a server, these checks judge its messages (checks/wire/).
+bool is_of_raft(const Problem& problem) {
+  constexpr std::string_view kChecks[] = {
+      "election_safety", "log_matching",          "leader_completeness",      "commit_safety",
+      "conformance",     "configuration_changes", "acknowledged_when_durable"};
+  return std::ranges::count(kChecks, problem.check->name) > 0;
+}
+
+// A symptom's first line is often innocent and early, such as the write that is lost later. So a
+// wrong message goes before every symptom. A server's own crash is none, and keeps its place.
+void put_wrong_message_first(std::vector<Problem>& failures) {
+  if (std::ranges::none_of(failures, is_of_raft)) return;
+  const auto cause = std::ranges::find_if(failures, [](const Problem& one) {
+    return is_of_raft(one) || one.check->name == "no_crash" ||
+           one.check->name == "forbidden_output";
+  });
+  std::rotate(failures.begin(), cause, cause + 1);
+}
+
+// The cause, the other failures in the order of their first wrong lines, then the unknown verdicts.
 std::vector<Problem> problems(const checks::Result& result, const std::filesystem::path& folder) {
   std::vector<Problem> found;
   for (const CheckResult* check : with_verdict(result, Verdict::fail)) {
@@ -86,6 +105,7 @@ std::vector<Problem> problems(const checks::Result& result, const std::filesyste
     if (!a.at || !b.at) return a.at.has_value() && !b.at;
     return std::pair(*a.at, a.check->lines.front()) < std::pair(*b.at, b.check->lines.front());
   });
+  if (result.operations.wire.messages > 0) put_wrong_message_first(found);
   std::vector<const CheckResult*> unknown = with_verdict(result, Verdict::unknown);
   std::stable_sort(unknown.begin(), unknown.end(), [](const CheckResult* a, const CheckResult* b) {
     return rank_of_unknown(a->name) < rank_of_unknown(b->name);
@@ -248,7 +268,11 @@ std::string consequences(const std::vector<Problem>& found, bool colour) {
       unknown.push_back(&check);
     } else if (++failures <= kMostConsequences) {
       if (found[i].is_further && !found[i - 1].is_further) out += "  Also violated:\n";
-      if (failures == 1 && !found[i].is_further) out += "  Later, perhaps as a consequence:\n";
+      if (failures == 1 && !found[i].is_further) {
+        const bool is_earlier = found[i].at && found[i].at < found[0].at;
+        out +=
+            is_earlier ? "  Perhaps as a consequence:\n" : "  Later, perhaps as a consequence:\n";
+      }
       out += row(Verdict::fail, found[i].heading(), colour);
       // No other line tells the cause of this crash.
       if (check.name == "no_crash" && !check.broken.empty() && !check.broken.front().detail.empty())

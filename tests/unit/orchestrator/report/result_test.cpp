@@ -150,6 +150,21 @@ TEST_F(ResultTest, short_account_begins_with_the_first_wrong_step) {
   EXPECT_EQ(reason_for(run_.judge(), run_.write()).where, "nodes/n2.jsonl:15");
 }
 
+TEST_F(ResultTest, a_wrong_message_is_the_cause_before_a_symptom_but_not_before_a_crash) {
+  const auto failure = [](const char* check, std::uint32_t line) {
+    return checks::CheckResult{
+        check, checks::Verdict::fail, "", "", {{evidence::file_of(raft::NodeId{1}), line}}};
+  };
+  checks::Result result;
+  result.verdict = checks::Verdict::fail;
+  result.operations.wire.messages = 1;
+  result.checks = {failure("election_safety", 8), failure("commit_safety", 6),
+                   failure("acknowledged_writes_survive", 2)};
+  EXPECT_EQ(reason_for(result, run_.write()).check, "commit_safety");
+  result.checks.push_back(failure("no_crash", 4));
+  EXPECT_EQ(reason_for(result, run_.write()).check, "no_crash");
+}
+
 TEST_F(ResultTest, table_gives_the_reason_for_unknown) {
   run_.node(2).bytes("gone\n");
   EXPECT_THAT(table(),
