@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sorts the runs that did not pass by their cause, for a soak and for a suite.
+// Sorts the runs that did not pass by their cause, for a soak.
 #pragma once
 
 #include <array>
@@ -41,9 +41,6 @@ struct Group {
   std::vector<std::string> options{};  // that all its seeds had
   // A seed in which several tests fail is in the group of each, and counts only in the first.
   std::uint64_t counted_elsewhere = 0;
-  // Of the first run of a suite, and not saved:
-  std::string path{};
-  std::string where{};   // its first wrong line
   bool is_told = false;  // this command has printed its account; not saved
 
   std::uint64_t own_count() const { return count - counted_elsewhere; }

@@ -108,27 +108,15 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
   console.json(line);
 }
 
-std::vector<RunRecord::Proof> proofs_of(const BrokenRules& broken, const checks::Result& result) {
-  std::vector<RunRecord::Proof> proofs;
-  for (const checks::BrokenRule& rule : broken) {
-    const auto has_it = [&rule](const checks::CheckResult& one) {
-      return std::ranges::count(one.broken, rule) > 0;
-    };
-    const checks::CheckResult& check = *std::ranges::find_if(result.checks, has_it);
-    const auto further = std::ranges::find_if(check.further, has_it);
-    const checks::CheckResult& own = further == check.further.end() ? check : *further;
-    proofs.push_back(
-        {own.message, own.lines.empty()
-                          ? ""
-                          : fmt::format("{}:{}", evidence::file_name(own.lines.front().file),
-                                        own.lines.front().line)});
-    const auto cause = std::ranges::find_if(
-        result.why, [](const checks::Clue& clue) { return clue.node != raft::NodeId{}; });
-    if (proofs.size() > 1 || rule.rule != checks::kUnmet.id || cause == result.why.end()) continue;
-    proofs.back().message.insert(0, cause->text + ' ');
-    proofs.back().clue = cause->id;
-  }
-  return proofs;
+RunRecord::Proof proof_of(const FinishedRun& run) {
+  const checks::Result& result = run.result;
+  const auto check = std::ranges::find(result.checks, run.reason.check, &checks::CheckResult::name);
+  if (check == result.checks.end() || check->broken.empty()) return {};
+  const auto clue = std::ranges::find_if(
+      result.why, [](const checks::Clue& one) { return one.node != raft::NodeId{}; });
+  if (check->broken.front().rule != checks::kUnmet.id || clue == result.why.end())
+    return {check->message, run.reason.where};
+  return {clue->text + ' ' + check->message, run.reason.where, clue->id};
 }
 
 bool is_promised(checks::Point point, const node::Promises& promises) {
@@ -253,7 +241,7 @@ class Rounds {
                                     !record.figures.is_skipped && files_.size() > 1;
     record.not_understood = not_understood_in(run.result.operations);
     record.broken = rules_broken_in(run.result, run.reason.check);
-    record.proofs = proofs_of(record.broken, run.result);
+    record.proof = proof_of(run);
     record.system = run.result.system;
     record.figures.shows_commits =
         run.result.numbers.committed > 0 || scenario::offers(scenario, scenario::can::kCommits);

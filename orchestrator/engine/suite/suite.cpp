@@ -64,8 +64,7 @@ struct WorkerReport {
                                   &errors,         &run.not_understood};
     for (checks::BrokenRule& broken : run.broken)
       all.insert(all.end(), {&broken.rule, &broken.detail});
-    for (RunRecord::Proof& proof : run.proofs)
-      all.insert(all.end(), {&proof.message, &proof.where, &proof.clue});
+    all.insert(all.end(), {&run.proof.message, &run.proof.where, &run.proof.clue});
     for (node::TestCase& test : run.tests)
       all.insert(all.end(), {&test.name, &test.output});
     return all;
@@ -76,7 +75,6 @@ struct WorkerReport {
     const auto put = [&bytes](const auto& value) {
       bytes.append(reinterpret_cast<const char*>(&value), sizeof value);
     };
-    run.proofs.resize(run.broken.size());
     put(run.seed);
     put(run.figures);
     put(run.broken.size());
@@ -102,7 +100,6 @@ struct WorkerReport {
     std::size_t rules = 0;
     if (!get(&run.figures, sizeof run.figures) || !get(&rules, sizeof rules)) return false;
     run.broken.resize(rules);
-    run.proofs.resize(rules);
     std::size_t tests = 0;
     if (!get(&tests, sizeof tests)) return false;
     run.tests.resize(tests);
@@ -185,7 +182,7 @@ class RunningSuite {
     if (code == kFail && !std::exchange(has_failure_, true)) {
       end_marks();
       console_.prose(
-          '\n' + (options_.is_brief ? text_of_failure(causes_of(run).front()) : account) + '\n');
+          '\n' + (options_.is_brief ? text_of_failure(causes_among({run}).at(0)) : account) + '\n');
     } else if (code != kPass && code < kSignalled && account_.empty()) {
       account_ = account;
     }

@@ -42,13 +42,12 @@ struct RunRecord {
   std::string caveats{};  // the kinds' notes on the faults before its failure
   std::vector<node::TestCase> tests{};
   std::string topic{};
-  // The evidence for each of `broken`.
+  // The evidence for the first of `broken`, which is the cause.
   struct Proof {
-    std::string message;
-    std::string where;   // the first wrong line: "nodes/n2.jsonl:15"
-    std::string clue{};  // of an unmet expectation: the id of its cause
-  };
-  std::vector<Proof> proofs{};
+    std::string message{};
+    std::string where{};  // the first wrong line: "nodes/n2.jsonl:15"
+    std::string clue{};   // of an unmet expectation: the id of its cause
+  } proof{};
   std::string system{};          // "etcd 3.4.23"
   std::string not_understood{};  // its undecoded traffic, or else its most frequent unclear reply
 

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/policy/shared_rules.h"
 
 namespace engine {
 namespace {
@@ -46,26 +45,6 @@ std::vector<Case> cases_of(const RunRecords& runs, const std::vector<SkippedScen
     cases.push_back(std::move(one));
   std::ranges::stable_sort(cases, {}, &Case::outcome);
   return cases;
-}
-
-// The example of a cause is a run that it has decided, and among these the shortest.
-std::vector<Group> causes_among(const RunRecords& runs) {
-  std::vector<std::pair<const RunRecord*, Group>> all;
-  for (const RunRecord& run : runs) {
-    for (Group& cause : causes_of(run))
-      all.emplace_back(&run, std::move(cause));
-  }
-  std::ranges::stable_sort(all, {}, [](const auto& one) {
-    return std::tuple(one.second.counted_elsewhere, one.first->broken.size(),
-                      one.first->figures.numbers.seconds);
-  });
-  std::vector<Group> groups;
-  for (const auto& [run, cause] : all)
-    add_to_groups(groups, cause);
-  std::ranges::stable_sort(groups, [](const Group& a, const Group& b) {
-    return std::pair(!a.is_known, a.count) > std::pair(!b.is_known, b.count);
-  });
-  return groups;
 }
 
 bool violates(const RunRecord& run, const checks::RaftRule& rule) {
@@ -152,33 +131,6 @@ std::string topic_of(const std::vector<std::string>& tags) {
   return std::string(kTopics.back());
 }
 
-std::vector<Group> causes_of(const RunRecord& run) {
-  std::vector<Group> causes;
-  for (std::size_t i = 0; i < run.broken.size(); ++i) {
-    checks::BrokenRule broken = run.broken[i];
-    // The detail is the text of a step, which tells scenarios apart and not causes.
-    if (broken.rule == checks::kUnmet.id) broken.detail.clear();
-    const std::string& clue = run.proofs.at(i).clue;
-    const std::string signature = signature_of(broken) + (clue.empty() ? "" : " (" + clue + ')');
-    if (std::ranges::count(causes, signature, &Group::signature) > 0) continue;
-    causes.push_back({.verdict = TrialVerdict::fail,
-                      .signature = signature,
-                      .check = run.check,
-                      .count = 1,
-                      .seeds = {run.seed},
-                      .reason = {},
-                      .folder = run.folder,
-                      .run_again = run.run_again,
-                      .message = run.proofs.at(i).message,
-                      .broken = {broken},
-                      .is_known = run.figures.is_known,
-                      .counted_elsewhere = i == 0 ? 0U : 1U,
-                      .path = run.path,
-                      .where = run.proofs.at(i).where});
-  }
-  return causes;
-}
-
 std::string SuiteSummary::RuleRow::status() const {
   if (violations > 0) return fmt::format("VIOLATED in {}", evidence::grouped(violations));
   if (is_in_doubt()) return "IN DOUBT*";
@@ -235,7 +187,8 @@ std::string SuiteSummary::score() const {
   std::string text =
       fmt::format("{} of {} passed", totals[kPassed], cases.size() - totals[kSkipped]);
   if (totals[kFailed] > 0) text += fmt::format(", {} failed", totals[kFailed]);
-  if (totals[kFailed] > 0 && std::ranges::all_of(causes, &Group::is_known)) text += " as known";
+  if (totals[kFailed] > 0 && std::ranges::all_of(causes, &FailureCause::is_known))
+    text += " as known";
   if (totals[kUndecided] > 0) text += fmt::format(", {} unknown", totals[kUndecided]);
   if (totals[kNotReached] > 0) text += fmt::format(", {} not reached", totals[kNotReached]);
   if (totals[kSkipped] > 0) text += fmt::format("; {} skipped", totals[kSkipped]);

@@ -7,17 +7,13 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/engine/suite/groups.h"
+#include "orchestrator/engine/suite/failure_causes.h"
 #include "orchestrator/engine/suite/suite_report.h"
 
 namespace engine {
 
 // By the most specific of the scenario's tags.
 std::string topic_of(const std::vector<std::string>& tags);
-
-// A group of one run for each rule that it has broken, so that a rule which fails everywhere hides
-// no other. The rule that decided its verdict comes first.
-std::vector<Group> causes_of(const RunRecord& run);
 
 struct SuiteSummary {
   enum Outcome : std::uint8_t { kFailed, kUndecided, kNotReached, kPassed, kSkipped };
@@ -69,9 +65,9 @@ struct SuiteSummary {
   std::string score() const;
 
   int exit_code = kPass;
-  std::string system;         // "etcd 3.4.23"
-  std::vector<Case> cases;    // the worst first
-  std::vector<Group> causes;  // the most frequent first
+  std::string system;       // "etcd 3.4.23"
+  std::vector<Case> cases;  // the worst first
+  std::vector<FailureCause> causes;
   checks::PointCounts reached;
   std::vector<RuleRow> rules;  // empty if the kind shows neither messages nor transitions
   std::vector<Topic> topics;
@@ -80,8 +76,11 @@ struct SuiteSummary {
   std::vector<std::string> notes;
 };
 
-// The rule, one example with its evidence, and the command that repeats it.
-std::string text_of_failure(const Group& cause);
+// Nothing proves that one rule broke because another did.
+inline constexpr std::string_view kConsequence = "perhaps as a consequence";
+
+// The rule, one example with its evidence, its consequences, and the command that repeats it.
+std::string text_of_failure(const FailureCause& cause);
 
 // With `is_brief` the runs had no lines of their own, and the topics are left out.
 std::string summary_text(const SuiteSummary& summary, bool is_brief);

@@ -82,20 +82,31 @@ std::string verdict_part(const SuiteSummary& summary, const std::string& title,
   return html;
 }
 
+std::string companions_part(std::string_view title,
+                            const std::vector<FailureCause::Companion>& all) {
+  std::string html;
+  for (const FailureCause::Companion& one : all)
+    html += fmt::format("<li><span class=\"soft\">{}:</span> {}", title, inert(text_of(one)));
+  return html;
+}
+
 std::string causes_part(const SuiteSummary& summary, const fs::path& out) {
   std::string html = summary.causes.empty() ? "" : "<h3>Failures, by cause</h3>\n";
-  for (const Group& cause : summary.causes) {
+  for (const FailureCause& cause : summary.causes) {
+    const RunRecord& run = cause.example;
     // Further lines are a diagram.
-    const std::size_t end = std::min(cause.message.find('\n'), cause.message.size());
-    const std::string diagram = inert(cause.message.substr(end));
+    const std::string& message = run.proof.message;
+    const std::size_t end = std::min(message.find('\n'), message.size());
+    const std::string diagram = inert(message.substr(end));
     html += fmt::format(
         R"(<section class="card violation"><p><b>{}</b> <span class="soft">in {}{}</span></p>)"
-        R"(<p>{}</p>{}<p>{} <span class="soft">{}</span></p><pre>{}</pre></section>)"
+        R"(<p>{}</p>{}<ul>{}</ul><p>{} <span class="soft">{}</span></p><pre>{}</pre></section>)"
         "\n",
         inert(cause.signature), evidence::count(cause.count, "run"),
-        cause.is_known ? ", known" : "", inert(cause.message.substr(0, end)),
-        diagram.empty() ? "" : "<pre>" + diagram + "</pre>", link(cause.folder, out, cause.path),
-        inert(cause.where), inert(cause.run_again));
+        cause.is_known() ? ", known" : "", inert(message.substr(0, end)),
+        diagram.empty() ? "" : "<pre>" + diagram + "</pre>",
+        companions_part(kConsequence, cause.consequences), link(run.folder, out, run.path),
+        inert(run.proof.where), inert(run.run_again));
   }
   return html;
 }

@@ -31,6 +31,37 @@ std::string first_lines(const std::string& message, std::size_t most) {
   return text;
 }
 
+// The id stands for the rule's statement, which leaves the room to what happened.
+std::string what_happened(const RunRecord& run) {
+  std::string message = run.proof.message;
+  const checks::Rule* rule = checks::find_rule(run.broken.at(0).rule);
+  if (const std::size_t at = rule != nullptr ? message.find(rule->statement) : std::string::npos;
+      at != std::string::npos)
+    message.erase(0, message.find_first_not_of(' ', at + rule->statement.size()));
+  return message.empty() ? run.proof.message : message;
+}
+
+std::string companion_lines(std::string_view title,
+                            const std::vector<FailureCause::Companion>& all) {
+  constexpr std::size_t kShown = 5;
+  std::string text = all.empty() ? "" : fmt::format("  {}:\n", title);
+  for (std::size_t i = 0; i < std::min(all.size(), kShown); ++i)
+    text += report::indented(text_of(all[i]), 4);
+  return all.size() > kShown ? text + fmt::format("    and {} more\n", all.size() - kShown) : text;
+}
+
+std::string causes_in_markdown(const std::vector<FailureCause>& causes) {
+  std::string text = causes.empty() ? "" : "\n";
+  for (const FailureCause& cause : causes) {
+    text += fmt::format("- **{}** in {}{}: {}\n", inert(cause.signature),
+                        evidence::count(cause.count, "run"), cause.is_known() ? ", known" : "",
+                        inert(on_one_line(what_happened(cause.example))));
+    for (const FailureCause::Companion& one : cause.consequences)
+      text += fmt::format("  - {}: {}\n", kConsequence, inert(text_of(one)));
+  }
+  return text;
+}
+
 // `layout` gets the topic, and then the scenarios that passed, failed, were unknown or not
 // reached, and were skipped.
 std::string topic_rows(const SuiteSummary& summary, fmt::string_view layout) {
@@ -116,27 +147,22 @@ std::string inert(std::string_view raw) {
   return text;
 }
 
-std::string text_of_failure(const Group& cause) {
-  constexpr std::size_t kMessageLines = 2;
-  // The id stands for the rule's statement, which leaves the room to what happened.
-  std::string message = cause.message;
-  const checks::Rule* rule = checks::find_rule(cause.broken.at(0).rule);
-  if (const std::size_t at = rule != nullptr ? message.find(rule->statement) : std::string::npos;
-      at != std::string::npos)
-    message.erase(0, message.find_first_not_of(' ', at + rule->statement.size()));
-  return fmt::format("{}  {}, in {}{}\n{}  {}\n", cause.is_known ? "known" : "fail ",
-                     report::shortened(report::printable(cause.signature), report::kPageWidth),
-                     evidence::count(cause.count, "run"),
-                     cause.folder.empty()
-                         ? ""
-                         : fmt::format(": {}/{}", shell_quoted_path(cause.folder), cause.where),
-                     first_lines(message.empty() ? cause.message : message, kMessageLines),
-                     report::printable(cause.run_again));
+std::string text_of_failure(const FailureCause& cause) {
+  constexpr std::size_t kMessageLines = 3;
+  const RunRecord& run = cause.example;
+  return fmt::format(
+      "{}  {}, in {}{}\n{}{}  {}\n", cause.is_known() ? "known" : "fail ",
+      report::shortened(report::printable(cause.signature), report::kPageWidth),
+      evidence::count(cause.count, "run"),
+      run.folder.empty() ? ""
+                         : fmt::format(": {}/{}", shell_quoted_path(run.folder), run.proof.where),
+      first_lines(what_happened(run), kMessageLines),
+      companion_lines(kConsequence, cause.consequences), report::printable(run.run_again));
 }
 
 std::string summary_text(const SuiteSummary& summary, bool is_brief) {
   std::vector<std::string> parts(1);
-  for (const Group& cause : summary.causes)
+  for (const FailureCause& cause : summary.causes)
     parts.back() += text_of_failure(cause);
   if (is_brief) {
     parts.push_back(unknown_lines(summary));
@@ -160,6 +186,7 @@ std::string summary_markdown(const SuiteSummary& summary) {
                   summary.system.empty() ? "" : inert(summary.system) + ": ", summary.score());
   for (const std::string& note : summary.notes)
     out += '\n' + inert(note) + '\n';
+  out += causes_in_markdown(summary.causes);
   if (!summary.rules.empty()) out += "\n| rule | source | result |\n|---|---|---|\n";
   for (const SuiteSummary::RuleRow& row : summary.rules)
     out += fmt::format("| {} | {} | {} |\n", row.rule->title, row.rule->source, row.status());

@@ -14,10 +14,8 @@ RunRecord run_that_breaks(const std::string& path, const std::vector<std::string
   RunRecord run{
       .path = path, .scenario = path, .run_again = "squall run " + path, .topic = "elections"};
   run.figures.exit_code = rules.empty() ? kPass : kFail;
-  for (const std::string& rule : rules) {
+  for (const std::string& rule : rules)
     run.broken.push_back({rule});
-    run.proofs.push_back({(rule + " in ").append(path), "nodes/n1.jsonl:7"});
-  }
   return run;
 }
 
@@ -27,15 +25,24 @@ SuiteSummary::RuleRow row_with(const SuiteSummary& summary, Point point) {
   });
 }
 
-TEST(SuiteSummary, a_rule_that_fails_everywhere_hides_no_other) {
-  const std::string everywhere = "election_safety.vote_not_durable";
-  const SuiteSummary summary({run_that_breaks("a", {everywhere, "election_safety.two_votes"}),
-                              run_that_breaks("b", {everywhere})},
-                             {}, kFail);
-  ASSERT_THAT(summary.causes, ElementsAre(Field(&Group::count, 2), Field(&Group::count, 1)));
-  EXPECT_EQ(summary.causes[0].path, "b");
-  EXPECT_EQ(summary.causes[1].signature, "election_safety.two_votes");
-  EXPECT_EQ(summary.causes[1].message, "election_safety.two_votes in a");
+auto in_runs(const std::string& text, std::uint64_t runs) {
+  return testing::FieldsAre(text, runs);
+}
+
+TEST(SuiteSummary, a_run_has_one_cause_and_its_other_rules_are_listed_under_it) {
+  const std::string first = "election_safety.vote_not_durable";
+  const SuiteSummary summary(
+      {run_that_breaks("a", {first, "set.lost_write", "expectations.unmet"}),
+       run_that_breaks("b", {first}), run_that_breaks("c", {first, "expectations.unmet"}),
+       run_that_breaks("d", {"set.lost_write"})},
+      {}, kFail);
+  ASSERT_THAT(summary.causes,
+              ElementsAre(Field(&FailureCause::count, 3), Field(&FailureCause::count, 1)));
+  EXPECT_EQ(summary.causes[0].example.path, "b");
+  EXPECT_THAT(summary.causes[0].consequences,
+              ElementsAre(in_runs("expectations.unmet", 2), in_runs("set.lost_write", 1)));
+  for (const std::string& text : {summary_text(summary, true), summary_markdown(summary)})
+    EXPECT_THAT(text, HasSubstr("expectations.unmet"));
 }
 
 TEST(SuiteSummary, only_a_rule_of_the_checks_violates_one_of_raft) {
