@@ -72,8 +72,9 @@ struct FinishedRun {
   report::Reason reason;  // why the run did not pass; empty after a pass or a harness error
   // After a failure with files, see explain/explanation.h.
   std::optional<std::vector<std::string>> faults;
-  std::vector<std::string> options;  // after the colon of its kind
-  std::string caveats;               // the kinds' notes on these faults, as lines
+  std::vector<std::string> options;     // after the colon of its kind
+  std::string caveats;                  // the kinds' notes on these faults, as lines
+  std::vector<std::string> exceptions;  // that servers printed before the failure, see tracebacks.h
   run::Tally tally;
   std::filesystem::path page;     // report.html of a failed run that is kept; else empty
   std::string stuck;              // see stuck_nodes.h and report/server_errors.h

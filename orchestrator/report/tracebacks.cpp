@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "node/protocol/crash_cause.h"
+#include "node/protocol/crash_identity.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -109,9 +110,17 @@ class TracebackReader {
   std::string previous_;
 };
 
+// Python's servers print one for each connection that a fault breaks.
+bool is_of_socket(const Traceback& traceback) {
+  const std::string cause = node::cause_of_crash(traceback.lines);
+  return std::ranges::any_of(
+      std::array{"BrokenPipeError", "ConnectionResetError", "ConnectionRefusedError"},
+      [&cause](const char* name) { return cause.starts_with(name); });
+}
+
 }  // namespace
 
-std::vector<std::string> tracebacks(const std::filesystem::path& folder) {
+std::vector<QuotedTraceback> tracebacks(const std::filesystem::path& folder) {
   constexpr std::size_t kMaxQuotes = 2;
   constexpr std::size_t kMaxColumns = 300;
   if ((evidence::offers_of(folder) & evidence::offer::kStore) != 0) return {};
@@ -136,21 +145,26 @@ std::vector<std::string> tracebacks(const std::filesystem::path& folder) {
           });
         return true;
       });
-  std::ranges::stable_sort(found, {},
-                           [](const auto& one) { return std::pair(!one.ends_thread, one.at); });
+  std::ranges::stable_sort(
+      found, {}, [](const Traceback& one) { return std::pair(!one.ends_thread, one.at); });
+  std::stable_partition(found.begin(), found.end(),
+                        [](const Traceback& one) { return one.ends_thread || !is_of_socket(one); });
   std::set<std::string> places;
-  std::vector<std::string> quotes;
+  std::vector<QuotedTraceback> quotes;
   for (const Traceback& one : found) {
     const std::string cause = node::cause_of_crash(one.lines);
     const std::string place = node::place_of_crash(one.lines);
     if (quotes.size() == kMaxQuotes || !places.insert(place.empty() ? cause : place).second)
       continue;
-    const std::chrono::duration<double> since = one.at - evidence::start_of(folder);
+    const raft::Duration since = one.at - evidence::start_of(folder);
+    const std::string words = brief(cause, kMaxColumns);
+    const std::string at_place = place.empty() ? "" : ", at " + brief(place, kMaxColumns);
     quotes.push_back(
-        fmt::format("At {:.3f}s {} {}: \"{}\"{}", since.count(),
-                    one.ends_thread ? "a thread died on" : "a traceback was printed by",
-                    node::node_name(one.node), brief(cause, kMaxColumns),
-                    place.empty() ? "" : ", at " + brief(place, kMaxColumns)));
+        {since,
+         fmt::format("At {:.3f}s {} {}: \"{}\"{}", std::chrono::duration<double>(since).count(),
+                     one.ends_thread ? "a thread died on" : "a traceback was printed by",
+                     node::node_name(one.node), words, at_place),
+         node::without_values(words + at_place)});
   }
   return quotes;
 }

@@ -3,14 +3,21 @@
 // only quoted: no verdict depends on them.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <string>
 #include <vector>
 
 namespace report {
 
-// A sentence for each of the first few causes, those that ended a thread first. The texts are
-// printable().
-std::vector<std::string> tracebacks(const std::filesystem::path& folder);
+// The texts are printable().
+struct QuotedTraceback {
+  std::chrono::microseconds at{};  // since the start of the run
+  std::string sentence;
+  std::string identity;  // alike in all runs: "KeyError: 'next_index', at server.py:12"
+};
+
+// The first few causes: those that ended a thread first, and errors of sockets last.
+std::vector<QuotedTraceback> tracebacks(const std::filesystem::path& folder);
 
 }  // namespace report

@@ -119,8 +119,10 @@ class WithoutClient(OwnRaft):
     def test_a_thread_that_died_is_quoted(self):
         kind = self.transport(environment={"QUIRK": "thread_dies"})
         steps = "{fault: partition, isolate: all}, put: {key: k, value: v, timeout: 100ms}"
-        self.squall(UNKNOWN, "run", "--simulate", self.scenario(kind, steps, ""),
+        self.squall(UNKNOWN, "run", "--simulate", "--junit", "j.xml",
+                    self.scenario(kind, steps, ""),
                     says=r"thread died on n\d: \"KeyError: 'next_index'\", at \S+server.py:\d+")
+        self.assertRegex((self.folder / "j.xml").read_text(), r"KeyError.*server.py:\d+")
 
 
 class StaleReads(OwnRaft):

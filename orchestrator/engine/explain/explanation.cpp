@@ -5,6 +5,7 @@
 
 #include "orchestrator/engine/explain/stuck_nodes.h"
 #include "orchestrator/engine/monitor/stack_saver.h"
+#include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/report/failing_rpcs.h"
 #include "orchestrator/report/server_errors.h"
@@ -34,6 +35,24 @@ void find_faults_before_failure(const scenario::Scenario& scenario, FinishedRun&
   for (const std::string& caveat :
        scenario::caveats_for(scenario, std::bind_front(&BegunFaults::has, begun)))
     run.caveats += report::indented(caveat, 2);
+}
+
+// When the proof of the run's cause was complete. One without lines is complete at the end.
+raft::Duration time_of_proof(const FinishedRun& run) {
+  const auto& all = run.result.checks;
+  const auto cause = std::ranges::find(all, run.reason.check, &checks::CheckResult::name);
+  if (cause == all.end() || cause->lines.empty()) return raft::Duration::max();
+  raft::Duration last{};
+  for (const auto& [line, at] : evidence::times_of(run.folder, cause->lines))
+    last = std::max(last, at);
+  return last;
+}
+
+void add_tracebacks(FinishedRun& run) {
+  for (const report::QuotedTraceback& traceback : report::tracebacks(run.folder)) {
+    run.stuck += report::indented(traceback.sentence, 2);
+    if (traceback.at <= time_of_proof(run)) run.exceptions.push_back(traceback.identity);
+  }
 }
 
 std::string failing_rpcs_text(const std::filesystem::path& folder) {
@@ -84,9 +103,9 @@ void explain_verdict(const scenario::Scenario& scenario, bool simulate, Finished
   }
   if ((run.exit_code == kFail || run.exit_code == kUnknown) && !run.folder.empty()) {
     run.stuck += saved_stacks_text({run.folder});
-    for (const auto quotes_of : {report::tracebacks, report::server_errors})
-      for (const std::string& quote : quotes_of(run.folder))
-        run.stuck += report::indented(quote, 2);
+    add_tracebacks(run);
+    for (const std::string& quote : report::server_errors(run.folder))
+      run.stuck += report::indented(quote, 2);
     if (const std::string hint = simulate ? certificate_hint(scenario, run.folder) : "";
         !hint.empty())
       run.stuck += report::indented(hint, 2);

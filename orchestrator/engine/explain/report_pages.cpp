@@ -78,7 +78,9 @@ std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
     report::Merge merge(folder, choose_span(run, options, data));
     while (const auto event = merge.next())
       data.add(*event);
-    std::vector<std::string> quotes = report::tracebacks(folder);
+    std::vector<std::string> quotes;
+    for (const report::QuotedTraceback& traceback : report::tracebacks(folder))
+      quotes.push_back(traceback.sentence);
     std::ranges::copy(report::server_errors(folder), std::back_inserter(quotes));
     data.quote(quotes);
     data.plot(evidence::read_resources(folder));

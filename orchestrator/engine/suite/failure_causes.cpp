@@ -55,6 +55,8 @@ std::vector<FailureCause> causes_among(const RunRecords& runs) {
       cause->paths.insert(std::ranges::lower_bound(cause->paths, run->path), run->path);
     for (std::size_t i = 1; i < signatures.size(); ++i)
       count_in(cause->consequences, signatures[i]);
+    for (const std::string& exception : run->exceptions)
+      count_in(cause->exceptions, exception);
   }
   std::ranges::stable_sort(causes, std::greater(), [](const FailureCause& cause) {
     return std::pair(!cause.is_known(), cause.count);

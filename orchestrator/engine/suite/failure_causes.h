@@ -24,6 +24,7 @@ struct FailureCause {
   // The signatures of what else they broke, the most frequent first. So a rule that fails
   // everywhere hides no other.
   std::vector<Companion> consequences{};
+  std::vector<Companion> exceptions{};  // that servers printed before, the most frequent first
 
   bool is_known() const { return example.figures.is_known; }
 };

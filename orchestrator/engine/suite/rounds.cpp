@@ -242,6 +242,7 @@ class Rounds {
     record.not_understood = not_understood_in(run.result.operations);
     record.broken = rules_broken_in(run.result, run.reason.check);
     record.proof = proof_of(run);
+    record.exceptions = run.exceptions;
     record.system = run.result.system;
     record.figures.shows_commits =
         run.result.numbers.committed > 0 || scenario::offers(scenario, scenario::can::kCommits);

@@ -65,6 +65,8 @@ struct WorkerReport {
     for (checks::BrokenRule& broken : run.broken)
       all.insert(all.end(), {&broken.rule, &broken.detail});
     all.insert(all.end(), {&run.proof.message, &run.proof.where, &run.proof.clue});
+    for (std::string& exception : run.exceptions)
+      all.push_back(&exception);
     for (node::TestCase& test : run.tests)
       all.insert(all.end(), {&test.name, &test.output});
     return all;
@@ -78,6 +80,7 @@ struct WorkerReport {
     put(run.seed);
     put(run.figures);
     put(run.broken.size());
+    put(run.exceptions.size());
     put(run.tests.size());
     for (const node::TestCase& test : run.tests)
       put(test.outcome);
@@ -100,6 +103,9 @@ struct WorkerReport {
     std::size_t rules = 0;
     if (!get(&run.figures, sizeof run.figures) || !get(&rules, sizeof rules)) return false;
     run.broken.resize(rules);
+    std::size_t exceptions = 0;
+    if (!get(&exceptions, sizeof exceptions)) return false;
+    run.exceptions.resize(exceptions);
     std::size_t tests = 0;
     if (!get(&tests, sizeof tests)) return false;
     run.tests.resize(tests);

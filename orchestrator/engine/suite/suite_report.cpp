@@ -95,6 +95,8 @@ std::string details_of(const RunRecord& run) {
   std::string rules;
   for (const checks::BrokenRule& broken : run.broken)
     rules += "\nrule: " + signature_of(broken);
+  for (const std::string& exception : run.exceptions)
+    rules += "\nafter the exception: " + exception;
   return fmt::format("{}{}\n{}{}", run.message, rules, run.run_again,
                      run.folder.empty() ? "" : "\nevidence: " + run.folder);
 }

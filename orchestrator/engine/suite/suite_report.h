@@ -48,7 +48,8 @@ struct RunRecord {
     std::string where{};  // the first wrong line: "nodes/n2.jsonl:15"
     std::string clue{};   // of an unmet expectation: the id of its cause
   } proof{};
-  std::string system{};          // "etcd 3.4.23"
+  std::vector<std::string> exceptions{};  // as in FinishedRun
+  std::string system{};                   // "etcd 3.4.23"
   std::string not_understood{};  // its undecoded traffic, or else its most frequent unclear reply
 
   bool passed() const { return figures.exit_code == kPass; }

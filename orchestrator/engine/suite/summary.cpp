@@ -25,6 +25,9 @@ Case case_of(const RunRecord& run) {
   if (run.figures.is_not_reached) one.outcome = SuiteSummary::kNotReached;
   if (run.figures.exit_code == kFail) one.outcome = SuiteSummary::kFailed;
   one.reason = fmt::format("seed {}: {}", run.seed, run.message);
+  if (!run.exceptions.empty())
+    one.reason =
+        fmt::format("seed {}, after {}: {}", run.seed, run.exceptions.front(), run.message);
   for (const checks::BrokenRule& broken : run.broken)
     if (std::ranges::count(one.rules, broken.rule) == 0) one.rules.push_back(broken.rule);
   return one;

@@ -78,6 +78,7 @@ struct SuiteSummary {
 
 // Nothing proves that one rule broke because another did.
 inline constexpr std::string_view kConsequence = "perhaps as a consequence";
+inline constexpr std::string_view kAfterException = "after a server's exception";
 
 // The rule, one example with its evidence, its consequences, and the command that repeats it.
 std::string text_of_failure(const FailureCause& cause);

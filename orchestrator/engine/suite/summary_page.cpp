@@ -105,8 +105,9 @@ std::string causes_part(const SuiteSummary& summary, const fs::path& out) {
         inert(cause.signature), evidence::count(cause.count, "run"),
         cause.is_known() ? ", known" : "", inert(message.substr(0, end)),
         diagram.empty() ? "" : "<pre>" + diagram + "</pre>",
-        companions_part(kConsequence, cause.consequences), link(run.folder, out, run.path),
-        inert(run.proof.where), inert(run.run_again));
+        companions_part(kAfterException, cause.exceptions) +
+            companions_part(kConsequence, cause.consequences),
+        link(run.folder, out, run.path), inert(run.proof.where), inert(run.run_again));
   }
   return html;
 }

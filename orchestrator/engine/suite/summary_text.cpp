@@ -56,6 +56,8 @@ std::string causes_in_markdown(const std::vector<FailureCause>& causes) {
     text += fmt::format("- **{}** in {}{}: {}\n", inert(cause.signature),
                         evidence::count(cause.count, "run"), cause.is_known() ? ", known" : "",
                         inert(on_one_line(what_happened(cause.example))));
+    for (const FailureCause::Companion& one : cause.exceptions)
+      text += fmt::format("  - {}: {}\n", kAfterException, inert(text_of(one)));
     for (const FailureCause::Companion& one : cause.consequences)
       text += fmt::format("  - {}: {}\n", kConsequence, inert(text_of(one)));
   }
@@ -150,14 +152,16 @@ std::string inert(std::string_view raw) {
 std::string text_of_failure(const FailureCause& cause) {
   constexpr std::size_t kMessageLines = 3;
   const RunRecord& run = cause.example;
-  return fmt::format(
-      "{}  {}, in {}{}\n{}{}  {}\n", cause.is_known() ? "known" : "fail ",
-      report::shortened(report::printable(cause.signature), report::kPageWidth),
-      evidence::count(cause.count, "run"),
-      run.folder.empty() ? ""
+  return fmt::format("{}  {}, in {}{}\n{}{}  {}\n", cause.is_known() ? "known" : "fail ",
+                     report::shortened(report::printable(cause.signature), report::kPageWidth),
+                     evidence::count(cause.count, "run"),
+                     run.folder.empty()
+                         ? ""
                          : fmt::format(": {}/{}", shell_quoted_path(run.folder), run.proof.where),
-      first_lines(what_happened(run), kMessageLines),
-      companion_lines(kConsequence, cause.consequences), report::printable(run.run_again));
+                     first_lines(what_happened(run), kMessageLines),
+                     companion_lines(kAfterException, cause.exceptions) +
+                         companion_lines(kConsequence, cause.consequences),
+                     report::printable(run.run_again));
 }
 
 std::string summary_text(const SuiteSummary& summary, bool is_brief) {

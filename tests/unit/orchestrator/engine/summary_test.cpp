@@ -45,6 +45,16 @@ TEST(SuiteSummary, a_run_has_one_cause_and_its_other_rules_are_listed_under_it) 
     EXPECT_THAT(text, HasSubstr("expectations.unmet"));
 }
 
+TEST(SuiteSummary, an_exception_is_counted_under_the_failures_that_follow_it) {
+  RunRecords runs(3, run_that_breaks("a", {"liveness.no_leader"}));
+  runs[1].exceptions = runs[2].exceptions = {"KeyError, at server.py:12"};
+  const SuiteSummary summary(runs, {}, kFail);
+  EXPECT_THAT(summary.causes.at(0).exceptions, ElementsAre(in_runs(runs[1].exceptions[0], 2)));
+  for (const std::string& text :
+       {summary_text(summary, true), summary_markdown(summary), junit_xml(runs)})
+    EXPECT_THAT(text, HasSubstr(runs[1].exceptions[0]));
+}
+
 TEST(SuiteSummary, only_a_rule_of_the_checks_violates_one_of_raft) {
   RunRecord held = run_that_breaks("a", {"election_safety.two_votes"});
   held.figures.reached[Point::log_older_term] = held.figures.reached[Point::log_longer_but_older] =
