@@ -6,7 +6,6 @@
 #include <charconv>
 #include <limits>
 #include <map>
-#include <sstream>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -230,13 +229,7 @@ void add_known(CLI::App& command, engine::KnownFailures& known) {
         ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
   };
   add_list("--known", "IDS", "report failures of these rules, but do not change the exit code",
-           [&known](const std::string& ids) {
-             squall::Result<void> added;
-             std::istringstream list(ids + ',');
-             for (std::string id; added && std::getline(list, id, ',');)
-               added = known.add_rule(id);
-             return added;
-           });
+           [&known](const std::string& ids) { return known.add_list(ids); });
   add_list("--known-panic", "TEXT", "the same for crashes whose panic or top frame contains TEXT",
            [&known](const std::string& text) { return known.add_panic(text); });
   add_list("--known-file", "FILE", "read known failures: one id or 'panic: TEXT' per line",

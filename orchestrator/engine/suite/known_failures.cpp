@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <filesystem>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -34,6 +35,18 @@ bool is_digit_at(std::string_view text, std::size_t at) {
   return at < text.size() && std::isdigit(static_cast<unsigned char>(text[at])) != 0;
 }
 
+// As it comes back from a line of a file.
+std::string as_in_entry(std::string_view detail) {
+  std::string text = report::printable(detail);
+  return text.erase(text.find_last_not_of(' ') + 1).erase(0, text.find_first_not_of(' '));
+}
+
+// The extension tells a scenario from a fault of the same name.
+bool names_scenario(const std::string& word, std::string_view path) {
+  const std::filesystem::path end = std::filesystem::path(word).lexically_normal();
+  return end.has_extension() && (path == end.string() || path.ends_with('/' + end.string()));
+}
+
 }  // namespace
 
 BrokenRules rules_broken_in(const checks::Result& result, std::string_view first_check) {
@@ -58,10 +71,24 @@ void add_rules(proxy::JsonLine& line, const BrokenRules& broken, bool is_known) 
   line.end_array().field("known", is_known);
 }
 
-squall::Result<void> KnownFailures::add_rule(std::string_view id) {
-  if (id.starts_with(kWhen)) return add_narrowed(id.substr(kWhen.size()));
+squall::Result<void> KnownFailures::add_list(std::string_view list) {
+  while (true) {
+    const std::size_t comma = list.find(',');
+    if (auto added = add_rule(list.substr(0, comma)); !added || comma == list.npos) return added;
+    if (!entries_.back().detail.empty()) {
+      entries_.pop_back();
+      return add_rule(list);
+    }
+    list.remove_prefix(comma + 1);
+  }
+}
+
+squall::Result<void> KnownFailures::add_rule(std::string_view text) {
+  if (text.starts_with(kWhen)) return add_narrowed(text.substr(kWhen.size()));
+  const std::string_view id = text.substr(0, text.find(": "));
   if (checks::find_rule(id) != nullptr) {
-    entries_.push_back({std::string(id), false});
+    const std::string detail = id == text ? "" : as_in_entry(text.substr(id.size() + 1));
+    entries_.push_back({std::string(id), false, {}, detail});
     return {};
   }
   std::vector<std::string_view> ids;
@@ -134,23 +161,26 @@ squall::Result<void> KnownFailures::add_narrowed(std::string_view text) {
 }
 
 KnownFailures KnownFailures::for_run(const std::vector<std::string>& options,
-                                     const std::vector<std::string>& faults) const {
+                                     const std::vector<std::string>& faults,
+                                     std::string_view path) const {
   KnownFailures known = *this;
   for (Entry& entry : known.entries_) {
     std::erase_if(entry.needs, [&](const std::string& word) {
-      return std::ranges::count(options, word) + std::ranges::count(faults, word) > 0;
+      return std::ranges::count(options, word) + std::ranges::count(faults, word) > 0 ||
+             names_scenario(word, path);
     });
   }
   return known;
 }
 
 bool KnownFailures::Entry::matches(const checks::BrokenRule& broken) const {
-  if (!is_panic) return text == broken.rule;
+  if (!is_panic)
+    return text == broken.rule && (detail.empty() || detail == as_in_entry(broken.detail));
   if (!has_panic_as_detail(broken)) return false;
-  const std::string& detail = broken.detail;
-  for (auto at = detail.find(text); at != std::string::npos; at = detail.find(text, at + 1)) {
+  const std::string& panic = broken.detail;
+  for (auto at = panic.find(text); at != std::string::npos; at = panic.find(text, at + 1)) {
     // raft.go:12 is not raft.go:120.
-    if (!is_digit_at(text, text.size() - 1) || !is_digit_at(detail, at + text.size())) return true;
+    if (!is_digit_at(text, text.size() - 1) || !is_digit_at(panic, at + text.size())) return true;
   }
   return false;
 }
@@ -168,7 +198,9 @@ bool KnownFailures::covers(const BrokenRules& broken) const {
 std::string KnownFailures::unlisted_text(const BrokenRules& broken) const {
   std::string text;
   for (const checks::BrokenRule& one : broken) {
-    if (!empty() && !lists(one)) text += report::indented("not known: " + signature_of(one), 0);
+    // It is not wrapped, so that it can be copied.
+    if (!empty() && !lists(one))
+      text += fmt::format("not known: {}\n", signature_of({one.rule, as_in_entry(one.detail)}));
   }
   return text;
 }
@@ -177,9 +209,10 @@ std::string KnownFailures::unused_text(const BrokenRules& seen) const {
   std::string text;
   for (const Entry& entry : entries_) {
     if (std::ranges::any_of(seen, [&](const auto& one) { return entry.matches(one); })) continue;
-    text += report::indented(fmt::format("No failure matched the known {} '{}'.",
-                                         entry.is_panic ? "panic" : "rule", entry.text),
-                             0);
+    text += report::indented(
+        fmt::format("No failure matched the known {} '{}'.", entry.is_panic ? "panic" : "rule",
+                    signature_of({entry.text, entry.detail})),
+        0);
   }
   return text;
 }

@@ -59,7 +59,7 @@ std::string folder_text(const fs::path& folder) {
 
 // The last line of a failure names its rule.
 void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const RunRecord& record,
-               const RunOptions& options, report::ConsoleLog& console) {
+               const KnownFailures& known, const RunOptions& options, report::ConsoleLog& console) {
   console.prose(fmt::format(
       "\n{}  {}{}\n", console.coloured(colour_for(run.exit_code), word_for(run.exit_code)),
       report::printable(scenario.name),
@@ -80,7 +80,7 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
         run_again_text(reproduces(scenario, options.simulate), record.run_again, options.commit));
     console.prose(record.figures.is_known
                       ? "This failure is known, so it does not change the exit code.\n"
-                      : options.known.unlisted_text(record.broken));
+                      : known.unlisted_text(record.broken));
     if (!record.broken.empty())
       console.prose(fmt::format("rule: {}\n", record.broken.front().rule));
   }
@@ -249,11 +249,12 @@ class Rounds {
     sort_points(run.result, scenario::promises_of(scenario), record.figures);
     for (const std::string& id : scenario.points)
       record.figures.named[checks::find_point(id).value()] = 1;
-    record.figures.is_known =
-        run.exit_code == kFail &&
-        options_.known.for_run(run.options, run.faults.value_or(std::vector<std::string>{}))
-            .covers(record.broken);
-    print_end(run, scenario, record, options_, console);
+    std::error_code none;
+    const KnownFailures known =
+        options_.known.for_run(run.options, run.faults.value_or(std::vector<std::string>{}),
+                               fs::absolute(record.path, none).lexically_normal().string());
+    record.figures.is_known = run.exit_code == kFail && known.covers(record.broken);
+    print_end(run, scenario, record, known, options_, console);
     record.figures.has_endless_step = run.has_endless_step;
     record.caveats = run.caveats;
     if (!options_.junit.empty()) record.tests = run.result.tests;
