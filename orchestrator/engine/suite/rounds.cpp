@@ -10,13 +10,13 @@
 
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
+#include "orchestrator/engine/suite/order.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/policy/ledger.h"
 #include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
-#include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
 #include "orchestrator/scenario/values.h"
@@ -170,11 +170,11 @@ class Rounds {
  public:
   Rounds(std::vector<ScenarioFile> files, const RunOptions& options, report::ConsoleStyle style)
       : files_(std::move(files)), options_(options), style_(style) {
-    if (options.jobs == 1) return;
-    // The longest first, so that no long run is left to work alone at the end.
-    std::ranges::stable_sort(files_, std::greater(), [](const ScenarioFile& file) {
-      return run::expected_time(file.scenario);
-    });
+    // Files that the user names one by one keep their order.
+    const auto is_named = [&options](const ScenarioFile& file) {
+      return std::ranges::count(options.paths, file.path) > 0;
+    };
+    if (!std::ranges::all_of(files_, is_named)) put_telling_first(files_);
   }
 
   SuiteResult run_all(std::size_t skipped) const {
