@@ -164,11 +164,15 @@ void print_summary(const engine::SuiteSummary& summary, const engine::RunOptions
 }
 
 // Returns the exit code.
-int report_suite(engine::SuiteResult result, const std::vector<engine::SkippedScenario>& skipped,
+int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioFile>& files,
+                 const std::vector<engine::SkippedScenario>& skipped,
                  const std::vector<std::string>& notes, bool is_suite,
                  const engine::RunOptions& options, report::ConsoleLog& console) {
   engine::SuiteSummary summary(result.runs, skipped, result.exit_code);
   result.exit_code = summary.exit_code;
+  summary.not_run = static_cast<std::size_t>(std::ranges::count_if(files, [&](const auto& file) {
+    return std::ranges::count(result.runs, file.path, &engine::RunRecord::path) == 0;
+  }));
   summary.notes.insert(summary.notes.end(), notes.begin(), notes.end());
   if (is_suite) print_summary(summary, options, console);
   for (const std::string& note : summary.notes)
@@ -244,7 +248,7 @@ int run(engine::RunOptions options) {
   }
   engine::make_folder_among_runs(options.junit,
                                  options.out);  // a run removes its folder if it is empty
-  return report_suite(result, skipped, notes, is_suite, options, console);
+  return report_suite(result, *files, skipped, notes, is_suite, options, console);
 }
 
 }  // namespace commands

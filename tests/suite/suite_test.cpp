@@ -63,6 +63,14 @@ TEST_F(ManyRuns, get_a_line_each_and_the_first_failure_its_account) {
   EXPECT_THAT(read("errors"), testing::MatchesRegex("vain.yaml:4:5: warning: [^\n]*\n"));
 }
 
+TEST_F(ManyRuns, with_fail_fast_end_at_the_first_failure_that_is_not_known) {
+  const std::string run = "run --simulate --jobs 1 --json --fail-fast vain.yaml bad.yaml vain.yaml";
+  EXPECT_EQ(squall(run), engine::kFail);
+  EXPECT_THAT(out_, HasSubstr(R"({"event":"summary","runs":2,)"));
+  EXPECT_EQ(squall(run + " --known 'when bad.yaml: expectations.unmet'"), engine::kUnknown);
+  EXPECT_THAT(out_, HasSubstr(R"({"event":"summary","runs":3,)"));
+}
+
 TEST_F(ManyRuns, have_the_same_summary_with_any_number_of_jobs) {
   const auto summary = [this](int jobs) {
     squall(fmt::format("run --simulate good.yaml bad.yaml --repeat 3 --json --jobs {}", jobs));

@@ -158,7 +158,9 @@ class RunningSuite {
 
   void start_runs() {
     if (workers_.signal() != 0 || result_.exit_code >= kSignalled) return;
-    if (has_stopped_time_ || (options_.until_fail && result_.exit_code != kPass)) return;
+    if (has_stopped_time_ || has_failed_fast_ ||
+        (options_.until_fail && result_.exit_code != kPass))
+      return;
     while (workers_.busy() < options_.jobs) {
       const std::optional<RunRecord> next = suite_.plan(started_);
       if (!next) return;
@@ -187,12 +189,17 @@ class RunningSuite {
     const std::string& account = options_.json ? worker.errors : worker.out;
     if (code == kFail && !std::exchange(has_failure_, true)) {
       end_marks();
-      console_.prose(
-          '\n' + (options_.is_brief ? text_of_failure(causes_among({run}).at(0)) : account) + '\n');
+      // The summary has the same lines, and follows at once.
+      const bool is_told_next = options_.is_brief && options_.fail_fast;
+      if (!is_told_next)
+        console_.prose('\n' +
+                       (options_.is_brief ? text_of_failure(causes_among({run}).at(0)) : account) +
+                       '\n');
     } else if (code != kPass && code < kSignalled && account_.empty()) {
       account_ = account;
     }
     if (run.figures.has_endless_step) has_stopped_time_ = true;
+    if (options_.fail_fast && run.is_new_failure()) has_failed_fast_ = true;
     passed_ += run.passed() ? 1U : 0U;
     result_.exit_code = worse(result_.exit_code, code);
     result_.runs.push_back(std::move(run));
@@ -238,8 +245,11 @@ class RunningSuite {
 
   std::string score() const {
     const std::uint64_t known = known_among(result_.runs);
-    return fmt::format("{} of {} passed{}{}", passed_, result_.runs.size(),
+    const std::uint64_t not_run =
+        has_failed_fast_ && suite_.total > started_ ? suite_.total - started_ : 0;
+    return fmt::format("{} of {} passed{}{}{}", passed_, result_.runs.size() + not_run,
                        known == 0 ? "" : ", " + evidence::count(known, "known failure"),
+                       not_run == 0 ? "" : fmt::format(", {} not run", not_run),
                        suite_.skipped == 0 ? "" : fmt::format("; {} skipped", suite_.skipped));
   }
   void print(Colour colour, std::string_view line) {
@@ -257,6 +267,7 @@ class RunningSuite {
   SuiteResult result_;
   std::string account_;  // of the first run that did not pass
   bool has_failure_ = false;
+  bool has_failed_fast_ = false;
   std::size_t marks_ = 0;          // on the current line
   bool has_stopped_time_ = false;  // in some run, a program has
 };

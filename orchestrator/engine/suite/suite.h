@@ -38,6 +38,7 @@ struct RunOptions {
   KnownFailures known{};
   std::filesystem::path markdown{};  // the file for the summary; empty: none
   bool is_brief = false;             // a run gets one character, and the first failure a few lines
+  bool fail_fast = false;            // start no run after a failure
 };
 
 // The runs are numbered from 0.
@@ -47,6 +48,7 @@ struct Suite {
   // Performs a run and prints its report.
   std::function<RunRecord(std::uint64_t task, RunProgress* progress)> perform;
   std::size_t skipped = 0;  // scenarios that get no run
+  std::uint64_t total = 0;  // of runs; 0: they go on until one does not pass
 };
 
 struct SuiteResult {

@@ -58,6 +58,7 @@ struct RunRecord {
     return figures.is_known || figures.is_skipped || figures.is_not_reached ? kPass
                                                                             : figures.exit_code;
   }
+  bool is_new_failure() const { return exit_code() == kFail || exit_code() == kHarnessError; }
 };
 using RunRecords = std::vector<RunRecord>;
 

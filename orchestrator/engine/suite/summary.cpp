@@ -188,12 +188,13 @@ SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScen
 
 std::string SuiteSummary::score() const {
   std::string text =
-      fmt::format("{} of {} passed", totals[kPassed], cases.size() - totals[kSkipped]);
+      fmt::format("{} of {} passed", totals[kPassed], cases.size() + not_run - totals[kSkipped]);
   if (totals[kFailed] > 0) text += fmt::format(", {} failed", totals[kFailed]);
   if (totals[kFailed] > 0 && std::ranges::all_of(causes, &FailureCause::is_known))
     text += " as known";
   if (totals[kUndecided] > 0) text += fmt::format(", {} unknown", totals[kUndecided]);
   if (totals[kNotReached] > 0) text += fmt::format(", {} not reached", totals[kNotReached]);
+  if (not_run > 0) text += fmt::format(", {} not run", not_run);
   if (totals[kSkipped] > 0) text += fmt::format("; {} skipped", totals[kSkipped]);
   return text;
 }

@@ -72,6 +72,7 @@ struct SuiteSummary {
   std::vector<RuleRow> rules;  // empty if the kind shows neither messages nor transitions
   std::vector<Topic> topics;
   Counts totals{};
+  std::size_t not_run = 0;   // scenarios whose turn did not come; they have no case
   std::vector<Skips> skips;  // the largest first
   std::vector<std::string> notes;
 };
