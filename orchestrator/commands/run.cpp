@@ -8,6 +8,7 @@
 
 #include "orchestrator/engine/kinds/ignored_keys.h"
 #include "orchestrator/engine/output/output_file.h"
+#include "orchestrator/engine/suite/commands_again.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -174,7 +175,10 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
     return std::ranges::count(result.runs, file.path, &engine::RunRecord::path) == 0;
   }));
   summary.notes.insert(summary.notes.end(), notes.begin(), notes.end());
+  if (files.size() + skipped.size() > 1)
+    summary.run_failures = engine::command_for_failures(options, result.runs);
   if (is_suite) print_summary(summary, options, console);
+  if (!is_suite) console.prose(engine::run_failures_line(summary));
   for (const std::string& note : summary.notes)
     console.prose(report::indented(note, 0));
   if (const fs::path page = options.out / "suite.html";

@@ -71,6 +71,16 @@ TEST_F(ManyRuns, with_fail_fast_end_at_the_first_failure_that_is_not_known) {
   EXPECT_THAT(out_, HasSubstr(R"({"event":"summary","runs":3,)"));
 }
 
+TEST_F(ManyRuns, end_with_a_command_that_runs_only_the_failures) {
+  write("worse", "seed: 7\nsteps:\n  - expect: {down: n1}\n");
+  EXPECT_EQ(squall("run --simulate ."), engine::kFail);
+  const std::string again = out_.substr(out_.rfind(" run --simulate "));
+  EXPECT_EQ(squall(again.substr(0, again.find('\n')) + " --json"), engine::kFail);
+  EXPECT_THAT(out_, testing::AllOf(HasSubstr(R"("runs":2,"passed":0,)"),
+                                   HasSubstr(R"(bad.yaml","runs":1,"failed_seeds":[1])"),
+                                   HasSubstr(R"(worse.yaml","runs":1,"failed_seeds":[7])")));
+}
+
 TEST_F(ManyRuns, have_the_same_summary_with_any_number_of_jobs) {
   const auto summary = [this](int jobs) {
     squall(fmt::format("run --simulate good.yaml bad.yaml --repeat 3 --json --jobs {}", jobs));

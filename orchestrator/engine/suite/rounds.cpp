@@ -10,6 +10,7 @@
 
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
+#include "orchestrator/engine/suite/commands_again.h"
 #include "orchestrator/engine/suite/order.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
@@ -19,7 +20,6 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
-#include "orchestrator/scenario/values.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
@@ -29,22 +29,6 @@ namespace {
 
 namespace fs = std::filesystem;
 using Colour = report::ConsoleLog::Colour;
-
-std::string command_for(const RunOptions& options, const ScenarioFile& file, std::uint64_t seed) {
-  std::string command = fmt::format("{} run {}{} --seed {}", program(),
-                                    cluster_flags(options.simulate, options.encoded),
-                                    shell_quoted_path(file.path), seed);
-  if (options.time_limit) {
-    command += fmt::format(" --time-limit {}", scenario::duration_text(*options.time_limit));
-  }
-  const auto date = options.simulate ? date_for_now(file.scenario) : std::nullopt;
-  for (const std::string& assignment : options.overrides) {
-    if (!date || !assignment.starts_with("start_date="))
-      command += " --set " + shell_quoted(assignment);
-  }
-  if (date) command += " --set start_date=" + *date;
-  return command;
-}
 
 Colour colour_for(int exit_code) {
   return exit_code == kPass ? Colour::good : Colour::bad;

@@ -75,6 +75,7 @@ struct SuiteSummary {
   std::size_t not_run = 0;   // scenarios whose turn did not come; they have no case
   std::vector<Skips> skips;  // the largest first
   std::vector<std::string> notes;
+  std::string run_failures;  // the command; empty if there are none
 };
 
 // Nothing proves that one rule broke because another did.
@@ -84,6 +85,8 @@ inline constexpr std::string_view kAfterException = "after a server's exception"
 // The rule, one example with its evidence, its consequences, and the command that repeats it.
 std::string text_of_failure(const FailureCause& cause);
 
+// A line with the command that runs the failures again; empty without one.
+std::string run_failures_line(const SuiteSummary& summary);
 // With `is_brief` the runs had no lines of their own, and the topics are left out.
 std::string summary_text(const SuiteSummary& summary, bool is_brief);
 std::string summary_markdown(const SuiteSummary& summary);

@@ -164,6 +164,11 @@ std::string text_of_failure(const FailureCause& cause) {
                      report::printable(run.run_again));
 }
 
+std::string run_failures_line(const SuiteSummary& summary) {
+  if (summary.run_failures.empty()) return {};
+  return "run the failures again: " + report::printable(summary.run_failures) + '\n';
+}
+
 std::string summary_text(const SuiteSummary& summary, bool is_brief) {
   std::vector<std::string> parts(1);
   for (const FailureCause& cause : summary.causes)
@@ -178,6 +183,7 @@ std::string summary_text(const SuiteSummary& summary, bool is_brief) {
   parts.push_back(not_reached_line(summary));
   parts.push_back(rules_in_two_columns(summary.rules));
   parts.push_back(skip_lines(summary.skips));
+  parts.push_back(run_failures_line(summary));
   std::string text;
   for (const std::string& part : parts)
     if (!part.empty()) text += '\n' + part;
@@ -191,6 +197,7 @@ std::string summary_markdown(const SuiteSummary& summary) {
   for (const std::string& note : summary.notes)
     out += '\n' + inert(note) + '\n';
   out += causes_in_markdown(summary.causes);
+  if (!summary.run_failures.empty()) out += "\n<pre>" + inert(summary.run_failures) + "</pre>\n";
   if (!summary.rules.empty()) out += "\n| rule | source | result |\n|---|---|---|\n";
   for (const SuiteSummary::RuleRow& row : summary.rules)
     out += fmt::format("| {} | {} | {} |\n", row.rule->title, row.rule->source, row.status());
