@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "orchestrator/engine/suite/suite_progress.h"
 #include "orchestrator/engine/suite/suite_report.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
@@ -130,6 +131,7 @@ TEST_F(ManyRuns, on_processes_show_a_live_table_and_obey_a_signal) {
   ::waitpid(pid, &status, 0);
   ::close(terminal);
   EXPECT_TRUE(seen) << out_;
+  EXPECT_THAT(out_, HasSubstr("0 of 9 "));
   EXPECT_EQ(WEXITSTATUS(status), engine::kSignalled + SIGINT);
 }
 
@@ -151,6 +153,15 @@ TEST(SuiteReport, has_the_sample_deviation_of_the_runs_that_passed) {
                     "",
                     {seconds < 10 ? engine::kPass : engine::kFail, 0, 0, {.seconds = seconds}}});
   EXPECT_THAT(engine::statistics_table(runs), ContainsRegex("3/4 +5.0 ± 3.6"));
+}
+
+TEST(SuiteReport, has_the_time_left_by_the_cost_of_the_remaining_runs) {
+  using Seconds = engine::SuiteProgress::Seconds;
+  engine::SuiteProgress progress(2, 10);
+  EXPECT_EQ(progress.time_left(Seconds(1)), std::nullopt);
+  progress.on_done({}, 2, Seconds(4));
+  EXPECT_EQ(progress.time_left(Seconds(5)), Seconds(15));
+  EXPECT_GT(progress.time_left(Seconds(500)), Seconds(0));
 }
 
 TEST(SuiteReport, escapes_names_and_messages) {

@@ -162,8 +162,10 @@ class Rounds {
   }
 
   SuiteResult run_all(std::size_t skipped) const {
-    const Suite suite{std::bind_front(&Rounds::plan, this), std::bind_front(&Rounds::perform, this),
-                      skipped, options_.until_fail ? 0 : files_.size() * options_.repeat};
+    Suite suite{std::bind_front(&Rounds::plan, this), std::bind_front(&Rounds::perform, this),
+                skipped, options_.until_fail ? 0 : files_.size() * options_.repeat};
+    for (const ScenarioFile& file : files_)
+      suite.costs.push_back(expected_cost(file.scenario));
     if (plan(1) || options_.quiet || skipped > 0) return run_suite(suite, options_, style_);
     // A simulated library could end this process, even with exit code 0.
     const bool loads_library = options_.simulate && scenario::kinds_of(files_[0].scenario) !=

@@ -5,6 +5,7 @@
 #include <array>
 #include <chrono>
 #include <cstring>
+#include <numeric>
 #include <tuple>
 #include <utility>
 
@@ -13,12 +14,14 @@
 #include <unistd.h>
 
 #include "orchestrator/engine/suite/live_table.h"
+#include "orchestrator/engine/suite/suite_progress.h"
 #include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/engine/suite/workers.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/numbers.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/edge/descriptor.h"
 
 namespace engine {
 namespace {
@@ -138,6 +141,8 @@ class RunningSuite {
         console_(style),
         is_live_(style.redraw && !options.quiet),
         table_(options.jobs),
+        progress_(suite.total,
+                  std::reduce(suite.costs.begin(), suite.costs.end()) * options.repeat),
         workers_([this](std::uint64_t task) { return work(task); }) {}
 
   SuiteResult run_all() {
@@ -145,7 +150,7 @@ class RunningSuite {
     if (shows_marks())
       print(Colour::faint, "(. passed, F failed, ? unknown, n not reached, s skipped)");
     for (start_runs(); workers_.busy() > 0; start_runs()) {
-      if (is_live_) table_.draw(fmt::format("{}, {} running", score(), workers_.busy()));
+      if (is_live_) table_.draw(progress_.text(elapsed()));
       if (const auto done = workers_.wait_for(kRedrawInterval)) on_done(*done);
     }
     if (workers_.signal() != 0) result_.exit_code = kSignalled + workers_.signal();
@@ -155,6 +160,8 @@ class RunningSuite {
 
  private:
   using Colour = report::ConsoleLog::Colour;
+
+  SuiteProgress::Seconds elapsed() const { return proxy::monotonic_now() - began_; }
 
   void start_runs() {
     if (workers_.signal() != 0 || result_.exit_code >= kSignalled) return;
@@ -182,6 +189,7 @@ class RunningSuite {
     table_.erase();
     WorkerReport worker = report_of(done, suite_, workers_.signal(), console_);
     RunRecord& run = worker.run;
+    progress_.on_done(run, suite_.costs.at(done.task % suite_.costs.size()), elapsed());
     print_outcome(run);
     console_.json(worker.out);
     if (!options_.json) report::standard_error().print(worker.errors);
@@ -261,6 +269,8 @@ class RunningSuite {
   report::ConsoleLog console_;
   bool is_live_;
   LiveTable table_;
+  raft::Time began_ = proxy::monotonic_now();
+  SuiteProgress progress_;
   Workers workers_;
   std::uint64_t started_ = 0;
   std::uint64_t passed_ = 0;

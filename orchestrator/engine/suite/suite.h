@@ -47,8 +47,9 @@ struct Suite {
   std::function<std::optional<RunRecord>(std::uint64_t task)> plan;
   // Performs a run and prints its report.
   std::function<RunRecord(std::uint64_t task, RunProgress* progress)> perform;
-  std::size_t skipped = 0;  // scenarios that get no run
-  std::uint64_t total = 0;  // of runs; 0: they go on until one does not pass
+  std::size_t skipped = 0;      // scenarios that get no run
+  std::uint64_t total = 0;      // of runs; 0: they go on until one does not pass
+  std::vector<double> costs{};  // expected, of the runs of one round
 };
 
 struct SuiteResult {

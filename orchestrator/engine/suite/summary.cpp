@@ -101,11 +101,11 @@ void add_note_on_traffic(const RunRecords& runs, std::vector<std::string>& notes
 }
 
 std::vector<SuiteSummary::Skips> skips_among(const std::vector<SkippedScenario>& skipped,
-                                             std::size_t in_all) {
+                                             std::size_t midway) {
   std::map<std::string, std::size_t> by_keys;
   for (const SkippedScenario& one : skipped)
     ++by_keys[one.keys];
-  by_keys[""] += in_all - skipped.size();  // the nodes have refused these
+  by_keys[""] += midway;  // the nodes have refused these
   std::vector<SuiteSummary::Skips> all;
   for (const auto& [keys, count] : by_keys)
     if (count > 0) all.push_back({keys, count});
@@ -168,7 +168,8 @@ SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScen
     }
     if (topic.counts != Counts{}) topics.push_back(std::move(topic));
   }
-  skips = skips_among(skipped, std::max(totals[kSkipped], skipped.size()));
+  skipped_midway = std::max(totals[kSkipped], skipped.size()) - skipped.size();
+  skips = skips_among(skipped, skipped_midway);
 
   for (const checks::RaftRule& rule : checks::raft_rules()) {
     if (!row_of(rule, runs, reached).is_untested()) continue;
@@ -187,15 +188,17 @@ SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScen
 }
 
 std::string SuiteSummary::score() const {
+  const std::size_t left_out = totals[kSkipped] - skipped_midway;
   std::string text =
-      fmt::format("{} of {} passed", totals[kPassed], cases.size() + not_run - totals[kSkipped]);
+      fmt::format("{} of {} passed", totals[kPassed], cases.size() + not_run - left_out);
   if (totals[kFailed] > 0) text += fmt::format(", {} failed", totals[kFailed]);
   if (totals[kFailed] > 0 && std::ranges::all_of(causes, &FailureCause::is_known))
     text += " as known";
   if (totals[kUndecided] > 0) text += fmt::format(", {} unknown", totals[kUndecided]);
   if (totals[kNotReached] > 0) text += fmt::format(", {} not reached", totals[kNotReached]);
+  if (skipped_midway > 0) text += fmt::format(", {} skipped midway", skipped_midway);
   if (not_run > 0) text += fmt::format(", {} not run", not_run);
-  if (totals[kSkipped] > 0) text += fmt::format("; {} skipped", totals[kSkipped]);
+  if (left_out > 0) text += fmt::format("; {} skipped", left_out);
   return text;
 }
 

@@ -61,6 +61,7 @@ struct SuiteSummary {
   SuiteSummary(const RunRecords& runs, const std::vector<SkippedScenario>& skipped,
                int its_exit_code);
 
+  // The total is that of the scenarios which were to run.
   // "130 of 133 passed, 1 failed, 1 unknown, 1 not reached; 90 skipped"
   std::string score() const;
 
@@ -72,8 +73,9 @@ struct SuiteSummary {
   std::vector<RuleRow> rules;  // empty if the kind shows neither messages nor transitions
   std::vector<Topic> topics;
   Counts totals{};
-  std::size_t not_run = 0;   // scenarios whose turn did not come; they have no case
-  std::vector<Skips> skips;  // the largest first
+  std::size_t skipped_midway = 0;  // of totals[kSkipped]: these had a run
+  std::size_t not_run = 0;         // scenarios whose turn did not come; they have no case
+  std::vector<Skips> skips;        // the largest first
   std::vector<std::string> notes;
   std::string run_failures;  // the command; empty if there are none
 };

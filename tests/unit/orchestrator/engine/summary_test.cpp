@@ -100,6 +100,15 @@ TEST(SuiteSummary, a_missed_point_matters_only_if_no_run_exercises_its_rule) {
   EXPECT_EQ(whole.totals[SuiteSummary::kPassed], 1U);
 }
 
+TEST(SuiteSummary, the_total_has_each_scenario_that_was_to_run) {
+  RunRecord refused = run_that_breaks("b", {});
+  refused.figures.exit_code = kUnknown;
+  refused.figures.is_skipped = true;
+  SuiteSummary summary({run_that_breaks("a", {}), refused}, {{"c", "c", "reason", "other"}}, kPass);
+  summary.not_run = 2;
+  EXPECT_THAT(summary.score(), testing::StartsWith("1 of 4 "));
+}
+
 TEST(SuiteSummary, skips_are_folded_by_key_and_those_without_one_come_last) {
   std::vector<SkippedScenario> skipped;
   for (const char* keys : {"", "", "", "`wire`", "`fixed`", "`fixed`"})
