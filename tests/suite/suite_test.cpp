@@ -164,6 +164,12 @@ TEST(SuiteReport, has_the_time_left_by_the_cost_of_the_remaining_runs) {
   EXPECT_GT(progress.time_left(Seconds(500)), Seconds(0));
 }
 
+TEST(SuiteReport, tells_two_files_of_one_name_apart) {
+  EXPECT_THAT(
+      engine::failures_table({{"/s/three/a.yaml", "a"}, {"/s/two/a.yaml", "a"}}),
+      testing::AllOf(HasSubstr("three/a.yaml"), HasSubstr("two/a.yaml"), Not(HasSubstr("/s/"))));
+}
+
 TEST(SuiteReport, escapes_names_and_messages) {
   const engine::RunRecord run{"a,b:c.yaml",    "<\"&\x01>", 1,        "again",
                               {engine::kFail}, "check",     "5%\n::x"};

@@ -191,7 +191,23 @@ const char* lab_word_of(const RunRecord& run) {
   return by_exit_code(run.figures.exit_code, {"Passed", "FAILED", "Unknown", "Error", "Stopped"});
 }
 
+std::string distinct_name(const RunRecord& run, const RunRecords& runs) {
+  std::vector<std::string> paths{run.path};
+  for (const RunRecord& other : runs)
+    if (other.scenario == run.scenario && other.path != run.path) paths.push_back(other.path);
+  if (paths.size() == 1) return run.scenario;
+  return fmt::format("{} ({})", run.scenario, run.path.substr(common_folder(paths).size()));
+}
+
 }  // namespace
+
+std::string common_folder(const std::vector<std::string>& paths) {
+  std::string shared = paths.empty() ? "" : paths.front();
+  for (const std::string& path : paths)
+    shared.erase(std::ranges::mismatch(shared, path).in1, shared.end());
+  shared.erase(shared.rfind('/') + 1);
+  return shared == "/" ? "" : shared;
+}
 
 const char* word_for(int exit_code) {
   return by_exit_code(exit_code, {"PASS", "FAIL", "UNKNOWN", "HARNESS ERROR", "INTERRUPTED"});
@@ -259,7 +275,7 @@ std::string failures_table(const RunRecords& runs) {
   };
   std::string text;
   for (const RunRecord& run : runs) {
-    if (!run.passed()) text += row(run.seed, word_of_run(run), run.check, run.scenario);
+    if (!run.passed()) text += row(run.seed, word_of_run(run), run.check, distinct_name(run, runs));
   }
   return text.empty() ? "" : row("seed", "verdict", "check", "scenario") + text;
 }

@@ -71,6 +71,10 @@ struct SkippedScenario {
   std::string keys{};  // of the kind's file, that would let it run; empty if none would
 };
 
+// The folder that all the files share, with its last slash; "" if there is none. Without it a path
+// is short, and still tells files of one name apart.
+std::string common_folder(const std::vector<std::string>& paths);
+
 // "PASS", "FAIL", "UNKNOWN", "HARNESS ERROR" or "INTERRUPTED".
 const char* word_for(int exit_code);
 
@@ -82,7 +86,8 @@ char mark_of(const RunRecord& run);
 // Mean and sample standard deviation over the passed runs of each scenario. Empty if no scenario
 // ran twice.
 std::string statistics_table(const RunRecords& runs);
-// A row for each run that did not pass, with its seed and the check that decided it.
+// A row for each run that did not pass, with its seed and the check that decided it. A name that
+// several files have comes with the path.
 std::string failures_table(const RunRecords& runs);
 std::uint64_t known_among(const RunRecords& runs);
 // The contents of both tables as one line of JSON.
