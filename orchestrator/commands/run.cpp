@@ -2,6 +2,7 @@
 #include "orchestrator/commands/run.h"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <set>
 #include <tuple>
@@ -168,7 +169,8 @@ void print_summary(const engine::SuiteSummary& summary, const engine::RunOptions
 int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioFile>& files,
                  const std::vector<engine::SkippedScenario>& skipped,
                  const std::vector<std::string>& notes, bool is_suite,
-                 const engine::RunOptions& options, report::ConsoleLog& console) {
+                 std::chrono::system_clock::time_point began, const engine::RunOptions& options,
+                 report::ConsoleLog& console) {
   engine::SuiteSummary summary(result.runs, skipped, result.exit_code);
   result.exit_code = summary.exit_code;
   summary.not_run = static_cast<std::size_t>(std::ranges::count_if(files, [&](const auto& file) {
@@ -184,8 +186,10 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
   if (const fs::path page = options.out / "suite.html";
       is_suite && options.keep != engine::Keep::never) {
     engine::make_folder_among_runs(page, options.out);
+    const std::chrono::duration<double> took = std::chrono::system_clock::now() - began;
     const std::string html = engine::summary_page(
-        summary, options.out, engine::setting_text("", options.simulate), options.commit);
+        summary, options.out,
+        {engine::setting_text("", options.simulate), options.commit, began, took.count()});
     if (engine::write_output(page, html) && !options.quiet)
       console.prose("all rules and scenarios: " + report::printable(page.string()) + '\n');
   }
@@ -203,6 +207,7 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
 }  // namespace
 
 int run(engine::RunOptions options) {
+  const auto began = std::chrono::system_clock::now();
   const report::ConsoleStyle style = report::console_style(options.no_color, options.json);
   report::ConsoleLog console(style);
   for (const auto& [flag, file] :
@@ -252,7 +257,7 @@ int run(engine::RunOptions options) {
   }
   engine::make_folder_among_runs(options.junit,
                                  options.out);  // a run removes its folder if it is empty
-  return report_suite(result, *files, skipped, notes, is_suite, options, console);
+  return report_suite(result, *files, skipped, notes, is_suite, began, options, console);
 }
 
 }  // namespace commands

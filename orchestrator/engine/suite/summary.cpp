@@ -20,6 +20,7 @@ constexpr std::array<std::string_view, 10> kTopics{
 
 Case case_of(const RunRecord& run) {
   Case one{run.path, run.scenario, run.topic, SuiteSummary::kPassed, run.documented, run.folder};
+  one.seconds = run.figures.wall_seconds;
   if (run.passed()) return one;
   one.outcome = run.figures.is_skipped ? SuiteSummary::kSkipped : SuiteSummary::kUndecided;
   if (run.figures.is_not_reached) one.outcome = SuiteSummary::kNotReached;

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -31,7 +33,8 @@ struct SuiteSummary {
     Outcome outcome = kPassed;
     std::string reason{};
     std::string folder{};              // of that run; empty if it was not kept
-    std::vector<std::string> rules{};  // that it has broken
+    std::vector<std::string> rules{};  // that it has broken, the cause first
+    std::optional<double> seconds{};   // of wall time, of that run
   };
   struct RuleRow {
     const checks::RaftRule* rule = nullptr;
@@ -95,8 +98,14 @@ std::string summary_markdown(const SuiteSummary& summary);
 // Plain text in HTML and in Markdown.
 std::string inert(std::string_view raw);
 
-// The page in `out`, with links to the kept runs. `setting` is "simulated" or "on processes".
+struct SuiteOccasion {
+  std::string setting;  // "simulated" or "on processes"
+  std::string commit;
+  std::chrono::system_clock::time_point began{};
+  double seconds = 0;  // of wall time
+};
+// The page in `out`, with links to the pages of its runs.
 std::string summary_page(const SuiteSummary& summary, const std::filesystem::path& out,
-                         std::string_view setting, std::string_view commit);
+                         const SuiteOccasion& occasion);
 
 }  // namespace engine

@@ -130,10 +130,11 @@ int squall_in(const fs::path& folder, const std::string& arguments, const char* 
 // The files of all runs, without the time in the names of the run folders.
 Contents without_times(const fs::path& out) {
   const std::regex time("[0-9]{8}T[0-9]{6}Z-");
+  const std::regex occasion("<time>[^<]*|report " + out.filename().string());
   Contents files;
   for (auto& [path, text] : files_in(out)) {
-    const bool links_to_runs = path == "suite.html";
-    if (links_to_runs) text = std::regex_replace(text, time, "");
+    if (path == "suite.html")
+      text = std::regex_replace(std::regex_replace(text, time, ""), occasion, "");
     files[std::regex_replace(path, time, "")] = std::move(text);
   }
   // The state of a soak includes its wall time.
