@@ -9,6 +9,7 @@
 #include "node/protocol/requests.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/fault_text.h"
+#include "orchestrator/report/logs/wire_roles.h"
 #include "orchestrator/report/operation_text.h"
 #include "proxy/wire/utf8.h"
 
@@ -62,6 +63,11 @@ struct NodeSentence {
   std::string operator()(const evidence::RoleChanged& e) const {
     if (e.reason == "unanswered") return "does not answer its driver, so its role is unknown";
     if (e.reason == "answered") return "answers its driver again, and still leads";
+    if (e.reason == kShownOnWire) {
+      return fmt::format(
+          "is {}{}, as its messages show", evidence::words(raft::name_of(event.role)),
+          event.term == raft::Term{} ? "" : fmt::format(" in term {}", event.term.value));
+    }
     if (e.reason == "unreported") {  // by a node of another kind
       std::string text =
           event.has_role ? "is " + evidence::words(raft::name_of(event.role)) : "knows no leader";

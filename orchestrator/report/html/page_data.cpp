@@ -68,8 +68,10 @@ void PageData::add(const LogEvent& event) {
   if (!options_.focus && wrong_steps_.contains(where_of(event))) {
     options_.focus = raft::Duration(now_);
   }
-  std::visit([this](const auto* e) { on(*e); }, event);
-  narrator_.on_event(event);
+  const WireRoles::Told told = roles_.on_event(event);
+  std::visit([this](const auto* e) { on(*e); }, told.event);
+  narrator_.on_event(told.event);
+  if (told.change != nullptr) on(*told.change);
   record_workload(event);
   const std::size_t rows = events_.size() + messages_.size() + operations_.size();
   if (!details_to_ && rows > kept_ + options_.most_details) make_room();

@@ -21,6 +21,7 @@
 #include "orchestrator/report/html/message_table.h"
 #include "orchestrator/report/html/node_picture.h"
 #include "orchestrator/report/logs/narrator.h"
+#include "orchestrator/report/logs/wire_roles.h"
 #include "orchestrator/workloads/record.h"
 
 namespace report {
@@ -99,6 +100,7 @@ class PageData {
   std::vector<std::string> server_errors_;
   std::set<evidence::Where> proof_;        // the lines that the checks name
   std::set<evidence::Where> wrong_steps_;  // the first line of each
+  WireRoles roles_;
   Narrator narrator_;
   std::optional<raft::Time> start_;
   std::int64_t now_ = 0;  // microseconds since the start, like all times here

@@ -35,17 +35,24 @@ Timeline::Timeline(Options options, LogRequest request, Merge& merge, const Layo
       window_(options.context, options.json ? "" : "      ...\n") {}
 
 bool Timeline::print_until(raft::Time until) {
-  while (const auto event = merge_.next(until)) {
-    const raft::Duration at = narrator_.since_start(*event);
-    if (at > request_.to) return false;
-    const bool centre = is_centre(*event, at);
-    Choice choice = at < request_.from ? Choice::no : request_.filter.choose(*event, narrator_);
-    if (choice != Choice::no && !request_.fields.allows(*event, merge_.line())) choice = Choice::no;
-    if (centre) choice = Choice::yes;
-    if (choice != Choice::no && !print(*event, choice, centre)) return false;
-    if ((request_.line || request_.moment) && window_.is_complete()) return false;
-    narrator_.on_event(*event);
+  while (const auto next = merge_.next(until)) {
+    const auto [event, change] = roles_.on_event(*next);
+    const raft::Duration at = narrator_.since_start(event);
+    if (at > request_.to || !tell(event, is_centre(event, at))) return false;
+    // It has the line of its message, which is no second centre.
+    if (change != nullptr && !tell(change, !request_.line && is_centre(change, at))) return false;
   }
+  return true;
+}
+
+bool Timeline::tell(const LogEvent& event, bool centre) {
+  const bool is_early = narrator_.since_start(event) < request_.from;
+  Choice choice = is_early ? Choice::no : request_.filter.choose(event, narrator_);
+  if (choice != Choice::no && !request_.fields.allows(event, merge_.line())) choice = Choice::no;
+  if (centre) choice = Choice::yes;
+  if (choice != Choice::no && !print(event, choice, centre)) return false;
+  if ((request_.line || request_.moment) && window_.is_complete()) return false;
+  narrator_.on_event(event);
   return true;
 }
 

@@ -12,6 +12,7 @@
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/report/logs/request.h"
 #include "orchestrator/report/logs/window.h"
+#include "orchestrator/report/logs/wire_roles.h"
 
 namespace report {
 
@@ -32,6 +33,8 @@ class Timeline {
   bool has_printed() const { return has_printed_; }
 
  private:
+  // Returns false if nothing more shall be printed.
+  bool tell(const LogEvent& event, bool centre);
   bool is_centre(const LogEvent& event, raft::Duration at);
   bool print(const LogEvent& event, LogFilter::Choice choice, bool centre);
 
@@ -40,6 +43,7 @@ class Timeline {
   Merge& merge_;
   const Layout& layout_;
   PrintText out_;
+  WireRoles roles_;
   Narrator narrator_;
   Window window_;
   std::deque<std::string> context_;  // faults that wait for a chosen event

@@ -7,6 +7,7 @@
 #include "orchestrator/report/logs/layout.h"
 #include "orchestrator/report/logs/narrator.h"
 #include "orchestrator/report/logs/window.h"
+#include "orchestrator/report/logs/wire_roles.h"
 
 namespace report {
 namespace {
@@ -81,6 +82,33 @@ TEST_F(TimelineTest, shows_time_node_topic_and_text) {
   NodeEvent second = node_event(n2, 6'234'567, evidence::CommitAdvanced{{4}, {5}, {3}, 0, {}, {}});
   second.incarnation = 2;
   EXPECT_EQ(shown(&second), "    1.235  n2.2   commit commits entry 5\n");
+}
+
+TEST_F(TimelineTest, has_the_roles_and_terms_that_only_the_wire_shows) {
+  WireRoles roles;
+  evidence::RunStarted run;
+  run.offered = {"wire"};
+  const FaultEvent started = fault_event(0, run);
+  roles.on_event(&started);
+  std::vector<std::pair<raft::Role, std::uint64_t>> changes;
+  const auto send = [&](node::WireType type, std::uint64_t term, std::uint32_t incarnation) {
+    NodeEvent event = node_event(n1, 0, evidence::OnWire{true, n2, 0, 0, {type, term}});
+    event.incarnation = incarnation;
+    if (const NodeEvent* change = roles.on_event(&event).change)
+      changes.emplace_back(change->role, change->term.value);
+  };
+  send(node::WireType::request_vote, 4, 1);
+  send(node::WireType::append_entries, 4, 1);
+  send(node::WireType::append_entries, 4, 1);
+  const NodeEvent printed = node_event(n1, 0, evidence::Printed{"text"});
+  EXPECT_TRUE(
+      belongs_to(raft::Term{4}, *std::get<const NodeEvent*>(roles.on_event(&printed).event)));
+  send(node::WireType::append_entries_reply, 4, 2);
+  send(node::WireType::append_entries_reply, 1, 3);
+  using enum raft::Role;
+  using testing::Pair;
+  EXPECT_THAT(changes, testing::ElementsAre(Pair(candidate, 4), Pair(leader, 4), Pair(follower, 4),
+                                            Pair(follower, 1)));
 }
 
 TEST_F(TimelineTest, wraps_long_texts_below_themselves) {

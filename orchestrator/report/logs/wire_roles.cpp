@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/report/logs/wire_roles.h"
+
+#include <string>
+#include <utility>
+
+namespace report {
+
+WireRoles::Told WireRoles::on_event(const LogEvent& event) {
+  namespace offer = evidence::offer;
+  if (const auto* fault = std::get_if<const evidence::FaultEvent*>(&event)) {
+    if (const auto* run = std::get_if<evidence::RunStarted>(&(*fault)->detail))
+      applies_ = (run->offers() & (offer::kWire | offer::kRoles | offer::kTerms)) == offer::kWire;
+  }
+  if (!applies_ || !std::holds_alternative<const evidence::NodeEvent*>(event)) return {event};
+  const evidence::NodeEvent& own = *std::get<const evidence::NodeEvent*>(event);
+  Node& node = nodes_[own.node];
+  if (std::exchange(node.incarnation, own.incarnation) != own.incarnation) {
+    node.server.on_restart();
+    node.is_shown = false;
+    node.may_have_lost_term = true;
+  }
+  replay::wire::Shown& shown = node.server.shown;
+  const raft::Role before = shown.role;
+  const auto* wire = std::get_if<evidence::OnWire>(&own.detail);
+  const bool has_changed = wire != nullptr && is_changed_by(*wire, own.node, node);
+  if (!node.is_shown) return {event};
+  // A poll that contradicts the messages may be of any term. A leader resigns without a message.
+  if (std::holds_alternative<evidence::RoleChanged>(own.detail) && own.role != shown.role) {
+    if (shown.role == raft::Role::leader) shown.resign();
+    return {event};
+  }
+  with_term_ = own;
+  with_term_.term = raft::Term{shown.term};
+  with_term_.role = shown.role;
+  if (!has_changed) return {&with_term_};
+  change_ = with_term_;
+  change_.name = "role_changed";
+  change_.has_role = true;
+  change_.detail = evidence::RoleChanged{before, std::string(kShownOnWire), {}, {}, {}, 0};
+  return {&with_term_, &change_};
+}
+
+bool WireRoles::is_changed_by(const evidence::OnWire& wire, raft::NodeId id, Node& node) {
+  const node::WireMessage& message = wire.message;
+  // A server has a role in each of its groups, and a lane has room for one.
+  if (!message.group.empty()) return false;
+  const bool is_pre_vote =
+      message.type == node::WireType::pre_vote || message.type == node::WireType::pre_vote_reply;
+  const replay::wire::Shown before = node.server.shown;
+  if (wire.is_sent && !is_pre_vote && message.term > 0 &&
+      std::exchange(node.may_have_lost_term, false) && message.term < before.term)
+    node.server = {};
+  node.server.on_message(id, wire);
+  const replay::wire::Shown& shown = node.server.shown;
+  const bool differs = shown.role != before.role || shown.term != before.term;
+  if (node.is_shown) return differs;
+  // The term from before a restart stands only once the server has stated one.
+  node.is_shown = differs || (!node.may_have_lost_term && shown.term > 0);
+  return node.is_shown;
+}
+
+}  // namespace report

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gives servers that report no terms the roles and terms that their messages show, for the timeline
+// and the page. These are the most likely ones (replay/wire/server.h), so no verdict reads them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string_view>
+
+#include "orchestrator/replay/wire/server.h"
+#include "orchestrator/report/logs/event.h"
+
+namespace report {
+
+// The reason of a RoleChanged that no log has.
+inline constexpr std::string_view kShownOnWire = "wire";
+
+class WireRoles {
+ public:
+  // Both are valid until the next call.
+  struct Told {
+    LogEvent event;                               // with its node's term, if that is known
+    const evidence::NodeEvent* change = nullptr;  // of role or term, at the line of the message
+  };
+  // Call it with all events, in the order of their times.
+  Told on_event(const LogEvent& event);
+
+ private:
+  struct Node {
+    replay::wire::Server server;
+    std::uint32_t incarnation = 0;
+    bool is_shown = false;            // by a message of this incarnation
+    bool may_have_lost_term = false;  // in a restart, after which it has stated none
+  };
+
+  static bool is_changed_by(const evidence::OnWire& wire, raft::NodeId id, Node& node);
+
+  bool applies_ = false;
+  std::map<raft::NodeId, Node> nodes_;
+  evidence::NodeEvent with_term_;
+  evidence::NodeEvent change_;
+};
+
+}  // namespace report
