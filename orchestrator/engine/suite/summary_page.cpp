@@ -105,7 +105,8 @@ std::string length_part(double seconds) {
 
 std::string verdict_part(const SuiteSummary& summary, const std::string& title,
                          const SuiteOccasion& occasion) {
-  constexpr std::array<std::string_view, 4> kColours{"bad", "candidate", "good", "edge"};
+  // By Outcome. The bar leaves out the skipped ones.
+  constexpr std::array<std::string_view, 4> kColours{"bad", "candidate", "edge", "good"};
   const std::string_view style = summary.exit_code == kPass   ? "pass"
                                  : summary.exit_code == kFail ? "fail"
                                                               : "unknown";
