@@ -270,7 +270,10 @@ bool is_spoken(WireSpec::Protocol protocol, const Traffic& traffic) try {
     if (!connection) connection = factory(piece.link);
     if (!piece.bytes.empty()) connection->feed(piece.from, piece.bytes, decoded);
   }
-  return std::ranges::any_of(decoded.messages, &WireMessage::grants_vote);
+  // A leader that the others have joined needed no vote.
+  return std::ranges::any_of(decoded.messages, [](const WireMessage& message) {
+    return message.grants_vote() || (message.answers_leader() && message.success == true);
+  });
 } catch (const Undecodable&) {
   return false;
 }
