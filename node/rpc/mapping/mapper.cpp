@@ -154,13 +154,28 @@ const Rule* Mapper::learn(const Call& call, decoders::Decoded& out) {
   return &rules_.emplace_back(std::move(rule));
 }
 
+// A snapshot that the kind ignores, or that states no term, changes a log behind the checks' back.
+void Mapper::pass_over(const Call& call, decoders::Decoded& out) {
+  if (has_passed_over_entries_ || call.is_reply) return;
+  const Shape shape(call);
+  const auto names_snapshot = [](const Shape::Field& field) {
+    return family_of(field.path) == Family::snapshot;
+  };
+  const Family family = family_of(call.name);
+  has_passed_over_entries_ = family == Family::snapshot ||
+                             shape.type(std::nullopt) == WireType::install_snapshot ||
+                             std::ranges::any_of(shape.fields, names_snapshot);
+  if (has_passed_over_entries_) out.learned["unmapped_snapshot"] = {{"call", call.name}};
+}
+
 void Mapper::read(const Call& call, decoders::Decoded& out) {
-  if (is_ignored(spec_, call)) return;
+  if (is_ignored(spec_, call)) return pass_over(call, out);
   const Rule* rule = rule_for(call);
   if (hides_a_message(call) || (rule != nullptr && !call.problem.empty())) out.doubt = call.problem;
-  if (call.body.kind == Tree::Kind::null) return;
-  if (rule == nullptr && !call.is_error) rule = learn(call, out);
-  if (rule == nullptr) return;
+  const bool has_body = call.body.kind != Tree::Kind::null;
+  if (rule == nullptr && call.has_content()) rule = learn(call, out);
+  if (rule == nullptr) return pass_over(call, out);
+  if (!has_body) return;
   std::optional<WireMessage> message =
       is_reply(rule->type) ? read_reply(*rule, call) : read_request(*rule, call.body);
   if (!message) {

@@ -24,11 +24,13 @@ class Mapper {
   const Rule* rule_for(const Call& call) const;
   const Rule* rule_of(WireType type) const;
   const Rule* learn(const Call& call, decoders::Decoded& out);
+  void pass_over(const Call& call, decoders::Decoded& out);
   std::optional<WireMessage> read_reply(const Rule& rule, const Call& call) const;
   std::string quote_of(const Rule& rule, const Call& call) const;
 
   const RpcSpec& spec_;
   std::deque<Rule> rules_;
+  bool has_passed_over_entries_ = false;
 };
 
 }  // namespace node::rpc

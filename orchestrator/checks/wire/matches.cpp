@@ -19,10 +19,21 @@ Position entry_of_leader(const KnownLog& offered, std::uint64_t term, std::uint6
 
 }  // namespace
 
+void Matches::on_node(const evidence::NodeEvent& event) {
+  if (const auto* totals = std::get_if<evidence::WireTotals>(&event.detail)) {
+    is_mapped_ = is_mapped_ || !totals->mapping.empty();
+    has_unmapped_snapshot_ =
+        has_unmapped_snapshot_ || totals->mapping.contains("unmapped_snapshot");
+  }
+  WireCheck::on_node(event);
+}
+
 void Matches::judge_matches(const Step& step) {
   const node::WireMessage& message = step.message;
   // A group's catch-up is not on the wire, and an external decoder may omit snapshots.
-  if (!message.group.empty() || !run().wire().is_built_in()) {
+  const bool shows_snapshots =
+      run().wire().is_built_in() || (is_mapped_ && !has_unmapped_snapshot_);
+  if (!message.group.empty() || !shows_snapshots) {
     for (const Rule* rule : {&kPreviousEntry, &kMatchIndex})
       suspend(*rule, step.event.at, "entries may reach a node by calls that are not decoded");
     return;

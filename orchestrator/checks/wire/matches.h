@@ -17,6 +17,9 @@
 namespace checks::from_wire {
 
 class Matches : public WireCheck {
+ public:
+  void on_node(const evidence::NodeEvent& event) override;
+
  protected:
   using WireCheck::WireCheck;
 
@@ -54,6 +57,8 @@ class Matches : public WireCheck {
   Known<kOfServer, Follower> followers_;
   std::map<const Cluster*, std::map<std::uint64_t, KnownLog>> leaders_;  // by term
   std::vector<Suspicion> suspicions_;
+  bool is_mapped_ = false;
+  bool has_unmapped_snapshot_ = false;
 };
 
 }  // namespace checks::from_wire

@@ -139,8 +139,8 @@ TEST(WireMistakes, a_leader_that_needs_its_own_copy_has_synced_it) {
     s.call(1, 2, with_write(), ack(1, 2));
     if (!is_wrong) s.pass(1, 3, with_write());
     s.operate(Phase::ok, OpKind::put, 1);
-    s.sync(1);
     s.pass(1, 2, append(1, 2, 1, 2));
+    s.sync(1);
   });
 }
 

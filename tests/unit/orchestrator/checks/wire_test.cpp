@@ -69,6 +69,7 @@ TEST(OnTheWire, neither_a_restart_nor_an_earlier_wipe_replaces_a_sync) {
 
 TEST(OnTheWire, a_snapshot_covers_only_its_own_entries) {
   breaks(kEarly, [](Story& s, bool is_wrong) {
+    s.call(1, 3, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
     s.pass(1, 2, {install_snapshot, 1, is_wrong ? 1U : 2U, 1});
     acknowledge_at_once(s);
   });
@@ -201,7 +202,7 @@ TEST(OnTheWire, only_voters_count_for_a_commit) {
     const WireEntry joins{1, "b", is_wrong ? WireChange::keep : WireChange::add, {{4}}};
     s.call(1, 2, append(1, 1, 1, 1, {joins}), ack(1, 2));
     s.call(1, 4, append(1, 2, 1, 2, {{1, "c"}}), ack(1, 3));
-    if (!is_wrong) s.call(1, 3, append(1, 2, 1, 2, {{1, "c"}}), ack(1, 3));
+    if (!is_wrong) s.call(1, 3, append(1, 1, 1, 2, {joins, {1, "c"}}), ack(1, 3));
     s.pass(1, 4, append(1, 3, 1, 3));
   });
 }
