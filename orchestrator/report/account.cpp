@@ -69,9 +69,14 @@ bool is_of_raft(const Problem& problem) {
 // A symptom's first line is often innocent and early, such as the write that is lost later. So a
 // wrong message goes before every symptom. A server's own crash is none, and keeps its place.
 void put_wrong_message_first(std::vector<Problem>& failures) {
-  if (std::ranges::none_of(failures, is_of_raft)) return;
-  const auto cause = std::ranges::find_if(failures, [](const Problem& one) {
-    return is_of_raft(one) || one.check->name == "no_crash" ||
+  const auto names_mistake = [](const Problem& one) {
+    return is_of_raft(one) || std::ranges::any_of(one.check->broken, [](const auto& broken) {
+             return broken.rule == "only_written_values.refused_write";
+           });
+  };
+  if (std::ranges::none_of(failures, names_mistake)) return;
+  const auto cause = std::ranges::find_if(failures, [&](const Problem& one) {
+    return names_mistake(one) || one.check->name == "no_crash" ||
            one.check->name == "forbidden_output";
   });
   std::rotate(failures.begin(), cause, cause + 1);
