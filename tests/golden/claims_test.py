@@ -66,4 +66,4 @@ class Claims(Case):
     def test_each_scenario_but_those_of_servers_names_its_bug(self):
         for path in (ROOT / "scenarios").rglob("*.yaml"):
             if path.relative_to(ROOT / "scenarios").parts[0] not in ("servers", "soak"):
-                self.assertRegex(path.read_text(), "# Fails with( the plant)?: ", path)
+                self.assertRegex(path.read_text(), "# Fails with( the plant| the bug)?: ", path)

@@ -196,6 +196,21 @@ class Behaviour(Designs):
         self.assertFalse(self.simulate(PASS, "SNAPSHOT=100", AVOIDED_POINT).get("not_reached"))
 
 
+class Situations(Designs):
+    """On a design with pipelining, PreVote and CheckQuorum."""
+    DESIGN = ("PEERS=lines DESIGN=heartbeat_rpc,pipeline,parallel_fsync,pre_vote,sticky,"
+              "check_quorum,forward,save_commit")
+
+    def test_each_finds_the_bug_that_it_names(self):
+        paths = sorted(ROOT.glob("scenarios/situations/*.yaml"))
+        self.assertTrue(paths)
+        for path in paths:
+            bug = re.search(r"# Fails with the bug: (\w+)", path.read_text())[1]
+            with self.subTest(path.stem):
+                self.simulate(PASS, self.DESIGN, path)
+                self.simulate(FAIL, f"{self.DESIGN} BUG={bug}", path)
+
+
 class Verify(Designs):
     def test_a_proposed_wire_can_be_pasted(self):
         keys = setups.kind("PEERS=jsonrpc")

@@ -45,7 +45,7 @@ def claims():
     found = {}
     for path in sorted(SCENARIOS.rglob("*.yaml")):
         name = str(path.relative_to(SCENARIOS).with_suffix(""))
-        if "# Fails with the plant: " in path.read_text():  # of the toy server in tests/servers
+        if re.search("# Fails with the (plant|bug): ", path.read_text()):  # of tests/servers
             continue
         if not name.startswith(("soak/", "servers/")):  # grammars, and those for other kinds
             lines = re.findall(r"^# Fails with: (.*)", path.read_text(), re.M)
