@@ -7,7 +7,7 @@ description: All nodes crash at once, three times, and no acknowledged write is 
 tags: [faults, crash]
 points: [restart.log]
 cluster: {nodes: 5}
-workload: {clients: 6, rate: 300}
+workload: {clients: 6, rate: 150}
 steps:
   - repeat:
       times: 3

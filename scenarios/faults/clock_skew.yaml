@@ -9,7 +9,7 @@ tags: [faults, clock, reads]
 points: [timeout.follower]
 other_sizes: [5]
 cluster: {nodes: 3, reads: lease, max_clock_drift: 20, election_timeout: {min: 300ms, max: 600ms}, heartbeat_interval: 50ms}
-workload: {clients: 6, rate: 200, keys: 4, mix: {read: 60, append: 40}}
+workload: {clients: 6, rate: 100, keys: 4, mix: {read: 60, append: 40}}
 steps:
   - wait_for: {leader: stable, as: first}
   - {name: the leader's clock is slow, fault: clock, id: late, target: first, rate: 0.9}

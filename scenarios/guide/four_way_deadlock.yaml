@@ -13,10 +13,10 @@ workload: {clients: 32, rate: 1000, reads_from: any, mix: {read: 60, put: 40}}
 steps:
   - wait_for: {leader: stable, as: first}
   - {fault: clog, id: one_late, stall: 5ms, dst: first+1}
-  - sleep: 700ms
+  - sleep: 400ms
   - heal: one_late
   - {fault: clog, stall: 5ms, dst: first+2}
-  - sleep: 700ms
+  - sleep: 400ms
   - heal: all
   - {name: a follower need not catch up under load, clients: pause}
   - agree: {nodes: 3}

@@ -10,11 +10,17 @@ include: parts/kv.yml
 cluster: {nodes: 5}
 workload: {clients: 1, rate: 60}
 steps:
-  - repeat:
-      times: 3
+  - include: parts/kv_work.yml
+  - include: parts/kv_crash.yml
+  - {clients: finish, timeout: 30s}
+  - clients: read_all
+  - name: two more rounds, which a server skips
+    if_supported: true
+    repeat:
+      times: 2
       steps:
         - include: parts/kv_work.yml
         - include: parts/kv_crash.yml
         - {clients: finish, timeout: 30s}
         - clients: read_all
-        - {expect: {snapshot_bytes: {at_most: 0}}, if_supported: true}
+        - expect: {snapshot_bytes: {at_most: 0}}

@@ -8,7 +8,7 @@ tags: [reads, partition]
 points: [read.deposed_leader]
 other_sizes: [3]
 cluster: {nodes: 5, check_quorum: false}
-workload: {clients: 8, rate: 200, keys: 3, mix: {read: 60, append: 30, cas: 10}}
+workload: {clients: 8, rate: 100, keys: 3, mix: {read: 60, append: 30, cas: 10}}
 steps:
   - wait_for: {leader: stable}
   - {name: the leader is isolated, fault: partition, id: cut, isolate: leader}

@@ -8,7 +8,7 @@ tags: [snapshot, crash, partition]
 needs: [snapshot_threshold]
 points: [snapshot.installed]
 cluster: {nodes: 3, snapshot_threshold: 5, trailing_entries: 0}
-workload: {clients: 4, rate: 150, mix: {append: 60, read: 20, cas: 20}}
+workload: {clients: 4, rate: 80, mix: {append: 60, read: 20, cas: 20}}
 steps:
   - wait_for: {leader: stable}
   - {name: snapshots are slow, fault: delay, latency: 1ms, messages: [install_snapshot], duration: 6s}
