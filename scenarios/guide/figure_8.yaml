@@ -1,7 +1,7 @@
 # Figure 8 of the Raft paper, from (a) to (d). Bob's write at index 2 reaches a majority, but only
 # in a later term than its own. n5 has a newer entry at that index, so it can still win and
-# overwrite it. In (b) n1 is deposed and does not crash, so that Bob keeps waiting. Large entries
-# follow Bob's, so that it does not travel in one message with a no-op of the later term.
+# overwrite it. In (b) n1 is deposed and does not crash, so that Bob keeps waiting. Large and many
+# entries follow Bob's, so that it does not travel in one message with a no-op of the later term.
 # Fails with: old_term_committed_by_counting
 version: 1
 name: figure 8
@@ -18,6 +18,7 @@ steps:
   - {put: {client: ann, key: large, value_size: 400000, at: n1, wait: false, retry: false, may_fail: true}, if_supported: true}
   - {put: {client: cay, key: large, value_size: 400000, at: n1, wait: false, retry: false, may_fail: true}, if_supported: true}
   - {put: {client: dan, key: large, value_size: 400000, at: n1, wait: false, retry: false, may_fail: true}, if_supported: true}
+  - {start: {target: n1, count: 70}, if_supported: true}
   - sleep: 50ms
 
   - {fault: loss, percent: 100, id: mute, src: n5, messages: [append_entries]}

@@ -5,6 +5,7 @@ It has no snapshots and no membership changes, and reads go through the log. It 
 squall. With BUG=longer_log_wins, a voter compares only the lengths of two logs.
 """
 import asyncio
+import itertools
 import json
 import os
 import random
@@ -18,6 +19,13 @@ Call = Callable[[str, str, Message], Awaitable[Message]]  # peer, method, reques
 HEARTBEAT = 0.05
 ELECTION_TIMEOUT = (0.2, 0.4)
 MAX_ENTRIES = 50  # in one append
+MAX_BYTES = 500_000  # of their commands, since gRPC limits the size of a message
+
+
+def batch_of(entries: list[Message]) -> list[Message]:
+    """The first entries that fit in one append, and at least one."""
+    sizes = itertools.accumulate(len(entry["command"]) for entry in entries)
+    return entries[:max(1, sum(size <= MAX_BYTES for size in sizes))]
 
 
 class Storage:
@@ -156,7 +164,7 @@ class Raft:
     async def replicate(self, peer: str, term: int, previous: int) -> None:
         while self.disk.term == term:
             self.has_news[peer].clear()
-            entries = self.log[previous + 1:previous + 1 + MAX_ENTRIES]
+            entries = batch_of(self.log[previous + 1:previous + 1 + MAX_ENTRIES])
             reply = await self.ask(peer, "AppendEntries", {
                 "term": term, "leader": self.name, "prev_index": previous,
                 "prev_term": self.log[previous]["term"], "entries": entries,
