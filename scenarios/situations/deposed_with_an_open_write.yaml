@@ -11,7 +11,7 @@ cluster: {nodes: 3}
 steps:
   - agree: {nodes: 3}
   - wait_for: {leader: stable, as: old}
-  - {fault: hold, id: deaf, dst: old}
+  - {fault: loss, percent: 100, id: deaf, dst: old, messages: [append_entries_reply], entries: some}
   - put: {client: bob, key: x, at: old, wait: false, retry: false, may_fail: true}
   - sleep: 20ms
   - {fault: hold, id: mute, src: old}
