@@ -201,6 +201,24 @@ class Situations(Designs):
     DESIGN = ("PEERS=lines DESIGN=heartbeat_rpc,pipeline,parallel_fsync,pre_vote,sticky,"
               "check_quorum,forward,save_commit")
 
+    def test_a_mismatch_is_named_before_data_is_lost(self):
+        self.tells_apart("PEERS=lines", "ignores_prev_term", "conformance.previous_entry",
+                         "guide/heartbeats_are_not_special")
+        self.breaks("conformance.match_index", "PEERS=lines BUG=acks_stale_tail",
+                    "guide/conflict_removes_the_tail")
+
+    def test_a_snapshot_that_the_kind_ignores_is_no_mismatch(self):
+        keys = setups.kind("PEERS=lines SNAPSHOT=20")
+        keys["wire"]["ignore"] = ["InstallSnapshot*"]
+        scenario = self.write("s.yaml", "version: 1\nname: s\nsteps:\n- elect: n1\n"
+                                        "- {fault: kill, target: n3}\n"
+                                        "- put: {key: k, past_snapshot: true}\n"
+                                        "- restart: n3\n- agree: {nodes: 3}")
+        self.squall(PASS, "run", "--simulate", "--kind", self.kind(**keys), scenario)
+        ledger = json.loads((self.folder / "runs/latest/result.json").read_text())["ledger"]
+        states = {entry["rule"]: entry["state"] for entry in ledger}
+        self.assertEqual(states["conformance.previous_entry"], "suspended")
+
     def test_each_finds_the_bug_that_it_names(self):
         paths = sorted(ROOT.glob("scenarios/situations/*.yaml"))
         self.assertTrue(paths)
@@ -216,7 +234,8 @@ class Verify(Designs):
         keys = setups.kind("PEERS=jsonrpc")
         for key in ("wire", "client", "fixed"):
             del keys[key]
-        wire = re.search(r"(?ms)^wire:.*?\n\n", self.lines("kinds", "--verify", self.kind(**keys)))
+        wire = re.search(r"(?ms)^wire:.*?\n\n",
+                         self.lines("kinds", "--verify", "--simulate", self.kind(**keys)))
         rest = "".join(f"{key}: {json.dumps(keys[key])}\n" for key in keys)
         self.write("pasted.yaml", rest + wire[0])
         self.squall(PASS, "run", "--simulate", "--kind", "pasted.yaml", "lab/re_election")
@@ -224,9 +243,9 @@ class Verify(Designs):
                          "params.0.PrevLogIndex")
 
     def test_a_server_without_a_disk_keeps_its_promises(self):
-        self.squall(PASS, "kinds", "--verify", self.kind_of("DESIGN=no_disk"))
+        self.squall(PASS, "kinds", "--verify", "--simulate", self.kind_of("DESIGN=no_disk"))
 
     def test_a_reply_before_the_commit_is_the_fault_of_the_server(self):
         """--verify has no JSON, so only its words show whom it suspects."""
-        self.squall(None, "kinds", "--verify", self.kind_of("BUG=early_reply"),
+        self.squall(None, "kinds", "--verify", "--simulate", self.kind_of("BUG=early_reply"),
                     says=r"FAILED.*(server is at fault|before [a-z ]*(commit|appl))")

@@ -76,6 +76,10 @@ class Transports(OwnRaft):
     def test_grpc_with_protobuf(self):
         self.passes_and_shows_its_bug("example", "grpc", "protobuf")
 
+    @needs_x86_64
+    def test_the_example_reaches_figure_8(self):
+        self.squall(PASS, "run", "--simulate", "--kind", "example", "guide/figure_8")
+
     def test_streams_of_grpc_with_json(self):
         self.each("grpc", "json", "http")
 

@@ -170,6 +170,11 @@ TEST(Mapping, a_guess_that_the_traffic_contradicts_is_asked) {
             "request_vote (term 2, up to index 9 of term 1)");
 }
 
+TEST(Mapping, a_field_that_no_candidate_sets_is_asked) {
+  const Dialect unset{.vote = R"({"type":"vote","term":T,"lastLogIndex":0,"lastLogTerm":0})"};
+  EXPECT_THAT(questions_on(unset), testing::Contains(HasSubstr("log_index")));
+}
+
 TEST(Mapping, an_outcome_that_may_be_another_is_asked) {
   EXPECT_THAT(questions_on({.accepted = R"({"ok":true,"result":{"term":T,"success":true}})"}),
               ElementsAre(AllOf(HasSubstr("`ok`"), HasSubstr("`result.success`"))));
