@@ -24,6 +24,7 @@ void append_node_names(proxy::JsonLine& line, std::string_view key,
 // Only the last letter of a client's name counts, since an encoding may put any byte before it.
 std::string write_named_in(std::string_view text) {
   constexpr std::string_view kDigits = "0123456789";
+  constexpr std::string_view kAfterValue = " _\"\\,;\n";
   constexpr std::size_t kMaxNameLength = 32;
   std::string_view found;
   for (std::size_t dot = text.find('.', 1); dot != text.npos; dot = text.find('.', dot + 1)) {
@@ -31,7 +32,7 @@ std::string write_named_in(std::string_view text) {
     const std::size_t end = std::min(text.find_first_not_of(kDigits, dot + 1), text.size());
     const bool has_client = letter != text.npos && text[letter] >= 'a' && text[letter] <= 'z';
     const bool has_number =
-        end > dot + 1 && end < text.size() && (text[end] == ' ' || text[end] == '_');
+        end > dot + 1 && (end == text.size() || kAfterValue.find(text[end]) != text.npos);
     if (!has_client || !has_number || end - letter > kMaxNameLength) continue;
     const std::string_view name = text.substr(letter, end - letter);
     if (!found.empty() && found != name) return {};
