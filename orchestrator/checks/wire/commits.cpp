@@ -102,6 +102,11 @@ class Commits final : public QuorumAnswers {
     judged("commit");
     if (share == Share::majority) return;
     RAFT_ASSERT(share != Share::unknown);
+    // Section 5.4.2: an entry that every server has is committed, whatever its term.
+    const auto is_on_all = [holders = holders_of(index, step)](const NodeSet& voters) {
+      return std::ranges::includes(holders, voters);
+    };
+    if (std::ranges::any_of(run().wire().configurations(step), is_on_all)) return;
     Lines replies;
     for (const auto& [node, follower] : leader.followers)
       replies.push_back(follower.acknowledged);
