@@ -33,8 +33,8 @@ struct LogBound {
   void on_request(const Step& step) {
     const node::WireMessage& message = step.message;
     const std::uint64_t end = message.log_index.value_or(last.index) + message.entries.size();
-    if (message.is_append() && message.term == term && end < last.index)
-      late_append = {Cited(step), end};
+    const bool may_accept = message.term == term && step.before.sent_term <= term;
+    if (message.is_append() && may_accept && end < last.index) late_append = {Cited(step), end};
     if (message.term > offered_term) {
       offered_term = message.term;
       offered = {};
@@ -154,7 +154,8 @@ class VotesAndReads final : public Matches {
                                           ". At {} it got a late append that ends at entry {}, and "
                                           "must not have cut its log there",
                                           clock(own.late_append->first.at), own.late_append->second)
-                                : has_restarted ? ". It has restarted since"
+                                : has_restarted ? ". It has restarted since, and may have read "
+                                                  "back another log than it had"
                                                 : "";
       return fmt::format("although it had vouched for {} by {}{}", entry_text(own.last),
                          clock(own.acknowledged.at), since);
@@ -165,14 +166,17 @@ class VotesAndReads final : public Matches {
     const std::optional<Position> last = replay::wire::position_in(message);
     const bool shows_end_of_log = last && (asks || message.ends_log);
     // Without such an append, it may as well have lost its log, or have sent another index.
-    const Rule& rule =
-        asks && own.late_append && !has_restarted ? kConflictingEntry : kPersistentState;
+    const bool states_nothing = last == Position{} && !has_restarted;
+    const bool was_cut = asks && own.late_append && !has_restarted && !states_nothing;
+    const Rule& rule = was_cut ? kConflictingEntry : kPersistentState;
     if (shows_end_of_log) ledger().count({&kPersistentState, &kConflictingEntry}, 1);
     if (shows_end_of_log && last < own.last) {
       broke(rule, Cited(step),
             fmt::format("asked for {} in term {} with a log that ends at {}, {}",
                         asks ? "votes" : "entries", message.term, entry_text(last.value()),
-                        although()),
+                        states_nothing ? "so it may not fill in those fields. It had vouched for " +
+                                             entry_text(own.last)
+                                       : although()),
             proof);
     }
     const auto request = state.candidates.find({message.term, step.wire.peer});

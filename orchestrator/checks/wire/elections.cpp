@@ -76,8 +76,8 @@ class Elections final : public WireCheck {
     ledger().count(kTermFell);
     if (message.term - (names_next_term ? 1 : 0) >= reign.term) return;
     broke(kTermFell, Cited(step),
-          fmt::format("led term {} at {}, and restarted. At {} it {} term {}, so it had not stored "
-                      "the term that it led",
+          fmt::format("led term {} at {}, and restarted. At {} it {} term {}, so it has not stored "
+                      "the term that it led, or does not send its current one",
                       reign.term, clock(reign.began.at), clock(step.event.at),
                       !accepts                ? "campaigned for"
                       : message.grants_vote() ? "voted in"

@@ -179,7 +179,9 @@ void Server::bound_by_sent(raft::NodeId self, const node::WireMessage& message, 
                      (message.type == WireType::read_index_reply && message.success != false);
   Candidacy* const own = asks || leads ? candidacy_in(message.term, self) : nullptr;
   if (own == nullptr) return;
-  if (asks) own->last_entry = position_in(message);
+  // Fields that a server never fills look like an empty log. `conformance` judges that claim.
+  const bool denies_its_log = position_in(message) == Position{} && commit_index > 0;
+  if (asks && !denies_its_log) own->last_entry = position_in(message);
   // A thread of a deposed leader may still send in the old term, from the log of the new one.
   if (asks || message.term < newest_leader_term) return;
   effect.leading = own;

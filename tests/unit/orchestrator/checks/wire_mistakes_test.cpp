@@ -36,6 +36,8 @@ WireMessage with_write() {
 TEST(WireMistakes, a_value_names_its_write_within_any_encoding) {
   EXPECT_EQ(node::write_named_in("PUT k1c12.7 "), "c12.7");
   EXPECT_EQ(node::write_named_in("clerk.2___ "), "k.2");
+  EXPECT_EQ(node::write_named_in("SET k1 c11.1"), "c11.1");
+  EXPECT_EQ(node::write_named_in(R"({"value":"c11.1"})"), "c11.1");
   EXPECT_EQ(node::write_named_in("cas c1.7 c2.3 "), "");
   EXPECT_EQ(node::write_named_in(". 1.5 v1.2.3"), "");
 }
@@ -113,6 +115,32 @@ TEST(WireMistakes, a_late_append_cuts_off_nothing) {
     s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}, {1, "c"}}), ack(1, 3));
     s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
     s.pass(2, 3, ask(2, is_wrong ? 2 : 3, 1));
+  });
+}
+
+TEST(WireMistakes, an_append_of_a_past_term_explains_no_short_log) {
+  names("conformance.persistent_state", [](Story& s, bool is_wrong) {
+    s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}, {1, "c"}}), ack(1, 3));
+    s.pass(2, 3, ask(2, 3, 1));
+    s.call(1, 2, append(1, 1, 1, 1), rejected(2));
+    s.pass(2, 3, ask(3, is_wrong ? 2 : 3, 1));
+  });
+}
+
+TEST(WireMistakes, a_request_without_its_log_says_nothing_about_the_leader) {
+  Story s;
+  s.call(2, 3, ask(2, 0, 0), vote(2));
+  s.call(2, 3, append(2, 1, 1, 1), ack(2, 1));
+  EXPECT_EQ(s.broken(), (Ids{"conformance.persistent_state", "conformance.up_to_date"})) << s.said;
+}
+
+TEST(WireMistakes, an_old_entry_that_every_voter_has_may_be_committed) {
+  names("commit_safety.old_term", [](Story& s, bool is_wrong) {
+    s.pass(1, 2, append(1, 1, 1, 1, {{1, "b"}}));
+    s.call(2, 3, ask(2, 2, 1), vote(2));
+    s.call(2, 3, append(2, 1, 1, 1, {{1, "b"}}), ack(2, 2));
+    if (!is_wrong) s.call(2, 1, append(2, 2, 1, 1), ack(2, 2));
+    s.pass(2, 3, append(2, 2, 1, 2));
   });
 }
 
