@@ -150,7 +150,7 @@ std::string inert(std::string_view raw) {
 }
 
 std::string text_of_failure(const FailureCause& cause) {
-  constexpr std::size_t kMessageLines = 3;
+  constexpr std::size_t kMessageLines = 6;
   const RunRecord& run = cause.example;
   return fmt::format("{}  {}, in {}{}\n{}{}  {}\n", cause.is_known() ? "known" : "fail ",
                      report::shortened(report::printable(cause.signature), report::kPageWidth),
