@@ -65,6 +65,10 @@ var (
 	ignoresPrevTerm = newBug("35", "ignores_prev_term")
 	// A follower accepts any heartbeat.
 	specialHeartbeats = newBug("36", "special_heartbeats")
+	// The term in the reply to a pre-vote is ignored.
+	ignoresPreVoteTerm = newBug("37", "ignores_pre_vote_term")
+	// The reply to an earlier round confirms a read.
+	oldRoundConfirms = newBug("38", "old_round_confirms")
 )
 
 var tracing = os.Getenv("TRACE") == "1"

@@ -76,7 +76,9 @@ func (p *peer) backOff() {
 // deliver heeds a newer term first, so done never mistakes a rejection of its term for one of its log.
 func (n *Node) deliver(reply *Message, done func(*Message)) {
 	if reply != nil {
-		n.seeTerm(reply.Term)
+		if reply.Type != "PreVoteReply" || !ignoresPreVoteTerm.strikes() {
+			n.seeTerm(reply.Term)
+		}
 		if n.role != leader {
 			n.flush()
 		}

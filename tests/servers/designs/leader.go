@@ -82,6 +82,9 @@ func (n *Node) ask(p *peer, m Message, done func(*Message)) {
 		if reply != nil {
 			// A reply vouches for the time of its request, and may have been overtaken.
 			p.round, p.heard = max(p.round, round), time.Now()
+			if round < n.round && oldRoundConfirms.strikes() {
+				p.round = n.round
+			}
 			if sent.After(p.confirmed) {
 				p.confirmed = sent
 			}
