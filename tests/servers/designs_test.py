@@ -220,7 +220,8 @@ class Situations(Designs):
         self.assertEqual(states["conformance.previous_entry"], "suspended")
 
     def test_each_finds_the_bug_that_it_names(self):
-        paths = sorted(ROOT.glob("scenarios/situations/*.yaml"))
+        paths = [path for path in sorted(ROOT.glob("scenarios/*/*.yaml"))
+                 if "# Fails with the bug: " in path.read_text()]
         self.assertTrue(paths)
         for path in paths:
             bug = re.search(r"# Fails with the bug: (\w+)", path.read_text())[1]
