@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/run/faults/standby.h"
 
+#include "node/protocol/node_faults.h"
 #include "orchestrator/run/faults/partitions.h"
 #include "orchestrator/run/run_context.h"
 

@@ -8,6 +8,7 @@
 
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
+#include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/scenario/values.h"
 
 namespace scenario {

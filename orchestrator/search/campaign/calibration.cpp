@@ -12,6 +12,7 @@
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/replay/wire/server.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/campaign/failover_time.h"
