@@ -75,10 +75,21 @@ class Commits final : public QuorumAnswers {
                     entry_text(last), clock(step.event.at)));
   }
 
+  // Of three voters, a follower and its leader are a quorum. The follower then knows that an entry
+  // of that leader's term is committed, and may say so when it leads.
+  void note_commit_by_pair(const Step& step) {
+    const Position held = step.server.shown.last;
+    if (!step.wire.is_sent || !step.message.acknowledges() || held.term != step.message.term)
+      return;
+    const NodeSet pair{step.event.node, step.wire.peer};
+    if (replay::wire::share_of(pair, {run().wire().first_voters()}) == Share::majority)
+      committed_by_pair_.of(step) = std::max(committed_by_pair_.of(step), held.index);
+  }
+
   // A leader may announce less than it has committed, so an index of an earlier term is right if an
   // entry of its own term has a quorum.
   void on_step(const Step& step) override {
-    if (step.leading == nullptr) return;
+    if (step.leading == nullptr) return note_commit_by_pair(step);
     judge_removal(step);
     if (step.message.type == WireType::install_snapshot) judge_snapshot(step);
     if (step.message.type == WireType::append_entries && !step.message.commit_index) {
@@ -91,7 +102,8 @@ class Commits final : public QuorumAnswers {
     const std::uint64_t term = step.message.term;
     const bool is_own = leader.log.last_up_to(index).term == term;
     const bool was_committed_before =
-        index <= std::max(leader.may_inherit, step.cluster.founding_index);
+        index <=
+        std::max({leader.may_inherit, step.cluster.founding_index, committed_by_pair_.of(step)});
     if (!is_own && was_committed_before) return;
     const std::uint64_t needed =
         is_own || !leader.last_entry ? index : leader.last_entry->index + 1;
@@ -132,6 +144,7 @@ class Commits final : public QuorumAnswers {
   }
 
   Known<kOfServer, Removal> removals_;
+  Known<kOfServer, std::uint64_t> committed_by_pair_;
 };
 
 class OneChangeAtATime final : public WireCheck {

@@ -144,6 +144,17 @@ TEST(WireMistakes, an_old_entry_that_every_voter_has_may_be_committed) {
   });
 }
 
+TEST(WireMistakes, a_follower_and_its_leader_are_a_quorum_only_of_three) {
+  for (const Number voters : {3U, 5U}) {
+    Story s(voters);
+    s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+    s.call(2, 3, ask(2, 2, 1), vote(2));
+    if (voters == 5) s.call(2, 4, ask(2, 2, 1), vote(2));
+    s.lose(2, 3, append(2, 2, 1, 2));
+    EXPECT_EQ(s.broken(), voters == 3 ? Ids{} : Ids{"commit_safety.no_quorum"}) << s.said;
+  }
+}
+
 TEST(WireMistakes, a_snapshot_covers_only_what_a_quorum_has) {
   names("commit_safety.no_quorum", [](Story& s, bool is_wrong) {
     if (!is_wrong) s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
