@@ -128,11 +128,12 @@ void QuorumAnswers::judge(const std::string& name, const NamedWrite& write) {
       continue;
     }
     accuse(rule, write, *answer,
-           fmt::format("{} {} at {}. Only {} had that write then, as {}.{}",
+           fmt::format("{} {} at {}. Only {} had that write then, as {}. The voters were {}.{}",
                        is_read ? "answered the read " + answer->operation + " with"
                                : "acknowledged the write " + answer->operation + " of",
                        evidence::in_quotes(name), clock(answer->at), names_of(holders),
-                       entry_text(write.entry), successor_text(write, *answer)));
+                       entry_text(write.entry), names_of(wire.first_voters()),
+                       successor_text(write, *answer)));
     return;
   }
 }
