@@ -17,7 +17,7 @@ steps:
   - {fault: freeze_timers, id: still, target: n2}
   - {fault: kill, target: n1}
   - {wait_for: {affected: {by: unasked, at_least: 3}}, premise: true}
-  - {fault: kill, target: n2}
+  - {name: no request for votes stays under way, fault: kill, target: [n2, n3]}
   - heal: all
-  - restart: n1
+  - restart: [n1, n3]
   - agree: {nodes: 2}
