@@ -41,7 +41,7 @@ func asBody(query url.Values) []byte {
 	fields := map[string]any{}
 	for name := range query {
 		fields[name] = query.Get(name)
-		if number, err := strconv.Atoi(query.Get(name)); err == nil {
+		if number, err := strconv.Atoi(query.Get(name)); err == nil && name != "from" {
 			fields[name] = number
 		}
 	}
