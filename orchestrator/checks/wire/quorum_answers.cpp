@@ -65,6 +65,7 @@ void QuorumAnswers::on_operation(const evidence::Operation& operation) {
     if (name.empty()) return;
     ++write_named(name).invocations;
     write_named(name).invoked_at = operation.at;
+    write_named(name).value = operation.value.substr(0, operation.value.find(name) + name.size());
     return;
   }
   const bool is_mismatch = operation.op == node::OpKind::cas && !operation.swapped;
@@ -83,7 +84,7 @@ void QuorumAnswers::on_operation(const evidence::Operation& operation) {
 void QuorumAnswers::settle(const replay::Horizon& /*horizon*/) {
   std::erase_if(writes_, [this](const auto& named) {
     const bool is_settled = named.second.generation + 1 < generation_;
-    if (is_settled) judge(named.first, named.second);
+    if (is_settled) judge(named.second);
     return is_settled;
   });
   ++generation_;
@@ -101,11 +102,11 @@ void QuorumAnswers::judge_answers() {
   std::vector<std::pair<std::string, NamedWrite>> all(writes_.begin(), writes_.end());
   std::ranges::stable_sort(all, {}, [](const auto& named) { return named.second.invoked_at; });
   for (const auto& [name, write] : all)
-    judge(name, write);
+    judge(write);
   writes_.clear();
 }
 
-void QuorumAnswers::judge(const std::string& name, const NamedWrite& write) {
+void QuorumAnswers::judge(const NamedWrite& write) {
   const replay::wire::WireState& wire = run().wire();
   const node::Promises& promises = run().incidents().promises();
   if (write.invocations != 1 || !write.sent || !promises.survives_failover) return;
@@ -124,14 +125,14 @@ void QuorumAnswers::judge(const std::string& name, const NamedWrite& write) {
     }
     RAFT_ASSERT(holders.contains(write.sent->node));
     if (replay::wire::share_of(holders, {wire.first_voters()}) == Share::majority) {
-      if (!is_read) judge_own_copy(name, write, holders);
+      if (!is_read) judge_own_copy(write, holders);
       continue;
     }
     accuse(rule, write, *answer,
            fmt::format("{} {} at {}. Only {} had that write then, as {}. The voters were {}.{}",
                        is_read ? "answered the read " + answer->operation + " with"
                                : "acknowledged the write " + answer->operation + " of",
-                       evidence::in_quotes(name), clock(answer->at), names_of(holders),
+                       evidence::in_quotes(write.value), clock(answer->at), names_of(holders),
                        entry_text(write.entry), names_of(wire.first_voters()),
                        successor_text(write, *answer)));
     return;
@@ -139,8 +140,7 @@ void QuorumAnswers::judge(const std::string& name, const NamedWrite& write) {
 }
 
 // Dissertation, 10.2.1: a leader may sync while it replicates, but counts itself only afterwards.
-void QuorumAnswers::judge_own_copy(const std::string& name, const NamedWrite& write,
-                                   const NodeSet& holders) {
+void QuorumAnswers::judge_own_copy(const NamedWrite& write, const NodeSet& holders) {
   const Answer& answer = write.acknowledged.value();
   const raft::NodeId leader = write.sent.value().node;
   const Machine& machine = machines_[leader];
@@ -158,7 +158,7 @@ void QuorumAnswers::judge_own_copy(const std::string& name, const NamedWrite& wr
          fmt::format("acknowledged the write {} of {} at {}. Only {} had that write then, and the "
                      "leader {} had not synced its log since the request at {}. It has counted its "
                      "own copy before that was durable.",
-                     answer.operation, evidence::in_quotes(name), clock(answer.at),
+                     answer.operation, evidence::in_quotes(write.value), clock(answer.at),
                      names_of(holders), node::node_name(leader), clock(write.invoked_at)));
 }
 

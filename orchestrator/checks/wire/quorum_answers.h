@@ -42,6 +42,7 @@ class QuorumAnswers : public WireCheck {
     std::uint64_t generation = 0;
     unsigned invocations = 0;
     raft::Time invoked_at{};
+    std::string value;          // as its client wrote it, without the padding
     std::optional<Cited> sent;  // by the leader that has made the entry
     Position entry;
     std::map<raft::NodeId, raft::Time> copies;
@@ -57,8 +58,8 @@ class QuorumAnswers : public WireCheck {
 
   NamedWrite& write_named(const std::string& name);
   void on_entries(const Step& step);
-  void judge(const std::string& name, const NamedWrite& write);
-  void judge_own_copy(const std::string& name, const NamedWrite& write, const NodeSet& holders);
+  void judge(const NamedWrite& write);
+  void judge_own_copy(const NamedWrite& write, const NodeSet& holders);
   std::string successor_text(const NamedWrite& write, const Answer& answer);
   void accuse(Offence offence, const NamedWrite& write, const Answer& answer,
               const std::string& deed);

@@ -172,6 +172,15 @@ TEST(WireMistakes, a_write_is_acknowledged_after_it_has_reached_a_quorum) {
   });
 }
 
+TEST(WireMistakes, an_early_reply_is_quoted_with_the_whole_value) {
+  Story s;
+  s.operate(Phase::invoke, OpKind::put, 1, "abc1.7 ");
+  s.operate(Phase::ok, OpKind::put, 1);
+  s.call(1, 2, with_write(), ack(1, 2));
+  EXPECT_EQ(s.broken(), Ids{"commit_safety.early_reply"});
+  EXPECT_NE(s.said.find("abc1.7"), std::string::npos) << s.said;
+}
+
 TEST(WireMistakes, a_leader_that_needs_its_own_copy_has_synced_it) {
   names("commit_safety.early_reply", [](Story& s, bool is_wrong) {
     s.operate(Phase::invoke, OpKind::put, 1, "c1.7 ");
