@@ -6,8 +6,8 @@
 //
 //   it votes for a candidate whose log ends at entry 6 of term 2   up_to_date
 //   it votes for a candidate whose log ends at entry 4 of term 3   pass: the term decides first
-//   it asks for votes with a log that ends at entry 6 of term 2    persistent_state; after a late
-//   append, conflict
+//   it asks for votes with a log that ends at entry 6 of term 2    persistent_state
+//   the same, after a late append that ends at entry 6             conflict
 //
 // A leader grants a read index only when it has committed an entry of its own term, and a majority
 // has answered it since the request (dissertation, 6.4).
@@ -165,7 +165,7 @@ class VotesAndReads final : public Matches {
     const bool asks = message.type == WireType::request_vote;
     const std::optional<Position> last = replay::wire::position_in(message);
     const bool shows_end_of_log = last && (asks || message.ends_log);
-    // Without such an append, it may as well have lost its log, or have sent another index.
+    // Without a late append, it may as well have lost its log, or have sent another index.
     const bool states_nothing = last == Position{} && !has_restarted;
     const bool was_cut = asks && own.late_append && !has_restarted && !states_nothing;
     const Rule& rule = was_cut ? kConflictingEntry : kPersistentState;
