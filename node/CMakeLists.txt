@@ -40,6 +40,7 @@ squall_use_pch(standard_pch squall-node)
 
 add_executable(squall-client client_main.cpp)
 target_link_libraries(squall-client PRIVATE node_client)
+target_link_options(squall-client PRIVATE LINKER:--as-needed)
 squall_use_pch(standard_pch squall-client)
 
 add_subdirectory(adapters)

@@ -6,6 +6,9 @@ squall_library(proxy_wire FOLDERS proxy/wire SOURCES ${sources}
 file(GLOB sources CONFIGURE_DEPENDS edge/*.cpp)
 squall_library(proxy_edge FOLDERS proxy/edge SOURCES ${sources} PUBLIC proxy_wire cppzmq
   PRIVATE spdlog::spdlog)
+# Each node of each run starts a squall-client, which would load 15 libraries for these two files.
+set_source_files_properties(edge/diagnostics.cpp edge/sockets.cpp PROPERTIES
+  SKIP_UNITY_BUILD_INCLUSION ON)
 
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
