@@ -245,11 +245,11 @@ std::optional<Answer> serve_random_device(const TimedCall& call, const Handle& f
 // std::random_device uses rdseed if it recognizes the CPU vendor, and else getrandom. The loader
 // has mapped a program's libraries when it sets up the first thread. In dlopen, it protects the
 // relocated data behind a library's code before any of that code runs.
-void mask_cpu_vendor(const TimedCall& call) {
+void mask_cpu_vendor(const TimedCall& call, std::span<const Mapping> mappings) {
   constexpr std::string_view kLibrary = "/libstdc++.so";
   bool may_be_new = call.syscall == Syscall::arch_prctl && call.caller.thread() == call.process;
   if (call.syscall == Syscall::mprotect) {
-    for (const Mapping& mapping : code_mappings(call.caller)) {
+    for (const Mapping& mapping : mappings) {
       if (mapping.to <= call.argument(0))
         may_be_new = mapping.path.find(kLibrary) != std::string::npos;
     }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "orchestrator/supervisor/code/process_code.h"
 #include "orchestrator/supervisor/serial/address_layout.h"
 #include "orchestrator/supervisor/serial/attempts.h"
 #include "orchestrator/supervisor/serial/deterministic_syscalls.h"
@@ -159,8 +160,9 @@ Served SerialCalls::serve_on_disk(const TimedCall& call) {
 }
 
 Answer SerialCalls::serve_new_code(Thread& thread, const TimedCall& call) {
-  mask_cpu_vendor(call);
-  replace_tsc_reads(call.caller, ClockUse::virtual_time, parts_.unmodelled,
+  const std::vector<Mapping> code = code_mappings(call.caller);
+  mask_cpu_vendor(call, code);
+  replace_tsc_reads(call.caller, code, ClockUse::virtual_time, parts_.unmodelled,
                     [&] { return parts_.tasks.try_stop(thread); });
   return thread.tracee ? Answer::error(kRestartInAnyCase) : Answer::pass();
 }

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "node/process/descendants.h"
+#include "orchestrator/supervisor/code/process_code.h"
 #include "orchestrator/supervisor/time/tsc.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
@@ -118,7 +119,7 @@ bool RealTimeClock::patch_code(const Waiting& waiting, const Caller& caller, pid
   if (waiting.rule->call == Syscall::arch_prctl && patch_vdso(caller, ClockUse::real_time))
     clock_.timers.on_exec(process);
   std::unique_ptr<Tracee> tracee;
-  replace_tsc_reads(caller, ClockUse::real_time, unmodelled_, [&] {
+  replace_tsc_reads(caller, code_mappings(caller), ClockUse::real_time, unmodelled_, [&] {
     if (!tracee) tracee = Tracee::of_held(waiting.request, nullptr);
     return tracee.get();
   });

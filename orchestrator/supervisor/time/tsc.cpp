@@ -174,10 +174,10 @@ class Unpatchable {
 
 }  // namespace
 
-void replace_tsc_reads(const Caller& caller, ClockUse use, Unmodelled& unmodelled,
-                       const std::function<Tracee*()>& stop) {
+void replace_tsc_reads(const Caller& caller, std::span<const Mapping> mappings, ClockUse use,
+                       Unmodelled& unmodelled, const std::function<Tracee*()>& stop) {
   static Unpatchable unpatchable;
-  for (const Mapping& mapping : code_mappings(caller)) {
+  for (const Mapping& mapping : mappings) {
     const auto give_up = [&] {
       const std::string_view name =
           std::string_view(mapping.path).substr(mapping.path.rfind('/') + 1);
@@ -256,7 +256,7 @@ squall_tsc_end:
   .popsection
 )");
 #else
-void supervisor::replace_tsc_reads(const Caller& /*caller*/, ClockUse /*use*/,
-                                   Unmodelled& /*unmodelled*/,
+void supervisor::replace_tsc_reads(const Caller& /*caller*/, std::span<const Mapping> /*mappings*/,
+                                   ClockUse /*use*/, Unmodelled& /*unmodelled*/,
                                    const std::function<Tracee*()>& /*stop*/) {}
 #endif

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <span>
 
 #include "orchestrator/supervisor/time/clock_page.h"
 #include "orchestrator/supervisor/tracee.h"
@@ -17,7 +18,7 @@ inline constexpr int kVirtualCpuMegahertz = 1000;
 // For the files that the caller's process has mapped since the last call. None of their code may
 // be running. It calls `stop` if it needs the caller as a tracee; null leaves the code as it is.
 // Throws PatchRefused and Unreachable.
-void replace_tsc_reads(const Caller& caller, ClockUse use, Unmodelled& unmodelled,
-                       const std::function<Tracee*()>& stop);
+void replace_tsc_reads(const Caller& caller, std::span<const Mapping> mappings, ClockUse use,
+                       Unmodelled& unmodelled, const std::function<Tracee*()>& stop);
 
 }  // namespace supervisor
