@@ -86,6 +86,11 @@ std::vector<Harm> disk_causes(const Violation& violation, const replay::DiskHist
     // A second power loss finds nothing left of the write.
     const auto chosen = direct.find(harm.node);
     if (chosen != direct.end() && has_taken_write(*chosen->second, violation)) continue;
+    // The first write that fails may leave half a record. Those after it change nothing.
+    const bool repeats_chosen = chosen != direct.end() && harm.effect == node::DiskEffect::full &&
+                                chosen->second->effect == harm.effect &&
+                                chosen->second->round == harm.round;
+    if (repeats_chosen) continue;
     if (has_taken_write(harm, violation) || concerns_node(violation, harm.node)) {
       direct[harm.node] = &harm;
     } else if (reaches_other_nodes(harm, violation)) {

@@ -65,7 +65,11 @@ void DiskHistory::on_report(const evidence::DiskEvent& report, const evidence::F
   Disk& disk = disks_[report.node];
   const bool failed = effect == DiskEffect::failed || effect == DiskEffect::full;
   const bool lost = effect == DiskEffect::lost;
-  Harm harm{{report.sentence(), event.where, event.at}, report.node, effect, report.report.call};
+  Harm harm{{report.sentence(), event.where, event.at},
+            report.node,
+            effect,
+            report.report.call,
+            disk.round};
   // These come with the end of the process, which is logged before its effects.
   if (lost || harm.is_damage()) harm.at = std::min(harm.at, disk.killed_at);
   if ((failed || effect == DiskEffect::delayed) &&

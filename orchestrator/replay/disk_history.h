@@ -22,6 +22,7 @@ class DiskHistory {
     raft::NodeId node;
     node::DiskEffect effect{};
     node::DiskCall call{};
+    std::uint64_t round = 0;                // the same for all harms to one process
     std::optional<Effect> undone_rename{};  // by the same power loss
 
     bool is_damage() const {
