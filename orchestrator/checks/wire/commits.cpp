@@ -19,6 +19,27 @@
 namespace checks::from_wire {
 namespace {
 
+constexpr std::string_view kInferredCommit =
+    "a former follower may have inferred a commit, and no message shows whether its leader's copy "
+    "was durable";
+
+// What a leader may have counted by mistake: a match index from a term that it led before.
+std::string acks_of_earlier_terms(std::uint64_t index, const Step& step) {
+  const NodeSet holders = holders_of(index, step);
+  std::map<raft::NodeId, std::string> sentences;
+  for (const auto& [term, reign] : step.server.candidacies) {
+    for (const auto& [node, follower] : reign.followers) {
+      if (term >= step.message.term || follower.match_index < index || holders.contains(node))
+        continue;
+      sentences[node] = fmt::format(
+          ". {} had acknowledged index {} only in term {}, and a match index does not outlast a "
+          "term",
+          node::node_name(node), follower.match_index, term);
+    }
+  }
+  return sentences.empty() ? "" : sentences.begin()->second;
+}
+
 class Commits final : public QuorumAnswers {
  public:
   Commits() : QuorumAnswers({&kNoCommitQuorum, &kOldTermCommit, &kEarlyReply, &kUncommittedRead}) {}
@@ -75,8 +96,9 @@ class Commits final : public QuorumAnswers {
                     entry_text(last), clock(step.event.at)));
   }
 
-  // Of three voters, a follower and its leader are a quorum. The follower then knows that an entry
-  // of that leader's term is committed, and may say so when it leads.
+  // Of three voters, a follower and its leader are a quorum. If that leader syncs before it sends,
+  // the follower knows that an entry of that term is committed, and may say so when it leads. No
+  // message shows whether the leader does.
   void note_commit_by_pair(const Step& step) {
     const Position held = step.server.shown.last;
     if (!step.wire.is_sent || !step.message.acknowledges() || held.term != step.message.term)
@@ -102,8 +124,7 @@ class Commits final : public QuorumAnswers {
     const std::uint64_t term = step.message.term;
     const bool is_own = leader.log.last_up_to(index).term == term;
     const bool was_committed_before =
-        index <=
-        std::max({leader.may_inherit, step.cluster.founding_index, committed_by_pair_.of(step)});
+        index <= std::max(leader.may_inherit, step.cluster.founding_index);
     if (!is_own && was_committed_before) return;
     const std::uint64_t needed =
         is_own || !leader.last_entry ? index : leader.last_entry->index + 1;
@@ -119,6 +140,8 @@ class Commits final : public QuorumAnswers {
       return std::ranges::includes(holders, voters);
     };
     if (std::ranges::any_of(run().wire().configurations(step), is_on_all)) return;
+    if (!is_own && index <= committed_by_pair_.of(step))
+      return suspend(kNoCommitQuorum, step.event.at, kInferredCommit);
     Lines replies;
     for (const auto& [node, follower] : leader.followers)
       replies.push_back(follower.acknowledged);
@@ -130,7 +153,8 @@ class Commits final : public QuorumAnswers {
         term, clock(step.event.at));
     if (share_with(index, step) < Share::majority)
       return broke_without_quorum(kNoCommitQuorum, step, holders_of(index, step),
-                                  deed + ", when it knew of copies on", replies);
+                                  deed + ", when it knew of copies on", replies,
+                                  acks_of_earlier_terms(index, step));
     broke_without_quorum(
         kOldTermCommit, step, holders_of(needed, step),
         fmt::format("{}. Its own term begins with entry {}, of which it knew copies on", deed,

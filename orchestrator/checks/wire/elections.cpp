@@ -38,6 +38,19 @@ class Elections final : public WireCheck {
     raft::NodeId candidate;
     bool is_tentative = false;
   };
+  // A reply to a candidate.
+  struct Ballot : Cited {
+    std::uint64_t term = 0;
+    bool is_pre_vote = false;
+    bool is_granted = false;
+    bool is_repeated = false;
+
+    std::string text() const {
+      if (!is_granted) return "a denial";
+      if (is_pre_vote) return "a pre-vote";
+      return is_repeated ? "a second copy of a vote" : fmt::format("a vote in term {}", term);
+    }
+  };
   struct Offers {
     std::uint64_t highest_index = 0;  // that the server may rightly have
     // By their term and last index, the appends that have come after a promise in a later term.
@@ -93,6 +106,7 @@ class Elections final : public WireCheck {
     if (message.replicates()) on_offer(step);
     if (step.wire.is_sent && message.acknowledges()) judge_term(step);
     if (!step.wire.is_sent) {
+      note_ballot(step);
       if (!asks) return;
       auto& requests = requests_.of(step);
       const Cited* promise = promise_after(message.term, step);
@@ -110,6 +124,32 @@ class Elections final : public WireCheck {
     } else if (may_grant) {
       judge_granted_vote(step);
     }
+  }
+
+  void note_ballot(const Step& step) {
+    const node::WireMessage& reply = step.message;
+    if (reply.type != WireType::request_vote_reply && reply.type != WireType::pre_vote_reply)
+      return;
+    Ballot& last = ballots_.of(step)[step.wire.peer];
+    const bool is_pre_vote = reply.type == WireType::pre_vote_reply;
+    const bool is_repeated = last.is_granted && !last.is_pre_vote && last.term == reply.term;
+    last = {Cited(step), reply.term, is_pre_vote, reply.success == true, is_repeated};
+  }
+
+  // The newest reply that a leader without a quorum may have taken for a vote of another node.
+  std::string miscounted_ballot(const Step& step, Lines& lines) {
+    const Ballot* newest = nullptr;
+    raft::NodeId voter;
+    for (const auto& [peer, ballot] : ballots_.of(step)) {
+      const bool is_counted_rightly = step.leading->votes.contains(peer) && !ballot.is_repeated;
+      if (is_counted_rightly || ballot.incarnation != step.event.incarnation) continue;
+      if (newest == nullptr || ballot.at > newest->at)
+        std::tie(newest, voter) = std::pair(&ballot, peer);
+    }
+    if (newest == nullptr) return {};
+    lines.push_back(newest->where);
+    return fmt::format(". At {} it had got {} from {}, which does not count", clock(newest->at),
+                       newest->text(), node::node_name(voter));
   }
 
   void judge_granted_vote(const Step& step) {
@@ -234,9 +274,12 @@ class Elections final : public WireCheck {
     const Share share = shows_votes ? share_of(step.leading->votes, step) : Share::unknown;
     const bool is_judged = judges_quorum(kNoVoteQuorum, step, share);
     if (is_judged && share < Share::majority) {
+      Lines lines;
+      const std::string miscounted = miscounted_ballot(step, lines);
       broke_without_quorum(
           kNoVoteQuorum, step, step.leading->votes,
-          fmt::format("led term {} at {} with the votes of", term, clock(step.event.at)));
+          fmt::format("led term {} at {} with the votes of", term, clock(step.event.at)), lines,
+          miscounted);
     }
   }
 
@@ -252,6 +295,7 @@ class Elections final : public WireCheck {
   Known<kWhileRemembered, std::pair<std::uint64_t, Cited>> acknowledgements_;  // the newest term
   Known<kWhileRemembered, Reign> reigns_;
   Known<kOfServer, Offers> offers_;
+  Known<kOfServer, std::map<raft::NodeId, Ballot>> ballots_;  // the last one of each peer
   Known<kOfServer, std::map<std::pair<std::uint64_t, raft::NodeId>, Request>> requests_;
   Known<kWhileRemembered, std::map<std::uint64_t, Vote>> votes_;  // by term
   Known<kOfCluster, std::map<std::uint64_t, Cited>> leaders_;

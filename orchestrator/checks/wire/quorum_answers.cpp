@@ -9,7 +9,7 @@
 namespace checks::from_wire {
 namespace {
 
-constexpr std::size_t kKeptLeadersOfNode = 1000;
+constexpr std::size_t kKeptNoticesOfNode = 1000;
 
 }  // namespace
 
@@ -31,9 +31,11 @@ void QuorumAnswers::on_node(const evidence::NodeEvent& event) {
   has_other_voters_ =
       has_other_voters_ || !step->message.group.empty() ||
       (!run().wire().is_forming(event.at) && step->cluster.membership.has_changed_since_formed());
-  if (!step->wire.is_sent && step->message.replicates()) {
-    machine.leaders.try_emplace(step->message.term, event.at);
-    keep_latest(machine.leaders, kKeptLeadersOfNode);
+  const std::optional<Position> end = replay::wire::end_of(step->message);
+  if (!step->wire.is_sent && step->message.is_append() && step->message.commit_index && end) {
+    machine.notices.try_emplace({step->message.term, *step->message.commit_index},
+                                Notice{event.at, *end, step->message.entries.empty()});
+    keep_latest(machine.notices, kKeptNoticesOfNode);
   }
   on_entries(*step);
 }
@@ -124,17 +126,18 @@ void QuorumAnswers::judge(const NamedWrite& write) {
       if (since <= answer->at) holders.insert(node);
     }
     RAFT_ASSERT(holders.contains(write.sent->node));
-    if (replay::wire::share_of(holders, {wire.first_voters()}) == Share::majority) {
+    const Share share = replay::wire::share_of(holders, {wire.first_voters()});
+    if (share == Share::majority) {
       if (!is_read) judge_own_copy(write, holders);
       continue;
     }
     accuse(rule, write, *answer,
-           fmt::format("{} {} at {}. Only {} had that write then, as {}. The voters were {}.{}",
+           fmt::format("{} {} at {}. Only {} had that write then, as {}. The voters were {}{}.{}",
                        is_read ? "answered the read " + answer->operation + " with"
                                : "acknowledged the write " + answer->operation + " of",
                        evidence::in_quotes(write.value), clock(answer->at), names_of(holders),
                        entry_text(write.entry), names_of(wire.first_voters()),
-                       successor_text(write, *answer)));
+                       remark_on_half(share), successor_text(write, *answer)));
     return;
   }
 }
@@ -164,19 +167,32 @@ void QuorumAnswers::judge_own_copy(const NamedWrite& write, const NodeSet& holde
 
 std::string QuorumAnswers::successor_text(const NamedWrite& write, const Answer& answer) {
   const raft::NodeId author = write.sent.value().node;
-  const auto& leaders = machines_[author].leaders;
-  const auto later = leaders.upper_bound(write.entry.term);
-  if (later == leaders.end() || later->second > answer.at) return {};
-  return fmt::format(
-      " {} had heard the leader of term {} since. It may have taken the commit of another entry at "
-      "index {} for that of its own.",
-      node::node_name(author), later->first, write.entry.index);
+  const auto& notices = machines_[author].notices;
+  const auto found = std::ranges::find_if(notices, [&](const auto& one) {
+    const auto& [commit, notice] = one;
+    return commit.term > write.entry.term && commit.index >= write.entry.index &&
+           notice.at <= answer.at;
+  });
+  if (found == notices.end()) return {};
+  const auto& [commit, notice] = *found;
+  const std::string why =
+      notice.end.index < write.entry.index
+          ? fmt::format("That append ends at index {}, and a follower must commit no further",
+                        notice.end.index)
+      : notice.is_empty
+          ? fmt::format("That append had no entries, and counts only if the log has {}",
+                        entry_text(notice.end))
+          : fmt::format("The committed entry {} may have been another one", write.entry.index);
+  return fmt::format(" At {} {} had got the commit index {} from the leader of term {}. {}.",
+                     clock(notice.at), node::node_name(author), commit.index, commit.term, why);
 }
 
 // One violation for each rule will do: a server that does this once does it all the time.
 void QuorumAnswers::accuse(Offence offence, const NamedWrite& write, const Answer& answer,
                            const std::string& deed) {
   if (!accused_.emplace(offence.rule, offence.detail).second) return;
+  // A leader answers before it announces a wrong commit, but that is the mistake, and goes first.
+  report_found();
   std::string account =
       fmt::format("{} {} {}", offence.rule->with_source(), node::node_name(answer.node), deed);
   report({.broken = std::move(offence),

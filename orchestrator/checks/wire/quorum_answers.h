@@ -49,11 +49,17 @@ class QuorumAnswers : public WireCheck {
     std::optional<Answer> acknowledged;
     std::optional<Answer> read;  // first
   };
+  struct Notice {
+    raft::Time at{};
+    Position end;  // the last entry that the append carries or names
+    bool is_empty = false;
+  };
   struct Machine {
     std::deque<std::pair<raft::Time, raft::Time>> syncs;  // each period had at least one
     raft::Time heard_at{};                                // up to then, all syncs are known
     bool sees_syncs = false;
-    std::map<std::uint64_t, raft::Time> leaders;  // by term: when it first heard that leader
+    // The first append that has brought it each commit index, by its term and that index.
+    std::map<Position, Notice> notices;
   };
 
   NamedWrite& write_named(const std::string& name);

@@ -47,6 +47,10 @@ std::string names_of(const NodeSet& nodes) {
   return evidence::names_of_nodes(std::vector(nodes.begin(), nodes.end()));
 }
 
+std::string_view remark_on_half(Share share) {
+  return share == Share::half ? ". Exactly half of them are no majority" : "";
+}
+
 NodeSet holders_of(std::uint64_t index, const Step& step) {
   NodeSet holders{step.event.node};
   for (const auto& [node, follower] : step.leading->followers)
@@ -146,14 +150,16 @@ void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std:
 }
 
 void WireCheck::broke_without_quorum(const Rule& rule, const Step& step, const NodeSet& nodes,
-                                     const std::string& deed, Lines more) {
+                                     const std::string& deed, Lines more,
+                                     const std::string& further_sentences) {
   const Share share = share_of(nodes, step);
   RAFT_ASSERT(share < Share::majority);
   std::vector<std::string> voters;
   for (const NodeSet& configuration : run().wire().configurations(step))
     voters.push_back(names_of(configuration));
-  const std::string whole = fmt::format("{} only {}. The voters were {}", deed, names_of(nodes),
-                                        fmt::join(voters, ", or else "));
+  const std::string whole =
+      fmt::format("{} only {}. The voters were {}{}{}", deed, names_of(nodes),
+                  fmt::join(voters, ", or else "), remark_on_half(share), further_sentences);
   if (share == Share::minority) return broke(rule, Cited(step), whole, std::move(more));
   // A server may resize one of its groups at any time.
   if (!step.message.group.empty()) return suspend(rule, step.event.at, kHalfMaySuffice);

@@ -74,6 +74,8 @@ class Known {
 
 std::string entry_text(Position entry);  // "entry 41 of term 3"
 std::string names_of(const NodeSet& nodes);
+// A further sentence for a share of exactly half of the voters, or else nothing.
+std::string_view remark_on_half(Share share);
 // The leader of the step, and the followers whose acknowledgement of the index has reached it.
 NodeSet holders_of(std::uint64_t index, const Step& step);
 
@@ -99,7 +101,8 @@ class WireCheck : public Check {
                          const Cited& learned);
   // The leader of the step has acted with the support of these nodes, which are no quorum.
   void broke_without_quorum(const Rule& rule, const Step& step, const NodeSet& nodes,
-                            const std::string& deed, Lines more = {});
+                            const std::string& deed, Lines more = {},
+                            const std::string& further_sentences = {});
   Share share_of(const NodeSet& nodes, const Step& step) const;
   // The share of the voters that has acknowledged an index.
   Share share_with(std::uint64_t index, const Step& step) const;
@@ -111,9 +114,9 @@ class WireCheck : public Check {
   std::optional<Violation> first_violation(Offence offence, const Cited& message,
                                            const std::string& deed, Lines more);
 
- private:
   void report_found();
 
+ private:
   void note_unseen_traffic();
 
   const std::vector<const Rule*> rules_;

@@ -152,7 +152,23 @@ TEST(WireMistakes, a_follower_and_its_leader_are_a_quorum_only_of_three) {
     if (voters == 5) s.call(2, 4, ask(2, 2, 1), vote(2));
     s.lose(2, 3, append(2, 2, 1, 2));
     EXPECT_EQ(s.broken(), voters == 3 ? Ids{} : Ids{"commit_safety.no_quorum"}) << s.said;
+    if (voters == 3) {
+      EXPECT_EQ(s.states["commit_safety.no_quorum"], "suspended");
+    }
   }
+}
+
+TEST(WireMistakes, a_leader_without_a_quorum_cites_the_reply_that_does_not_count) {
+  std::vector<std::size_t> lines;
+  for (const bool has_pre_vote : {false, true}) {
+    Story s;
+    s.lose(2, 3, ask(2, 1, 1));
+    if (has_pre_vote) s.pass(3, 2, {.type = pre_vote_reply, .term = 2, .success = true});
+    s.lose(2, 3, append(2, 1, 1, 1));
+    EXPECT_EQ(s.broken(), Ids{"election_safety.no_quorum"});
+    lines.push_back(s.cited);
+  }
+  EXPECT_EQ(lines[1], lines[0] + 1);
 }
 
 TEST(WireMistakes, a_snapshot_covers_only_what_a_quorum_has) {

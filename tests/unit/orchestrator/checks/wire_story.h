@@ -140,6 +140,7 @@ class Story {
       const checks::CheckResult result = one.check->finish(one.name, {true, {}});
       EXPECT_NE(result.verdict, checks::Verdict::unknown) << result.message;
       said += result.message + result.saw;
+      cited += result.lines.size();
       for (const checks::BrokenRule& rule : result.broken)
         ids.insert(rule.rule);
       for (const checks::LedgerEntry& entry : result.ledger)
@@ -149,6 +150,7 @@ class Story {
   }
 
   std::string said;
+  std::size_t cited = 0;                      // lines of evidence
   std::map<std::string, std::string> states;  // by rule
 
  private:
