@@ -17,6 +17,7 @@
 #include "orchestrator/policy/ledger.h"
 #include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/report/result.h"
+#include "orchestrator/report/why/why.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
@@ -96,11 +97,11 @@ RunRecord::Proof proof_of(const FinishedRun& run) {
   const checks::Result& result = run.result;
   const auto check = std::ranges::find(result.checks, run.reason.check, &checks::CheckResult::name);
   if (check == result.checks.end() || check->broken.empty()) return {};
-  const auto clue = std::ranges::find_if(
-      result.why, [](const checks::Clue& one) { return one.node != raft::NodeId{}; });
-  if (check->broken.front().rule != checks::kUnmet.id || clue == result.why.end())
-    return {check->message, run.reason.where};
-  return {clue->text + ' ' + check->message, run.reason.where, clue->id};
+  const checks::Clue* clue = report::why::most_telling(result.why);
+  if (clue == nullptr) return {check->message, run.reason.where};
+  if (check->broken.front().rule == checks::kUnmet.id)
+    return {clue->text + ' ' + check->message, run.reason.where, clue->id};
+  return {check->message, run.reason.where, {}, clue->text};
 }
 
 bool is_promised(checks::Point point, const node::Promises& promises) {

@@ -67,7 +67,8 @@ struct WorkerReport {
                                   &errors,         &run.not_understood};
     for (checks::BrokenRule& broken : run.broken)
       all.insert(all.end(), {&broken.rule, &broken.detail});
-    all.insert(all.end(), {&run.proof.message, &run.proof.where, &run.proof.clue});
+    all.insert(all.end(),
+               {&run.proof.message, &run.proof.where, &run.proof.clue, &run.proof.on_the_wire});
     for (std::string& exception : run.exceptions)
       all.push_back(&exception);
     for (node::TestCase& test : run.tests)

@@ -45,8 +45,9 @@ struct RunRecord {
   // The evidence for the first of `broken`, which is the cause.
   struct Proof {
     std::string message{};
-    std::string where{};  // the first wrong line: "nodes/n2.jsonl:15"
-    std::string clue{};   // of an unmet expectation: the id of its cause
+    std::string where{};        // the first wrong line: "nodes/n2.jsonl:15"
+    std::string clue{};         // of an unmet expectation: the id of its cause
+    std::string on_the_wire{};  // of a wrong answer: the clue that comes closest to its cause
   } proof{};
   std::vector<std::string> exceptions{};  // as in FinishedRun
   std::string system{};                   // "etcd 3.4.23"

@@ -156,6 +156,8 @@ std::string cause_part(const FailureCause& cause, const fs::path& out, std::size
   const std::string& message = run.proof.message;
   const std::size_t end = std::min(message.find('\n'), message.size());
   const std::string diagram = inert(message.substr(end));
+  const std::string on_the_wire =
+      run.proof.on_the_wire.empty() ? "" : " On the wire: " + run.proof.on_the_wire;
   std::vector<std::string> others;
   for (const std::string& path : cause.paths)
     if (path != run.path) others.push_back(inert(path.substr(shared)));
@@ -169,7 +171,7 @@ std::string cause_part(const FailureCause& cause, const fs::path& out, std::size
       "</details></section>\n",
       inert(cause.signature), evidence::count(cause.count, "run"),
       cause.is_known() ? ", known" : "", link(run.folder, out, run.path.substr(shared)),
-      inert(run.proof.where), inert(message.substr(0, end)),
+      inert(run.proof.where), inert(message.substr(0, end) + on_the_wire),
       companions.empty() ? "" : "<ul>" + companions + "</ul>",
       diagram.empty() ? "" : ", the operations",
       others.empty() ? "" : ", " + evidence::count(others.size(), "other scenario"),

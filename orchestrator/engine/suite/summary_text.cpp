@@ -152,16 +152,19 @@ std::string inert(std::string_view raw) {
 std::string text_of_failure(const FailureCause& cause) {
   constexpr std::size_t kMessageLines = 6;
   const RunRecord& run = cause.example;
-  return fmt::format("{}  {}, in {}{}\n{}{}  {}\n", cause.is_known() ? "known" : "fail ",
-                     report::shortened(report::printable(cause.signature), report::kPageWidth),
-                     evidence::count(cause.count, "run"),
-                     run.folder.empty()
-                         ? ""
+  return fmt::format(
+      "{}  {}, in {}{}\n{}{}  {}\n", cause.is_known() ? "known" : "fail ",
+      report::shortened(report::printable(cause.signature), report::kPageWidth),
+      evidence::count(cause.count, "run"),
+      run.folder.empty() ? ""
                          : fmt::format(": {}/{}", shell_quoted_path(run.folder), run.proof.where),
-                     first_lines(what_happened(run), kMessageLines),
-                     companion_lines(kAfterException, cause.exceptions) +
-                         companion_lines(kConsequence, cause.consequences),
-                     report::printable(run.run_again));
+      first_lines(what_happened(run), kMessageLines) +
+          (run.proof.on_the_wire.empty()
+               ? ""
+               : first_lines("On the wire: " + run.proof.on_the_wire, kMessageLines + 2)),
+      companion_lines(kAfterException, cause.exceptions) +
+          companion_lines(kConsequence, cause.consequences),
+      report::printable(run.run_again));
 }
 
 std::string run_failures_line(const SuiteSummary& summary) {

@@ -107,7 +107,8 @@ std::string answers_of_voter(const Stall& stall, NodeId voter, const Message& fi
   }
   if (replies.last->success == true) return "last granted it";
   const replay::wire::Shown& state = replies.last->state;
-  return fmt::format("last denied it, with a log up to {}{}", entry_text(state.last),
+  return fmt::format("last denied it in term {}, with a log up to {}{}", state.term,
+                     entry_text(state.last),
                      state.voted_for == NodeId{} ? "" : " and a vote for " + name(state.voted_for));
 }
 
@@ -124,6 +125,28 @@ void explain_lost_rounds(const Stall& stall, NodeId node, const std::vector<Roun
                              name(node), rounds.back().is_pre_vote() ? "pre-votes" : "votes",
                              evidence::count(rounds.size(), "time"),
                              entry_text(rounds.back().request->end), fmt::join(answers, "; "))));
+}
+
+// Figure 2: whoever sees a higher term adopts it, in a denied pre-vote too.
+void explain_ignored_term(const Stall& stall, NodeId node, Clues& clues) {
+  const Time from = std::max(stall.from, stall.trace.machines.at(node).started);
+  const Found asked = stall.group.since(
+      from, [node](const Message& m) { return m.left(node) && m.asks_for_vote(); });
+  if (!asked) return;
+  const Message& last = *asked.last;
+  // A pre-vote may name the next term, and a grant repeats that.
+  const Found denials = stall.group.find(from, last.at, [&](const Message& m) {
+    return m.reached(node) && m.answers_candidate() && m.success == false && m.term > last.term;
+  });
+  if (denials.count < 2 || last.at - denials.first->at < stall.trace.election_timeout) return;
+  clues.push_back(denials.first->clue(
+      "ignores_term", node,
+      fmt::format(
+          "{} got {} with a higher term, first term {} from {}, and did not adopt it: at {} "
+          "it still asks for {} in term {}.",
+          name(node), evidence::count(denials.count, "denial"), denials.first->term,
+          name(denials.first->peer), in_seconds(last.at),
+          last.type == WireType::pre_vote ? "pre-votes" : "votes", last.term)));
 }
 
 void explain_no_campaign(const Stall& stall, NodeId node, Clues& clues) {
@@ -194,6 +217,7 @@ void explain_elections(const Stall& stall, Clues& clues) {
     if (!can_win(stall, node)) continue;
     const std::vector<Round> rounds = rounds_of(stall, node);
     if (explain_unused_majority(stall, node, rounds, clues) || has_leader) continue;
+    explain_ignored_term(stall, node, clues);
     // A candidate that has since led, or followed a leader, was not left without votes.
     const auto is_settled = [](const Round& round) {
       return round.next != nullptr && round.next->replicates();

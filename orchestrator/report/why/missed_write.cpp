@@ -187,8 +187,12 @@ class MissedWrite {
       return m.left(last.peer, last.node) && m.type == last.type && m.term == last.term;
     });
     const bool is_old = sent && sent.last->at < read_.invoked.at;
-    return fmt::format("During the read it got {} from {}{}.", last.content(), name(last.peer),
-                       is_old ? ", sent before the read, at " + in_seconds(sent.last->at) : "");
+    if (!is_old)
+      return fmt::format("During the read it got {} from {}.", last.content(), name(last.peer));
+    return fmt::format(
+        "During the read it got {} from {}. That was sent before the read, at {}, and cannot "
+        "confirm it.",
+        last.content(), name(last.peer), in_seconds(sent.last->at));
   }
 
   void explain_read() {

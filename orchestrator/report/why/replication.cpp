@@ -84,6 +84,29 @@ std::string fate_of_append(const Stall& stall, const Message& append) {
                     : "and has no ack of that";
 }
 
+// Rejections of appends that begin right after what the follower has acknowledged.
+void explain_rejected_match(const Stall& stall, const Message& append, const Message& ack,
+                            Clues& clues) {
+  const NodeId follower = append.peer;
+  const Found rejections = stall.group.since(ack.at, [&](const Message& m) {
+    return m.left(follower, append.node) && m.answers_leader() && m.success == false;
+  });
+  if (append.log_index != ack.end.index || ack.term != append.term || rejections.count < kMinRounds)
+    return;
+  const Found snapshots =
+      stall.group.find(stall.group.complete_from, ack.at, [&](const Message& m) {
+        return m.reached(follower) && m.type == WireType::install_snapshot &&
+               m.end.index == ack.end.index;
+      });
+  clues.push_back(ack.clue(
+      "rejects_match", follower,
+      fmt::format("{} acknowledged {} here, but has rejected {} since, although the last one "
+                  "follows that very index, and names its term {}.",
+                  name(follower),
+                  snapshots ? snapshots.last->content() : fmt::format("index {}", ack.end.index),
+                  evidence::count(rejections.count, "append"), append.log_term.value_or(0))));
+}
+
 void explain_lag(const Stall& stall, NodeId leader, NodeId follower, Clues& clues) {
   const replay::wire::Shown led = stall.group.state_of(leader);
   const Message* ack = best_ack(stall, leader, follower);
@@ -116,14 +139,16 @@ void explain_lag(const Stall& stall, NodeId leader, NodeId follower, Clues& clue
   text += appends ? fmt::format("Here {} last sent it {}, {}.", name(leader), last.content(),
                                 fate_of_append(stall, last))
                   : fmt::format("{} has sent it none of the missing entries.", name(leader));
+  if (appends && acks) explain_rejected_match(stall, last, *acks.last, clues);
   if (stall.is_long_ago(last.at)) {
     const Found answers = stall.group.since(last.at, [&](const Message& m) {
       return m.reached(leader, follower) && m.answers_leader();
     });
     const Found heartbeats = stall.group.since(
         last.at, [&](const Message& m) { return is_to_it(m) && !m.carries_log(); });
-    text += fmt::format(" In the {} since, it has sent it {} and got {}.",
+    text += fmt::format(" In the {} since, it has {}sent it {} and got {}.",
                         in_seconds(stall.trace.now - last.at),
+                        appends ? "retransmitted nothing, but " : "",
                         evidence::count(heartbeats.count, "heartbeat"),
                         evidence::count(answers.count, "reply", "replies"));
   }

@@ -73,11 +73,20 @@ void Trace::on(const evidence::NodeEvent& event) {
       Message{wire->message, now, event.where, event.node, wire->peer, wire->is_sent});
   message.end = replay::wire::end_of(message).value_or(replay::wire::Position{});
   message.entry_count = message.entries.size();
+  replay::wire::for_each_entry(
+      message, [&](replay::wire::Position at, const node::WireEntry& entry) {
+        if (message.is_sent && at.term == message.term && !entry.write.empty())
+          group.entries_of_write[entry.write].try_emplace(at, message.clue({}, event.node, {}));
+      });
   message.entries = std::vector<node::WireEntry>();
   message.state = server.shown;
   if (group.messages.size() <= kMaxTraced) return;
   group.messages.pop_front();
   group.complete_from = group.messages.front().at;
+  if (group.entries_of_write.size() <= 2 * kMaxTraced) return;
+  std::erase_if(group.entries_of_write, [&group](const auto& one) {
+    return one.second.rbegin()->second.at < group.complete_from;
+  });
 }
 
 void Trace::on(const evidence::FaultEvent& event) {

@@ -163,6 +163,18 @@ Clues explain_stall(const Stall& stall) {
   return clues;
 }
 
+const Clue* most_telling(const Clues& clues) {
+  constexpr std::string_view kCauses[] = {"forgot",        "repeated_write",     "ignores_term",
+                                          "rejects_match", "leader_lacks_write", "read"};
+  for (const std::string_view id : kCauses) {
+    if (const auto found = std::ranges::find(clues, id, &Clue::id); found != clues.end())
+      return &*found;
+  }
+  const auto first =
+      std::ranges::find_if(clues, [](const Clue& one) { return one.node != NodeId{}; });
+  return first == clues.end() ? nullptr : &*first;
+}
+
 Clues clues_for(const checks::Result& result, const std::filesystem::path& folder) {
   if (result.verdict != checks::Verdict::fail || folder.empty() ||
       result.operations.wire.messages == 0)
@@ -197,7 +209,10 @@ Clues clues_for(const checks::Result& result, const std::filesystem::path& folde
   if (lacks_progress) {
     clues = explain_stalls(trace, start_of_stall(trace, failed_step), failure);
   } else if (trace.groups.size() == 1) {
-    clues = explain_missed_write(trace, trace.groups.begin()->second, check->lines);
+    const Group& group = trace.groups.begin()->second;
+    clues = explain_missed_write(trace, group, check->lines);
+    std::ranges::move(explain_repeated_write(trace, group, check->lines),
+                      std::back_inserter(clues));
   }
   for (Clue& clue : clues)
     clue.text = printable(clue.text);

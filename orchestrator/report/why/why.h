@@ -13,6 +13,9 @@ namespace report::why {
 // For the first failure of a finished run. Empty if the wire has nothing to add.
 Clues clues_for(const checks::Result& result, const std::filesystem::path& folder);
 
+// The clue that comes closest to the server's mistake. Null if none is about a node.
+const Clue* most_telling(const Clues& clues);
+
 // A group that has made no progress from `from` to the end of the trace.
 struct Stall {
   const Trace& trace;
@@ -31,6 +34,10 @@ void explain_replication(const Stall& stall, Clues& clues);
 
 // The nodes that have restarted with less than they had shown before.
 void explain_forgetting(const Trace& trace, const Group& group, Clues& clues);
+
+// A value in the `cited` lines of the history that leaders have appended more than once.
+Clues explain_repeated_write(const Trace& trace, const Group& group,
+                             const std::vector<evidence::Where>& cited);
 
 // `cited` are the lines that prove a stale read or a lost write.
 Clues explain_missed_write(const Trace& trace, const Group& group,

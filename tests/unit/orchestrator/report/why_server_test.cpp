@@ -92,6 +92,42 @@ TEST_F(WhyServer, a_denied_candidate_has_won_nothing_and_raises_the_term) {
   EXPECT_EQ(clues_after(2s), "votes_missing n2;raises_term n2;");
 }
 
+TEST_F(WhyServer, a_candidate_stays_below_the_term_of_its_denials) {
+  for (int round = 0; round < 3; ++round) {
+    send(2, 3, {.type = WireType::pre_vote, .term = 2});
+    send(3, 2, {.type = WireType::pre_vote_reply, .term = 5, .success = false});
+    trace_.now += 1s;
+  }
+  EXPECT_EQ(most_telling(explain_stall({trace_, trace_.groups.at("")}))->id, "ignores_term");
+  send(2, 3, {.type = WireType::pre_vote, .term = 6});
+  EXPECT_EQ(clues_after(0s), "votes_missing n2;");
+}
+
+TEST_F(WhyServer, a_follower_rejects_what_follows_its_own_ack) {
+  replicate(2, 0, 0);
+  replicate(3, 0, 1);
+  replicate(2, 1, 1);
+  for (int round = 0; round < 4; ++round) {
+    send(1, 3, append(1, 2));
+    send(3, 1, reply(WireType::append_entries_reply, 1, false));
+  }
+  EXPECT_EQ(clues_after(2s), "rejects_match n3;lagging n3;");
+}
+
+TEST_F(WhyServer, one_request_is_in_two_entries) {
+  using enum evidence::Operation::Phase;
+  call(node::OpKind::put, invoke, 1, "c1.7 ");
+  const evidence::Where write = call(node::OpKind::put, ok, 1, "c1.7 ");
+  for (const std::uint64_t after : {4U, 4U, 6U}) {
+    EXPECT_EQ(ids_of(explain_repeated_write(trace_, trace_.groups[""], {write})), "");
+    node::WireMessage message = append(after, 4);
+    message.entries.front().write = "c1.7";
+    send(1, 2, message);
+  }
+  EXPECT_EQ(ids_of(explain_repeated_write(trace_, trace_.groups.at(""), {write})),
+            "repeated_write n1;");
+}
+
 TEST_F(WhyServer, only_a_node_that_runs_can_lag) {
   replicate(2, 0, 0);
   replicate(3, 0, 1);

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// One request of a client in two entries. That is legal, as long as only one of them takes effect.
+#include <fmt/format.h>
+
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/report/why/why.h"
+
+namespace report::why {
+
+Clues explain_repeated_write(const Trace& trace, const Group& group,
+                             const std::vector<evidence::Where>& cited) {
+  for (const Call& call : trace.calls) {
+    const bool is_cited = std::ranges::count(cited, call.ended.where) > 0 ||
+                          std::ranges::count(cited, call.invoked.where) > 0;
+    if (!is_cited) continue;
+    const std::string& value = call.reads ? call.ended.value : call.invoked.value;
+    const auto entries = group.entries_of_write.find(node::write_named_in(value));
+    if (entries == group.entries_of_write.end() || entries->second.size() < 2) continue;
+    const auto requests = std::ranges::count_if(trace.calls, [&value](const Call& one) {
+      return !one.reads && one.invoked.value == value;
+    });
+    if (requests > 1) continue;
+    const auto& [first, first_sent] = *entries->second.begin();
+    auto [last, clue] = *entries->second.rbegin();
+    clue.id = "repeated_write";
+    clue.text = fmt::format(
+        "One request wrote {}, but it is in two entries: {} sent it as {} at {}, and {} as {} at "
+        "{}. Only one of them may take effect.",
+        evidence::in_quotes(value), name(first_sent.node), entry_text(first),
+        in_seconds(first_sent.at), name(clue.node), entry_text(last), in_seconds(clue.at));
+    return {clue};
+  }
+  return {};
+}
+
+}  // namespace report::why
