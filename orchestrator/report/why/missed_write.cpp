@@ -53,6 +53,7 @@ class MissedWrite {
         if (sent_ == nullptr || sent_->term != m.term) {
           sent_ = &m;
           first_ = std::max(highest[m.term], m.log_index.value_or(0)) + 1;
+          if (m.node == write_.ended.node) explain_rival(m, first_);
         }
         last_ = m.end.index;
       }
@@ -80,6 +81,25 @@ class MissedWrite {
           sent_->term, holders.empty() ? "no ack" : "acks from " + names(holders), first_);
     }
     clues_.push_back({"write", write_.ended.node, write_.ended.at, write_.ended.where, text});
+  }
+
+  // The entry was on its leader alone, and that had learned of a commit by its successor.
+  void explain_rival(const Message& append, std::uint64_t index) {
+    const Found told = group_.find(append.at, write_.ended.at, [&](const Message& m) {
+      return m.reached(append.node) && m.term > append.term && m.commit_index >= index;
+    });
+    const Found acks = group_.find(append.at, write_.ended.at, [&](const Message& m) {
+      return m.is_sent && m.term == append.term && m.acknowledges() && m.end.index >= index;
+    });
+    if (!told || acks) return;
+    clues_.push_back(told.first->clue(
+        "other_entry", append.node,
+        fmt::format("During the write {} sent entry {} of term {}, which no node acknowledged. "
+                    "Here it got {} with the commit index {} from {}, the leader of term {}, and "
+                    "then it answered its client with success.",
+                    name(append.node), index, append.term, told.first->content(),
+                    told.first->commit_index.value_or(0), name(told.first->peer),
+                    told.first->term)));
   }
 
   void explain_commit() {
@@ -138,6 +158,15 @@ class MissedWrite {
     clues_.push_back(got.last->clue("snapshot", node,
                                     fmt::format("{} received {} from {}.", name(node),
                                                 got.last->content(), name(got.last->peer))));
+    const Found newer = group_.find(write_.invoked.at, got.last->at, [&](const Message& m) {
+      return m.left(node) && m.acknowledges() && m.end.index >= first_;
+    });
+    if (sent_ == nullptr || !got.last->log_index || got.last->end.index >= first_ || !newer) return;
+    clues_.push_back(got.last->clue(
+        "late_snapshot", node,
+        fmt::format("{} had acknowledged index {}, with the write, when an older snapshot arrived "
+                    "here, up to index {}. That must not replace its state.",
+                    name(node), newer.last->end.index, got.last->end.index)));
   }
 
   std::string knowledge_of_reader() const {
@@ -172,6 +201,10 @@ class MissedWrite {
       text += fmt::format("The last commit index that it had {} was {}.",
                           told.last->is_sent ? "sent" : "received",
                           told.last->commit_index.value_or(0));
+    const bool leads_without_commit = sent_ != nullptr && told && told.last->is_sent &&
+                                      told.last->term > sent_->term &&
+                                      told.last->commit_index < first_;
+    if (leads_without_commit) text += " So it had announced no commit in its own term yet.";
     return text;
   }
 

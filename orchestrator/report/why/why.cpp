@@ -164,8 +164,9 @@ Clues explain_stall(const Stall& stall) {
 }
 
 const Clue* most_telling(const Clues& clues) {
-  constexpr std::string_view kCauses[] = {"forgot",        "repeated_write",     "ignores_term",
-                                          "rejects_match", "leader_lacks_write", "read"};
+  constexpr std::string_view kCauses[] = {
+      "forgot",        "repeated_write", "ignores_term",       "rejects_match",
+      "late_snapshot", "other_entry",    "leader_lacks_write", "read"};
   for (const std::string_view id : kCauses) {
     if (const auto found = std::ranges::find(clues, id, &Clue::id); found != clues.end())
       return &*found;

@@ -156,6 +156,34 @@ TEST_F(WhyServer, a_leader_does_not_commit_what_a_majority_has) {
   EXPECT_EQ(clues_after(0s), "no_commit n1;");
 }
 
+TEST_F(WhyServer, a_deposed_leader_answers_for_the_entry_of_its_successor) {
+  using enum evidence::Operation::Phase;
+  call(node::OpKind::put, invoke, 1, "a");
+  send(1, 2, append(4, 4), /*arrives=*/false);
+  node::WireMessage rival = append(4, 5);
+  rival.term = rival.entries.front().term = 2;
+  send(2, 1, rival);
+  const evidence::Where write = call(node::OpKind::put, ok, 1, "");
+  call(node::OpKind::get, invoke, 2, "");
+  const evidence::Where read = call(node::OpKind::get, ok, 2, "");
+  const Clues clues = explain_missed_write(trace_, trace_.groups.at(""), {read, write});
+  EXPECT_EQ(most_telling(clues)->id, "other_entry");
+}
+
+TEST_F(WhyServer, a_snapshot_is_late_only_if_it_ends_before_the_write) {
+  using enum evidence::Operation::Phase;
+  call(node::OpKind::put, invoke, 1, "a");
+  replicate(2, 4, 4);
+  const evidence::Where write = call(node::OpKind::put, ok, 1, "");
+  for (const std::uint64_t last : {5U, 3U}) {
+    send(1, 2, {.type = WireType::install_snapshot, .term = 1, .log_index = last, .log_term = 1});
+    call(node::OpKind::get, invoke, 2, "");
+    const evidence::Where read = call(node::OpKind::get, ok, 2, "");
+    const Clues clues = explain_missed_write(trace_, trace_.groups.at(""), {read, write});
+    EXPECT_EQ(most_telling(clues)->id, last == 3 ? "late_snapshot" : "read");
+  }
+}
+
 TEST_F(WhyServer, a_lost_write_has_its_chain) {
   using enum evidence::Operation::Phase;
   call(node::OpKind::put, invoke, 1, "a");
