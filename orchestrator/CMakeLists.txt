@@ -5,7 +5,7 @@
 function(squall_part name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "PCH" "HEADERS;PUBLIC;PRIVATE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
-  list(FILTER sources EXCLUDE REGEX "/commands/[a-z_]*options\\.cpp$")
+  list(FILTER sources EXCLUDE REGEX "/commands/[a-z_]*options\\.cpp$|/supervisor/cpu/")
   if(NOT arg_PCH)
     set(arg_PCH standard_pch)
   endif()
@@ -27,6 +27,12 @@ squall_part(workloads PUBLIC policy history)
 squall_part(scenario PUBLIC workloads PRIVATE yaml-cpp::yaml-cpp)
 squall_part(supervisor HEADERS orchestrator/evidence/harness_error.h PUBLIC node_server proxy_edge
   node_process PRIVATE raft_assert PkgConfig::SECCOMP zydis Threads::Threads)
+set(cpu other)
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  set(cpu x86_64)
+endif()
+file(GLOB cpu_sources CONFIGURE_DEPENDS supervisor/cpu/${cpu}/*.cpp)
+target_sources(supervisor PRIVATE ${cpu_sources})
 
 # For the libraries that know both scenarios and evidence: each unit would parse them for seconds.
 set(model_headers <orchestrator/scenario/scenario.h> <orchestrator/evidence/run_events.h>

@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::uint32_t kMagicOfGo118 = 0xfffffff0;
 constexpr std::uint32_t kMagicOfGo120 = 0xfffffff1;
+constexpr std::size_t kPcUnitAt = 6;  // in runtime.pcHeader
 
 // The words of runtime.moduledata. A slice has three: its address, length and capacity.
 enum ModuleWord : std::uint8_t {
@@ -123,6 +124,7 @@ GoBinary::GoBinary(pid_t process, std::vector<std::uint64_t> module, bool is_bef
     : process_(process),
       module_(std::move(module)),
       is_before_1_20_(is_before_1_20),
+      pc_unit_(number_in(read_memory(process, module_[kHeader], 12), kPcUnitAt) & UINT8_MAX),
       names_(read_memory(process, module_[kNames], module_[kNames + 1])),
       units_(read_memory(process, module_[kUnits], module_[kUnits + 1] * sizeof(std::uint32_t))),
       files_(read_memory(process, module_[kFiles], module_[kFiles + 1])),
@@ -156,7 +158,7 @@ std::int32_t GoBinary::value_at(const Function& function, std::uint32_t table,
     const std::uint32_t change = read_varint(pc_tables_, at);
     if (change == 0 && end != function.entry) break;
     value += (change & 1) != 0 ? ~(change >> 1) : change >> 1;
-    end += read_varint(pc_tables_, at);
+    end += read_varint(pc_tables_, at) * pc_unit_;
     if (pc < end) return static_cast<std::int32_t>(value);
   }
   return -1;

@@ -28,7 +28,7 @@ class GoBinary {
   };
   struct Frame {
     std::vector<Call> calls{};  // the inlined ones first
-    std::uint64_t bytes = 0;    // between the stack pointer and the return address
+    std::uint64_t bytes = 0;    // that the function has taken from the stack
     bool is_outermost = false;
   };
   // nullopt outside Go's code.
@@ -54,6 +54,7 @@ class GoBinary {
   pid_t process_;
   std::vector<std::uint64_t> module_;  // runtime.moduledata
   bool is_before_1_20_;
+  std::uint64_t pc_unit_;  // of the tables: the size of the shortest instruction
   std::string names_;
   std::string units_;
   std::string files_;

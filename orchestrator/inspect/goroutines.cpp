@@ -71,6 +71,10 @@ std::vector<Goroutine> all_goroutines(pid_t process, const GoBinary& binary) {
 std::string frames_from(pid_t process, const GoBinary& binary, ThreadPosition at,
                         bool is_return_address) {
   constexpr int kMaxFrames = 100;
+  const auto read_word = [process](std::uint64_t address) {
+    const std::vector<std::uint64_t> words = read_words(process, address, 1);
+    return words.empty() ? std::nullopt : std::optional(words.front());
+  };
   std::string text;
   for (int frames = 0; frames < kMaxFrames; ++frames) {
     const std::optional<GoBinary::Frame> frame = binary.frame_at(at.pc, is_return_address);
@@ -79,9 +83,10 @@ std::string frames_from(pid_t process, const GoBinary& binary, ThreadPosition at
       if (!call.function.starts_with("runtime.gopark"))
         text += fmt::format("  {} at {}:{}\n", call.function, call.file, call.line);
     }
-    const std::vector<std::uint64_t> caller = read_words(process, at.sp + frame->bytes, 1);
-    if (caller.empty()) return text;
-    at = {at.sp + frame->bytes + sizeof at.pc, caller.front()};
+    const auto caller =
+        supervisor::cpu::caller_of({at, frame->bytes, frames > 0 && !is_return_address}, read_word);
+    if (!caller) return text;
+    at = *caller;
     // A signal handler has faked these calls.
     const std::string& callee = frame->calls.back().function;
     is_return_address = callee != "runtime.asyncPreempt" && callee != "runtime.sigpanic";

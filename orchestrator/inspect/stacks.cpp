@@ -36,7 +36,7 @@ std::vector<std::string> syscall_of(pid_t thread) {
 std::vector<ThreadPosition> positions_in(const Process& process) {
   std::vector<ThreadPosition> positions;
   for (const auto& spin : process.spins)
-    positions.push_back({spin.sp, spin.pc});
+    positions.push_back(spin.at);
   for (const pid_t thread : threads_of(process.pid)) {
     const std::vector<std::string> words = syscall_of(thread);
     if (words.size() < 3) continue;  // it is running
@@ -112,10 +112,10 @@ std::vector<std::string> backtrace_commands(const Process& process) {
   };
   std::vector<std::string> commands;
   for (const auto& spin : process.spins)
-    commands.push_back(move(spin.sp, spin.pc));
+    commands.push_back(move(spin.at.sp, spin.at.pc));
   commands.emplace_back("thread apply all -ascending -c backtrace 100");
   for (const auto& spin : process.spins)
-    commands.push_back(move(spin.sp, spin.parked_pc));
+    commands.push_back(move(spin.at.sp, spin.parked_pc));
   return commands;
 }
 

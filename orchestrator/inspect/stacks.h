@@ -24,10 +24,7 @@ bool is_jvm(const Process& process);
 
 // Reads the stacks of goroutines from the memory of a process. Delve would need debug information,
 // which distributions strip, and the dump on SIGQUIT ends the process.
-struct ThreadPosition {
-  std::uint64_t sp = 0;
-  std::uint64_t pc = 0;
-};
+using ThreadPosition = supervisor::cpu::Position;
 
 // A paragraph for each different stack; empty if the runtime has none yet. The process must not
 // run. `threads` tell where its running goroutines are.

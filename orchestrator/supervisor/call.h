@@ -69,6 +69,9 @@ struct Request {
 inline constexpr int kRestartIfHandlerAsks = 512;  // ERESTARTSYS
 inline constexpr int kRestartInAnyCase = 513;      // ERESTARTNOINTR
 inline constexpr int kRestartIfNoHandler = 514;    // ERESTARTNOHAND
+inline bool asks_for_restart(std::int64_t result) {
+  return result <= -kRestartIfHandlerAsks && result >= -kRestartIfNoHandler;
+}
 
 struct Answer {
   enum class Kind : std::uint8_t { pass, hold, result };

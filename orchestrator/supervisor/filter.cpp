@@ -15,6 +15,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "orchestrator/supervisor/cpu/cpu.h"
+
 namespace supervisor {
 namespace {
 
@@ -64,7 +66,7 @@ struct FdMessage {
 }  // namespace
 
 std::string syscall_name(int number) {
-  if (number == ::seccomp_syscall_resolve_name("tuxcall")) return "clock_gettime";  // from_vdso
+  if (number == cpu::syscall_number(kVdsoSyscall)) return "clock_gettime";
   const std::unique_ptr<char, void (*)(void*)> name(
       ::seccomp_syscall_resolve_num_arch(SCMP_ARCH_NATIVE, number), std::free);
   return name ? name.get() : "number " + std::to_string(number);
@@ -79,7 +81,7 @@ Filter::Filter(Modes modes) : by_number_(kSyscallNumbers), architecture_(::secco
   ::seccomp_attr_set(rules.get(), SCMP_FLTATR_CTL_OPTIMIZE, kBinarySearch);
   std::vector<bool> is_listed(kSyscallNumbers);
   for (const SyscallRule& rule : syscall_rules()) {
-    const int number = ::seccomp_syscall_resolve_name(rule.name);  // negative if there is none here
+    const int number = cpu::syscall_number(rule.name);
     if (number < 0 || (rule.modes & modes) == 0) continue;
     const auto index = static_cast<std::size_t>(number);
     is_listed.at(index) = true;

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "orchestrator/supervisor/call.h"
+#include "orchestrator/supervisor/cpu/cpu.h"
 #include "orchestrator/supervisor/supervisor.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
@@ -89,9 +90,10 @@ node::Lacks probe_machine(bool with_clock) {
 
 // No permission helps on another processor, so that is said even if an earlier step is refused.
 node::Lacks probe_own_clock() {
-  if (kCanPatchClock) return probe_machine(true);
+  if (cpu::is_supported()) return probe_machine(true);
   node::Lacks lacks = supervisor_lacks();
-  lacks.push_back({node::Facility::clock_patch, "replace a program's clock (that needs x86-64)"});
+  lacks.push_back(
+      {node::Facility::clock_patch, "replace a program's clock (that needs x86-64 or arm64)"});
   return lacks;
 }
 

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <atomic>
 #include <csignal>
-#include <cstddef>
 #include <future>
 #include <thread>
 #include <utility>
@@ -13,13 +12,12 @@
 #include <poll.h>
 #include <sys/ptrace.h>
 #include <sys/socket.h>
-#include <sys/user.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "node/process/proc_fs.h"
+#include "orchestrator/supervisor/cpu/cpu.h"
 #include "orchestrator/supervisor/time/timed_call.h"
-#include "orchestrator/supervisor/tracee.h"
 #include "orchestrator/supervisor/wait_alarm.h"
 
 namespace supervisor {
@@ -28,9 +26,6 @@ namespace {
 long trace_request(__ptrace_request request, pid_t thread, long data) {
   return ::ptrace(request, thread, nullptr, data);
 }
-
-#ifdef __x86_64__
-constexpr bool kRestartsCalls = true;
 
 bool blocks_on(const Caller& caller, std::uint64_t fd, short events) {
   const std::optional<Handle> file = caller.fetch(static_cast<int>(fd));
@@ -45,7 +40,7 @@ bool opening_blocks(const Caller& caller, int folder, std::uint64_t path) {
 }
 
 // If a call would not block now, its restart is what Linux does when the signal comes a moment
-// before the call. The timed waits have other codes for their own interruption.
+// before the call.
 bool may_block(const Caller& caller, Syscall call, const seccomp_data& data) {
   const std::uint64_t first = data.args[0];
   const std::uint64_t second = data.args[1];
@@ -83,39 +78,26 @@ bool may_block(const Caller& caller, Syscall call, const seccomp_data& data) {
   }
 }
 
+bool is_timed_wait(Syscall call, const seccomp_data& data) {
+  constexpr Syscall kWaits[] = {
+      Syscall::nanosleep,   Syscall::clock_nanosleep, Syscall::epoll_wait, Syscall::epoll_pwait,
+      Syscall::poll,        Syscall::ppoll,           Syscall::select,     Syscall::pselect,
+      Syscall::sigtimedwait};
+  return std::ranges::count(kWaits, call) > 0 ||
+         (call == Syscall::futex && waits_on_futex(static_cast<int>(data.args[1])));
+}
+
 // Whether a seccomp wait may have caused the interruption.
-bool is_spurious(const Filter& filter, pid_t thread, const user_regs_struct& registers) {
-  const seccomp_data call = call_in(registers, registers.orig_rax);
+bool is_spurious(const Filter& filter, pid_t thread, const seccomp_data& call,
+                 bool may_have_waited) {
   const SyscallRule* const rule = filter.rule_of(call);
+  if (rule == nullptr || (may_have_waited && is_timed_wait(rule->call, call))) return false;
   try {
-    return rule != nullptr && !may_block(Caller(thread), rule->call, call);
+    return !may_block(Caller(thread), rule->call, call);
   } catch (const std::runtime_error&) {
     return false;  // the thread was killed, or hides its descriptors
   }
 }
-
-// The thread is about to get a signal. The result of its call is still one of the kernel's own.
-void restart_call(const Filter& filter, pid_t thread, int signal) {
-  constexpr unsigned kSegmentOf64Bits = 0x33;
-  user_regs_struct registers{};
-  if (::ptrace(PTRACE_GETREGS, thread, nullptr, &registers) != 0 ||
-      registers.cs != kSegmentOf64Bits || static_cast<long long>(registers.orig_rax) < 0)
-    return;
-  const auto replace_result = [thread](long long result) {
-    ::ptrace(PTRACE_POKEUSER, thread, offsetof(user_regs_struct, rax), result);
-  };
-  const auto result = static_cast<long long>(registers.rax);
-  if (result == -kRestartIfHandlerAsks && is_spurious(filter, thread, registers))
-    replace_result(-kRestartInAnyCase);
-  // Only under a tracer does an ignored signal end a wait such as epoll_wait. A pause always does.
-  if (result == -EINTR && signal != SIGSTOP && signal != SIGCONT)
-    replace_result(-kRestartIfNoHandler);
-}
-#else
-// Other kernels decide on the restart before a tracer can look.
-constexpr bool kRestartsCalls = false;
-void restart_call(const Filter&, pid_t, int) {}
-#endif
 
 // Does not stop the threads. Returns whether it got any.
 bool seize(pid_t process) {
@@ -137,8 +119,11 @@ void resume(const Filter& filter, pid_t thread, int status) {
   const int event = status >> 16;
   const int signal = WSTOPSIG(status);
   if (event == 0) {
-    restart_call(filter, thread, signal);
-    trace_request(PTRACE_CONT, thread, signal);
+    const std::optional<int> next =
+        cpu::deliver_signal(thread, signal, [&](const seccomp_data& call, bool may_have_waited) {
+          return is_spurious(filter, thread, call, may_have_waited);
+        });
+    if (next && WIFSTOPPED(*next)) resume(filter, thread, *next);
   } else if (event == PTRACE_EVENT_EXEC) {
     trace_request(PTRACE_DETACH, thread, 0);  // its handlers are gone
   } else if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) {
@@ -219,7 +204,7 @@ bool SignalTracer::trace(const Caller& caller) {
   const auto is_its_tracer = [&](const auto& thread) { return thread->id() == caller.tracer(); };
   if (std::ranges::any_of(threads_, is_its_tracer)) return true;
   // The main thread waits for its own children, and would take their events from the tracer.
-  if (!kRestartsCalls || caller.tracer() != 0 || caller.parent() == ::getpid()) return false;
+  if (!cpu::is_supported() || caller.tracer() != 0 || caller.parent() == ::getpid()) return false;
   return threads_.emplace_back(std::make_unique<Thread>(filter_, caller.process()))->has_seized();
 }
 

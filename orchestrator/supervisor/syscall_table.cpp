@@ -153,7 +153,7 @@ constexpr SyscallRule kRules[] = {
 
     // Each program makes the first call when it sets up its first thread. The loader makes the
     // second one for each library, before any of its code runs.
-    {"arch_prctl", 2, kVirtual, Handler::code, Syscall::arch_prctl, kWithClock},
+    {kProgramStartSyscall, 2, kVirtual, Handler::code, Syscall::program_start, kWithClock},
     {"mprotect", 3, kVirtual, Handler::code, Syscall::mprotect, kWithClock, equals(2, PROT_READ)},
 
     {"futex", 2, kBlocks, Handler::retried, Syscall::futex, kWithClock,
@@ -163,7 +163,7 @@ constexpr SyscallRule kRules[] = {
     {"futex", 2, kBlocks, Handler::retried, Syscall::futex, kWithClock,
      has_bits(1, kFutexCommand, kFutexLockPi2)},
     {"futex", 3, kBlocks, Handler::clock, Syscall::futex, kWithClock},
-    {"tuxcall", 1, kVirtual, Handler::clock, Syscall::from_vdso, kWithClock},
+    {kVdsoSyscall, 1, kVirtual, Handler::clock, Syscall::from_vdso, kWithClock},
     {"clock_gettime", 2, kVirtual, Handler::clock, Syscall::clock_gettime, kWithClock,
      kUnlessBypassed},
     {"gettimeofday", 2, kVirtual, Handler::clock, Syscall::gettimeofday, kWithClock},

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Classifies every syscall of x86-64. The seccomp filter, the supervisors' dispatch and
-// docs/reference/syscalls.md all come from this table.
+// Classifies every syscall, by its name on x86-64. arm64 has a subset. The seccomp filter, the
+// supervisors' dispatch and docs/reference/syscalls.md all come from this table.
 #pragma once
 
 #include <cstdint>
@@ -79,7 +79,7 @@ enum class Syscall : std::uint8_t {
   futimesat,
   utimensat,
 
-  arch_prctl,
+  program_start,
   from_vdso,  // a number that Linux leaves unused; squall's vDSO code traps with it
   clock_gettime,
   gettimeofday,
@@ -191,6 +191,10 @@ inline constexpr Modes kScheduled = 1;
 inline constexpr Modes kDiskFaults = 2;  // this and the next two are for real time
 inline constexpr Modes kReadFaults = 4;
 inline constexpr Modes kClockFaults = 8;
+
+// Where a processor lacks one of these, cpu::syscall_number() has another in its place.
+inline constexpr const char* kProgramStartSyscall = "arch_prctl";
+inline constexpr const char* kVdsoSyscall = "tuxcall";
 
 // As the sixth argument, this lets squall's own calls bypass the filter where a rule allows it.
 inline constexpr std::uint64_t kFilterBypass = 0x5371'7561'6c6c'2121;

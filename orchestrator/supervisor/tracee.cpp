@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/supervisor/tracee.h"
 
+#include <algorithm>
 #include <csignal>
-#include <string_view>
 
-#include <elf.h>
-#include <linux/audit.h>
 #include <sys/ioctl.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
@@ -27,10 +25,6 @@ void request_of_tracer(__ptrace_request request, pid_t tid, std::uintptr_t addre
                        const void* data = nullptr) {
   if (::ptrace(request, tid, address, data) != 0)
     throw Unreachable("ptrace: " + std::generic_category().message(errno));
-}
-
-void exchange_registers(__ptrace_request request, pid_t tid, unsigned set, iovec& bytes) {
-  request_of_tracer(request, tid, set, &bytes);
 }
 
 // Returns false if the thread has another tracer.
@@ -56,69 +50,12 @@ void pass_next_call(Listener& listener) {
   send_answer(request, Answer::pass());
 }
 
-#ifdef __x86_64__
-// As they are just before the instruction of the call that `held` has made.
-Registers registers_for_call(Registers held, int number, const Arguments& arguments) {
-  held.rip -= kSyscallInstruction.size();
-  held.orig_rax = ~0ULL;
-  held.rax = static_cast<unsigned>(number);
-  held.rdi = arguments[0];
-  held.rsi = arguments[1];
-  held.rdx = arguments[2];
-  held.r10 = arguments[3];
-  held.r8 = arguments[4];
-  held.r9 = arguments[5];
-  return held;
-}
-
-unsigned long long& result_in(Registers& registers) {
-  return registers.rax;
-}
-
-unsigned long long& next_instruction_in(Registers& registers) {
-  return registers.rip;
-}
-#else
-// own_clock_lacks() keeps other architectures from getting here.
-Registers registers_for_call(Registers held, int /*number*/, const Arguments& /*arguments*/) {
-  RAFT_ASSERT(false);
-  return held;
-}
-
-unsigned long long& result_in(Registers& registers) {
-  return reinterpret_cast<unsigned long long&>(registers);
-}
-
-unsigned long long& next_instruction_in(Registers& registers) {
-  return result_in(registers);
-}
-#endif
-
 }  // namespace
 
 Arguments arguments_of(const seccomp_data& call) {
   Arguments arguments{};
   std::ranges::copy(call.args, arguments.begin());
   return arguments;
-}
-
-unsigned long long& stack_in(Registers& registers) {
-#ifdef __x86_64__
-  return registers.rsp;
-#else
-  return result_in(registers);
-#endif
-}
-
-seccomp_data call_in([[maybe_unused]] const Registers& registers, std::uint64_t number) {
-#ifdef __x86_64__
-  return {static_cast<int>(number),
-          AUDIT_ARCH_X86_64,
-          registers.rip,
-          {registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9}};
-#else
-  return {static_cast<int>(number), 0, 0, {}};
-#endif
 }
 
 // The kernel stops a thread for its tracer before it delivers any signal.
@@ -130,6 +67,7 @@ std::unique_ptr<Tracee> Tracee::of_held(const Request& request, const Filter* fi
   tracee->filter_ = filter;
   send_answer(request, Answer::error(kRestartInAnyCase));
   tracee->await_stop();
+  tracee->held_call_ = request.notification.data;
   tracee->held_ = tracee->registers();
   return tracee;
 }
@@ -168,26 +106,6 @@ int Tracee::await_stop() const {
   return info.si_status;
 }
 
-Registers Tracee::registers() const {
-  Registers registers{};
-  iovec bytes{&registers, sizeof registers};
-  exchange_registers(PTRACE_GETREGSET, tid_, NT_PRSTATUS, bytes);
-  return registers;
-}
-
-void Tracee::set_registers(const Registers& registers) const {
-  iovec bytes{const_cast<Registers*>(&registers), sizeof registers};
-  exchange_registers(PTRACE_SETREGSET, tid_, NT_PRSTATUS, bytes);
-}
-
-std::size_t Tracee::vector_state() const {
-  constexpr std::size_t kLegacyAndAvxBytes = 832;
-  std::array<char, kLegacyAndAvxBytes> state{};
-  iovec bytes{state.data(), state.size()};
-  exchange_registers(PTRACE_GETREGSET, tid_, NT_X86_XSTATE, bytes);
-  return std::hash<std::string_view>()({state.data(), bytes.iov_len});
-}
-
 void Tracee::set_mask(std::uint64_t blocked) {
   request_of_tracer(PTRACE_SETSIGMASK, tid_, sizeof blocked, &blocked);
 }
@@ -202,28 +120,28 @@ std::int64_t Tracee::call(int number, const Arguments& arguments) {
     set_mask(~0ULL);
   }
   has_left_first_stop_ = true;
-  const Registers before = registers_for_call(held_, number, arguments);
-  set_registers(before);
-  const bool is_trapped =
-      filter_ != nullptr &&
-      filter_->rule_of(call_in(before, static_cast<std::uint64_t>(number))) != nullptr;
+  seccomp_data call = held_call_;
+  call.nr = number;
+  std::ranges::copy(arguments, std::begin(call.args));
+  set_registers(cpu::before_call(held_, call));
+  const bool is_trapped = filter_ != nullptr && filter_->rule_of(call) != nullptr;
   for (const bool is_entered : {false, true}) {
     request_of_tracer(PTRACE_SYSCALL, tid_);
     if (is_entered && is_trapped) pass_next_call(*listener_);
     if (await_stop() != kSyscallStop) throw Unreachable("a traced thread has got a signal");
   }
-  Registers after = registers();
-  return static_cast<std::int64_t>(result_in(after));
+  return cpu::result_in(registers());
 }
 
 void Tracee::call_from(std::uint64_t instruction) {
   held_ = registers();
-  next_instruction_in(held_) = instruction + kSyscallInstruction.size();
+  held_call_.instruction_pointer = instruction + cpu::syscall_instruction_bytes();
 }
 
 std::uint64_t Tracee::scratch(const void* bytes, std::size_t size) {
   RAFT_ASSERT(size <= kScratchBytes);
-  const std::uint64_t address = (stack_in(held_) - kRedZoneBytes - kScratchBytes) & ~7ULL;
+  const std::uint64_t address =
+      (cpu::position_in(held_).sp - kRedZoneBytes - kScratchBytes) & ~7ULL;
   const Caller caller(tid_);
   // Only a fault of the thread itself grows its stack.
   if (!under_scratch_ && !caller.load<char>(address))
@@ -245,15 +163,17 @@ void Tracee::finish(std::int64_t result) {
     const auto before = *under_scratch_;
     scratch(before.data(), before.size());
   }
-  // The kernel acts on a code for a restart only on its way to deliver signals.
-  if (has_left_first_stop_ && result <= -kRestartIfHandlerAsks && result >= -kRestartIfNoHandler) {
+  if (!asks_for_restart(result)) {
+    set_registers(cpu::after_call(held_, held_call_, result));
+  } else if (has_left_first_stop_ || result != -kRestartInAnyCase) {
+    // The kernel acts on such a code only on its way from a syscall to deliver signals. It may then
+    // restore the first argument from its own copy, which this call sets.
+    call(SYS_getpid, arguments_of(held_call_));
+    set_registers(cpu::after_call(held_, held_call_, result));
     request_of_tracer(PTRACE_INTERRUPT, tid_);
     request_of_tracer(PTRACE_CONT, tid_);
     await_stop();
   }
-  Registers after = held_;
-  result_in(after) = static_cast<std::uint64_t>(result);
-  set_registers(after);
   restore_mask();
 }
 

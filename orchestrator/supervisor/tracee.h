@@ -7,23 +7,13 @@
 #include <array>
 #include <cstdint>
 #include <memory>
-#include <string_view>
-
-#include <sys/user.h>
 
 #include "orchestrator/supervisor/call.h"
+#include "orchestrator/supervisor/cpu/cpu.h"
 
 namespace supervisor {
 
-using Registers = user_regs_struct;
-using Arguments = std::array<std::uint64_t, 6>;
-
-inline constexpr std::string_view kSyscallInstruction = "\x0f\x05";  // of x86-64
-
 Arguments arguments_of(const seccomp_data& call);
-unsigned long long& stack_in(Registers& registers);
-// The syscall `number` with the arguments that are in these registers.
-seccomp_data call_in(const Registers& registers, std::uint64_t number);
 
 // The functions throw Unreachable. Only the thread that has made it may use it.
 class Tracee {
@@ -41,8 +31,10 @@ class Tracee {
   Tracee& operator=(const Tracee&) = delete;
 
   pid_t tid() const { return tid_; }
-  Registers registers() const;
-  void set_registers(const Registers& registers) const;
+  cpu::Registers registers() const { return cpu::read_registers(tid_); }
+  void set_registers(const cpu::Registers& registers) const {
+    cpu::write_registers(tid_, registers);
+  }
 
   // ---- For a thread that was held.
 
@@ -63,8 +55,6 @@ class Tracee {
 
   // Executes one instruction. Returns false if a signal came instead, which ends this object's use.
   bool step();
-  // A hash of the floating-point and vector registers.
-  std::size_t vector_state() const;
 
  private:
   int await_stop() const;  // returns what waitid() has in si_status
@@ -74,7 +64,8 @@ class Tracee {
   pid_t tid_;
   Listener* listener_ = nullptr;
   const Filter* filter_ = nullptr;
-  Registers held_{};
+  seccomp_data held_call_{};
+  cpu::Registers held_{};
   std::optional<std::uint64_t> own_mask_;  // while it has another
   std::optional<std::array<char, kScratchBytes>> under_scratch_;
   bool has_left_first_stop_ = false;

@@ -4,11 +4,13 @@
 #include <sstream>
 
 #include <dlfcn.h>
+#include <elf.h>
 #include <gmock/gmock.h>
 
-#include "orchestrator/supervisor/code/instruction.h"
+#include "orchestrator/supervisor/code/elf_file.h"
 #include "orchestrator/supervisor/code/process_code.h"
-#include "orchestrator/supervisor/code/tsc_sites.h"
+#include "orchestrator/supervisor/cpu/cpu.h"
+#include "orchestrator/supervisor/cpu/x86_64/instruction.h"
 
 #ifdef __x86_64__
 asm(R"(
@@ -40,7 +42,7 @@ TEST(Instruction, each_function_of_the_c_library_decodes_to_its_end) {
   Dl_info library{};
   ASSERT_NE(::dladdr(::dlsym(RTLD_DEFAULT, "gnu_get_libc_version"), &library), 0);
   const std::string elf = bytes_of_file(library.dli_fname);
-  const std::vector<std::string_view> functions = functions_of(elf);
+  const std::vector<std::string_view> functions = functions_of(elf, EM_X86_64);
   ASSERT_GT(functions.size(), 1000U);
   std::size_t derailed = 0;
   for (std::string_view code : functions) {
@@ -65,9 +67,10 @@ TEST(Instruction, tells_operands_and_targets) {
 }
 
 TEST(TscSites, are_instructions_and_not_bytes) {
-  const std::vector<TscSite> sites = find_tsc_sites(bytes_of_file("/proc/self/exe")).value();
+  const std::vector<cpu::CounterSite> sites =
+      cpu::find_counter_sites(bytes_of_file("/proc/self/exe")).value();
   const auto with_code = [](const auto& matcher) {
-    return testing::Field(&TscSite::code, matcher);
+    return testing::Field(&cpu::CounterSite::code, matcher);
   };
   EXPECT_THAT(sites, testing::Contains(with_code("\x0f\x31\x89\xc1\x8b\x15\x78\x56\x34\x12")));
   EXPECT_THAT(sites, testing::Not(testing::Contains(
@@ -78,7 +81,7 @@ TEST(TscSites, a_truncated_file_has_none) {
   const std::string elf = bytes_of_file("/proc/self/exe");
   for (const std::size_t size :
        {std::size_t{0}, std::size_t{40}, std::size_t{4096}, elf.size() / 2})
-    EXPECT_THAT(functions_of(std::string_view(elf).substr(0, size)), testing::IsEmpty());
+    EXPECT_THAT(functions_of(std::string_view(elf).substr(0, size), EM_X86_64), testing::IsEmpty());
 }
 
 TEST(FreeAddress, is_in_a_gap_that_a_jump_reaches) {
@@ -86,7 +89,7 @@ TEST(FreeAddress, is_in_a_gap_that_a_jump_reaches) {
   const auto among = [&](const std::string& below, const std::string& above = "") {
     return free_address_near(below + "700000000000-700000001000 r-xp 0 0:1 2 /lib.so\n" + above +
                                  "710000000000-710000001000 rw-p 0 0:0 0 [stack]\n",
-                             code, 5000);
+                             code, 5000, cpu::jump_reach());
   };
   const std::string far_below = "600000000000-700000000000 ---p 0 0:0 0\n";
   EXPECT_EQ(among(""), 0x6fff'f000'0000);

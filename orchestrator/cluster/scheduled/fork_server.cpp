@@ -16,6 +16,7 @@
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/cluster/scheduled/sandbox.h"
 #include "orchestrator/evidence/harness_error.h"
+#include "orchestrator/supervisor/cpu/cpu.h"
 #include "orchestrator/supervisor/filter.h"
 
 namespace cluster {
@@ -53,6 +54,14 @@ bool await_fork_report(int pipe, const std::string& script) {
                   kMaxSeconds, kPreloadOption));
 }
 
+std::string syscall_numbers_in_python() {
+  std::string pairs;
+  for (const char* name : {"capset", "clone", "prctl", "seccomp", "sendmsg", "setns",
+                           supervisor::kProgramStartSyscall})
+    pairs += fmt::format("'{}': {}, ", name, supervisor::cpu::syscall_number(name));
+  return '{' + pairs + '}';
+}
+
 }  // namespace
 
 ForkServer::ForkServer(Words command, const node::ChildPlan& first)
@@ -87,8 +96,11 @@ std::optional<pid_t> ForkServer::spawn(const node::ChildPlan& plan, const Sandbo
                           filter.program().size_bytes());
   const std::span arguments = std::span(plan.command).subspan(script_at_);
   const Sandbox::Entry entry = sandbox.entry();
-  Words words{std::to_string(entry.namespaces), std::to_string(supervisor::kFilterBypass),
-              fmt::format("{:02x}", fmt::join(program, "")), plan.folder,
+  Words words{syscall_numbers_in_python(),
+              std::to_string(entry.namespaces),
+              std::to_string(supervisor::kFilterBypass),
+              fmt::format("{:02x}", fmt::join(program, "")),
+              plan.folder,
               std::to_string(arguments.size())};
   words.insert(words.end(), arguments.begin(), arguments.end());
   for (std::string& variable : deterministic_environment(plan))

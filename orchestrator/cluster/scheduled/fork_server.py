@@ -9,8 +9,6 @@ before an exec. It cannot call them, since an exec would discard the imports:
 2. join the node's namespaces and root, and fork again to get into its PID namespace;
 3. take over the descriptors, folder, arguments and environment of the request;
 4. install the seccomp filter, and send its listener to the supervisor.
-
-The syscall numbers are those of x86-64, the simulator's only architecture.
 """
 import ast
 import ctypes
@@ -24,9 +22,9 @@ import sys
 import types
 from typing import NamedTuple
 
-SENDMSG, CLONE, CAPSET, PRCTL, ARCH_PRCTL, SETNS, SECCOMP = 46, 56, 126, 157, 158, 308, 317
+NUMBERS: dict[str, int] = {}  # of the syscalls on this processor; each request has them
 CLONE_PARENT, CLONE_CHILD_CLEARTID, CLONE_CHILD_SETTID = 0x8000, 0x200000, 0x1000000
-PR_GET_TID_ADDRESS, ARCH_GET_FS, CAPABILITY_VERSION_3 = 40, 0x1003, 0x20080522
+PR_GET_TID_ADDRESS, CAPABILITY_VERSION_3 = 40, 0x20080522
 SET_MODE_FILTER, NEW_LISTENER, WAIT_KILLABLE_RECV = 1, 8, 32
 BPF_INSTRUCTION_BYTES = 8
 CAPABILITY_SETS_BYTES = 24  # effective, permitted and inheritable, of 64 bits each
@@ -68,20 +66,25 @@ class CapHeader(ctypes.Structure):
     _fields_ = [("version", ctypes.c_uint32), ("pid", ctypes.c_int)]
 
 
-def syscall(*words: int) -> int:
+def syscall(name: str, *words: int) -> int:
     """Unused arguments are 0, so that none keeps the mark that bypasses the filter."""
-    result: int = LIBC.syscall(*map(ctypes.c_long, words + (0,) * (7 - len(words))))
+    result: int = LIBC.syscall(*map(ctypes.c_long, (NUMBERS[name], *words, *[0] * 6)[:7]))
     if result < 0:
-        raise OSError(ctypes.get_errno(), f"syscall {words[0]}")
+        raise OSError(ctypes.get_errno(), name)
     return result
 
 
+def tid_address() -> int:
+    address = ctypes.c_long()
+    syscall("prctl", PR_GET_TID_ADDRESS, ctypes.addressof(address))
+    return address.value
+
+
 def fork_sibling() -> int:
-    """The new process is squall's child too. libc caches its thread id, which the kernel sets."""
-    tid_address = ctypes.c_long()
-    syscall(PRCTL, PR_GET_TID_ADDRESS, ctypes.addressof(tid_address))
+    """The new process is squall's child too. libc caches its thread id, which the kernel sets.
+    Processors differ in the place of that argument, and the other one is not used."""
     flags = CLONE_PARENT | CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID | signal.SIGCHLD
-    return syscall(CLONE, flags, 0, 0, tid_address.value)
+    return syscall("clone", flags, 0, 0, tid_address(), tid_address())
 
 
 def is_import(statement: ast.stmt) -> bool:
@@ -110,9 +113,11 @@ def fork_for_each_request() -> tuple[list[bytes], Descriptors]:
         request, fds, _, _ = socket.recv_fds(requests, MAX_REQUEST_BYTES, len(Descriptors._fields))
         if not request:
             os._exit(0)
+        numbers, *words = request.split(b"\0")
+        NUMBERS.update(ast.literal_eval(numbers.decode()))
         if fork_sibling() == 0:
             requests.detach()
-            return request.split(b"\0"), Descriptors(*fds)
+            return words, Descriptors(*fds)
         for fd in fds:
             os.close(fd)
 
@@ -120,7 +125,7 @@ def fork_for_each_request() -> tuple[list[bytes], Descriptors]:
 def enter_sandbox(namespaces: int, fds: Descriptors) -> None:
     """A process cannot change its own PID namespace, so only a sibling of it returns."""
     os.write(fds.report, struct.pack("i", os.getpid()))
-    syscall(SETNS, fds.sandbox, namespaces)
+    syscall("setns", fds.sandbox, namespaces)
     os.fchdir(fds.root)
     os.chroot(".")
     if sibling := fork_sibling():
@@ -136,23 +141,26 @@ def send_listener(listener: int, supervisor: int, bypass: int) -> None:
                         type=socket.SCM_RIGHTS, fd=listener)
     message = Msghdr(iov=ctypes.addressof(byte), iovlen=1,
                      control=ctypes.addressof(rights), controllen=ctypes.sizeof(rights))
-    syscall(SENDMSG, supervisor, ctypes.addressof(message), 0, 0, 0, bypass)
+    syscall("sendmsg", supervisor, ctypes.addressof(message), 0, 0, 0, bypass)
 
 
 def drop_capabilities() -> None:
     header = CapHeader(version=CAPABILITY_VERSION_3, pid=0)
     empty_sets = ctypes.create_string_buffer(CAPABILITY_SETS_BYTES)
-    syscall(CAPSET, ctypes.addressof(header), ctypes.addressof(empty_sets))
+    syscall("capset", ctypes.addressof(header), ctypes.addressof(empty_sets))
 
 
 def enter_filter(program: bytes, supervisor: int, bypass: int) -> None:
     bpf = SockFprog(len=len(program) // BPF_INSTRUCTION_BYTES, filter=program)
-    listener = syscall(SECCOMP, SET_MODE_FILTER, NEW_LISTENER | WAIT_KILLABLE_RECV,
+    listener = syscall("seccomp", SET_MODE_FILTER, NEW_LISTENER | WAIT_KILLABLE_RECV,
                        ctypes.addressof(bpf))
     send_listener(listener, supervisor, bypass)
     # This is the first trap. Like one by the loader, it makes squall patch the code so far.
-    thread_pointer = ctypes.c_ulong()
-    syscall(ARCH_PRCTL, ARCH_GET_FS, ctypes.addressof(thread_pointer))
+    # It changes nothing: set_tid_address gets the old address, and arch_prctl rejects that.
+    try:
+        syscall("arch_prctl", tid_address())
+    except OSError:
+        pass
     if os.geteuid() != 0:  # an exec would have dropped the capabilities of the user namespace
         drop_capabilities()
     os.close(listener)

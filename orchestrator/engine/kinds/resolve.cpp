@@ -10,8 +10,8 @@
 #include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
+#include "orchestrator/supervisor/cpu/cpu.h"
 #include "orchestrator/supervisor/supervisor.h"
-#include "orchestrator/supervisor/time/vdso.h"
 
 namespace engine {
 namespace {
@@ -39,7 +39,7 @@ node::Lacks lacks_for(const scenario::Scenario& scenario, bool simulate) {
   if (std::ranges::any_of(scenario::kinds_of(scenario), has_own_network) ||
       (is_unmodified && simulate))
     add(node::namespace_lacks());
-  if (is_unmodified && simulate && supervisor::kCanPatchClock) add(cluster::sandbox_lacks());
+  if (is_unmodified && simulate && supervisor::cpu::is_supported()) add(cluster::sandbox_lacks());
   if (is_unmodified && (simulate || has_clock_fault(scenario))) {
     add(supervisor::own_clock_lacks());
   } else if (!simulate && scenario::disk_needs_of(scenario).changes) {

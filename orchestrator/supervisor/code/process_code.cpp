@@ -39,6 +39,10 @@ std::optional<std::vector<std::uint64_t>> offsets_in_code(const Caller& caller,
 
 }  // namespace
 
+std::uint64_t page_bytes() {
+  return static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
+}
+
 std::vector<Mapping> code_mappings(const Caller& caller) {
   std::vector<Mapping> mappings;
   const std::string maps = caller.text_of("maps");
@@ -51,16 +55,15 @@ std::vector<Mapping> code_mappings(const Caller& caller) {
 }
 
 std::optional<std::uint64_t> free_address_near(std::string_view maps, const Mapping& mapping,
-                                               std::uint64_t size) {
-  constexpr std::uint64_t kPage = 1 << 12;
+                                               std::uint64_t size, std::uint64_t reach) {
+  const std::uint64_t page = page_bytes();
   constexpr std::uint64_t kMinAddress = 1 << 16;  // the usual vm.mmap_min_addr
-  constexpr std::uint64_t kReach = INT32_MAX;
   // Below the mapping, the new one is not in the way of the heap.
-  constexpr std::uint64_t kDistance = 1 << 28;
+  const std::uint64_t distance = reach / 8;
   const std::uint64_t wanted =
-      (mapping.from > 2 * kDistance ? mapping.from - kDistance : mapping.from / 2) / kPage * kPage;
+      (mapping.from > 2 * distance ? mapping.from - distance : mapping.from / 2) / page * page;
   const auto miss = [wanted](std::uint64_t at) { return at > wanted ? at - wanted : wanted - at; };
-  size = (size + kPage - 1) / kPage * kPage;
+  size = (size + page - 1) / page * page;
   std::optional<std::uint64_t> best;
   for (std::uint64_t gap = kMinAddress; !maps.empty();) {
     std::uint64_t from = 0;
@@ -69,7 +72,7 @@ std::optional<std::uint64_t> free_address_near(std::string_view maps, const Mapp
     std::from_chars(std::from_chars(maps.data(), end, from, 16).ptr + 1, end, to, 16);
     if (from >= gap + size) {
       const std::uint64_t at = std::clamp(wanted, gap, from - size);
-      const bool reaches = std::max(at + size, mapping.to) - std::min(at, mapping.from) < kReach;
+      const bool reaches = std::max(at + size, mapping.to) - std::min(at, mapping.from) < reach;
       if (reaches && (!best || miss(at) < miss(*best))) best = at;
     }
     gap = std::max(gap, to);
@@ -96,8 +99,8 @@ void ProcessCode::write(std::uint64_t address, std::string_view bytes) const {
   }
 }
 
-bool ProcessCode::replace(std::string_view file, std::string_view found,
-                          std::string_view replacement) const {
+std::vector<std::uint64_t> ProcessCode::addresses_of(std::string_view file,
+                                                     std::string_view found) const {
   // Each restart would search the same program again.
   using Search = std::tuple<std::string, std::uint64_t, std::uint64_t, std::string>;
   thread_local std::map<Search, std::vector<std::uint64_t>> known;
@@ -112,13 +115,22 @@ bool ProcessCode::replace(std::string_view file, std::string_view found,
     const bool is_known = entry != known.end() && std::ranges::all_of(entry->second, is_there);
     const std::optional offsets =
         is_known ? entry->second : offsets_in_code(caller_, mapping, found);
-    if (!offsets) return false;
+    if (!offsets) return {};
     known.try_emplace(search, *offsets);
-    for (const std::uint64_t offset : *offsets)
-      write(mapping.from + offset, replacement);
-    return !offsets->empty();
+    std::vector<std::uint64_t> addresses = *offsets;
+    for (std::uint64_t& address : addresses)
+      address += mapping.from;
+    return addresses;
   }
-  return false;
+  return {};
+}
+
+bool ProcessCode::replace(std::string_view file, std::string_view found,
+                          std::string_view replacement) const {
+  const std::vector<std::uint64_t> addresses = addresses_of(file, found);
+  for (const std::uint64_t address : addresses)
+    write(address, replacement);
+  return !addresses.empty();
 }
 
 }  // namespace supervisor

@@ -20,13 +20,15 @@ class PatchRefused : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+std::uint64_t page_bytes();
+
 // The executable mappings of files.
 std::vector<Mapping> code_mappings(const Caller& caller);
 
-// An unmapped address for `size` bytes that 32-bit jumps can reach from all of `mapping`, and back.
-// `maps` is the text of /proc/PID/maps.
+// An unmapped address for `size` bytes that jumps of up to `reach` bytes can reach from all of
+// `mapping`, and back. `maps` is the text of /proc/PID/maps.
 std::optional<std::uint64_t> free_address_near(std::string_view maps, const Mapping& mapping,
-                                               std::uint64_t size);
+                                               std::uint64_t size, std::uint64_t reach);
 
 // As an instruction has it.
 template <class Value>
@@ -40,8 +42,9 @@ class ProcessCode {
   explicit ProcessCode(const Caller& caller);
 
   void write(std::uint64_t address, std::string_view bytes) const;
-  // Searches the first 2 MiB of the first executable mapping whose path contains `file`. Returns
-  // whether it has found the bytes.
+  // These search the first 2 MiB of the first executable mapping whose path contains `file`.
+  std::vector<std::uint64_t> addresses_of(std::string_view file, std::string_view found) const;
+  // Returns whether it has found the bytes.
   bool replace(std::string_view file, std::string_view found, std::string_view replacement) const;
 
  private:

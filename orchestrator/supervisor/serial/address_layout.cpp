@@ -14,7 +14,6 @@
 namespace supervisor {
 namespace {
 
-constexpr std::uint64_t kMappedPageBytes = 4096;
 constexpr std::uint64_t kVdsoRoomBytes = 64 << 10;  // Linux 6.1 takes 24 KiB, and 6.13 takes 32
 
 // All types from AT_RSEQ_FEATURE_SIZE (27) to AT_HWCAP4 (30) came with Linux 6.3 or later.
@@ -56,16 +55,16 @@ void pad_vdso(Tracee& tracee, const Caller& caller) {
   if (!area || area->to - area->from >= kVdsoRoomBytes || code_at < area->from) return;
   std::string code(area->to - code_at, '\0');
   if (!caller.read(code_at, code.data(), code.size())) return;
-  const std::size_t instruction = code.find(kSyscallInstruction);
-  if (instruction == std::string::npos) return;
-  tracee.call_from(code_at + instruction);
+  const std::optional<std::size_t> instruction = cpu::find_syscall_instruction(code);
+  if (!instruction) return;
+  tracee.call_from(code_at + *instruction);
   const std::uint64_t from = area->to - kVdsoRoomBytes;
   tracee.call(SYS_mmap, {from, area->from - from, PROT_NONE,
                          MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, ~0ULL, 0});
 }
 
 std::uint64_t in_whole_pages(std::uint64_t bytes) {
-  return (bytes + kMappedPageBytes - 1) / kMappedPageBytes * kMappedPageBytes;
+  return (bytes + page_bytes() - 1) / page_bytes() * page_bytes();
 }
 
 }  // namespace
@@ -78,6 +77,7 @@ std::size_t trim_auxiliary_vector(std::span<std::uint64_t> words) {
   if (last_null == words.end()) return 0;
   std::size_t freed = 0;
   for (auto entry = last_null + 1; words.end() - entry >= 2 && *entry != AT_NULL; entry += 2) {
+    entry[1] = cpu::visible_features(entry[0], entry[1]);
     if (is_known_to_every_kernel(*entry)) continue;
     std::copy_backward(words.begin(), entry, entry + 2);
     freed += 2;
@@ -102,10 +102,11 @@ std::optional<std::uint64_t> highest_gap(const std::string& maps, std::uint64_t 
 void exec_in_fixed_layout(Tracee& tracee, const seccomp_data& call) {
   if (const std::int64_t result = tracee.call(call.nr, arguments_of(call)); result != 0)
     return tracee.finish(result);
-  Registers entry = tracee.registers();
+  cpu::Registers entry = tracee.registers();
   const Caller caller(tracee.tid());
   pad_vdso(tracee, caller);
-  stack_in(entry) = trim_initial_stack(caller, stack_in(entry));
+  cpu::prepare_program(tracee.tid());
+  cpu::set_stack_pointer(entry, trim_initial_stack(caller, cpu::position_in(entry).sp));
   tracee.set_registers(entry);
 }
 
@@ -124,11 +125,11 @@ std::optional<std::uint64_t> fixed_address_for(const Caller& caller, const Argum
 // maps one page, and lets it grow.
 std::int64_t map_at(Tracee& tracee, const Arguments& arguments, std::uint64_t address) {
   const auto [hint, size, protection, flags, file, offset] = arguments;
-  std::int64_t result = tracee.call(
-      SYS_mmap, {address, kMappedPageBytes, protection, flags | MAP_FIXED, file, offset});
+  std::int64_t result =
+      tracee.call(SYS_mmap, {address, page_bytes(), protection, flags | MAP_FIXED, file, offset});
   if (result >= 0) {
-    result = tracee.call(SYS_mremap, {address, kMappedPageBytes, size, 0});
-    if (result < 0) tracee.call(SYS_munmap, {address, kMappedPageBytes});
+    result = tracee.call(SYS_mremap, {address, page_bytes(), size, 0});
+    if (result < 0) tracee.call(SYS_munmap, {address, page_bytes()});
   }
   return result;
 }

@@ -16,7 +16,8 @@ namespace supervisor {
 inline constexpr std::uint64_t kHugePageBytes = 2 << 20;
 
 // `words` is an initial stack from argc on. Drops the entries of the auxiliary vector that Linux
-// 5.19 lacks, and moves all before them up. Returns the number of words that this frees.
+// 5.19 lacks, and moves all before them up. Hides what cpu::visible_features() hides. Returns the
+// number of words that this frees.
 std::size_t trim_auxiliary_vector(std::span<std::uint64_t> words);
 
 // The highest place for `size` bytes below the vDSO. `maps` is the text of /proc/PID/maps.

@@ -20,14 +20,10 @@ bool is_asked_to_stop(const Tasks& tasks, const Thread& thread) try {
   return false;
 }
 
-std::optional<SerialSupervisor::Spin> spin_of([[maybe_unused]] const Thread& thread) {
-#ifdef __x86_64__
-  if (thread.parked) {
-    return {{thread.parked->registers.rsp, thread.parked->registers.rip,
-             thread.request.notification.data.instruction_pointer}};
-  }
-#endif
-  return std::nullopt;
+std::optional<SerialSupervisor::Spin> spin_of(const Thread& thread) {
+  if (!thread.parked) return std::nullopt;
+  return {{cpu::position_in(thread.parked->registers),
+           cpu::pc_in_stopped_call(thread.request.notification.data)}};
 }
 
 }  // namespace

@@ -17,7 +17,7 @@
 #include <unistd.h>
 
 #include "orchestrator/supervisor/socket_messages.h"
-#include "orchestrator/supervisor/time/tsc.h"
+#include "orchestrator/supervisor/time/cycle_counter.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
 namespace supervisor {
@@ -152,7 +152,8 @@ std::optional<Answer> serve_path(const TimedCall& call, std::size_t argument,
        {"/sys/fs/cgroup/", "/sys/block/", "/sys/class/net/", "/proc/pressure/"}) {
     if (path.starts_with(of_machine)) return Answer::error(ENOENT);
   }
-  if (call.syscall == Syscall::mkdir || !(path.starts_with("/proc/") || path.starts_with("/sys/")))
+  const bool makes_folder = call.syscall == Syscall::mkdir || call.syscall == Syscall::mkdirat;
+  if (makes_folder || !(path.starts_with("/proc/") || path.starts_with("/sys/")))
     return std::nullopt;
   const std::optional<std::string> text = deterministic_text_of(call, path, random);
   if (!text) return std::nullopt;
@@ -197,7 +198,8 @@ Answer serve_sysinfo(const TimedCall& call) {
 std::optional<Answer> serve_machine_file(const TimedCall& call, raft::Random& random) {
   if (call.syscall == Syscall::open || call.syscall == Syscall::mkdir)
     return serve_path(call, 0, random);
-  return call.syscall == Syscall::openat ? serve_path(call, 1, random) : std::nullopt;
+  const bool is_relative = call.syscall == Syscall::openat || call.syscall == Syscall::mkdirat;
+  return is_relative ? serve_path(call, 1, random) : std::nullopt;
 }
 
 Answer serve_machine_call(const TimedCall& call, raft::Random& random) {
@@ -242,22 +244,19 @@ std::optional<Answer> serve_random_device(const TimedCall& call, const Handle& f
   return result_of(size);
 }
 
-// std::random_device uses rdseed if it recognizes the CPU vendor, and else getrandom. The loader
+// The loader
 // has mapped a program's libraries when it sets up the first thread. In dlopen, it protects the
 // relocated data behind a library's code before any of that code runs.
-void mask_cpu_vendor(const TimedCall& call, std::span<const Mapping> mappings) {
+void hide_hardware_random(const TimedCall& call, std::span<const Mapping> mappings) {
   constexpr std::string_view kLibrary = "/libstdc++.so";
-  bool may_be_new = call.syscall == Syscall::arch_prctl && call.caller.thread() == call.process;
+  bool may_be_new = call.syscall == Syscall::program_start && call.caller.thread() == call.process;
   if (call.syscall == Syscall::mprotect) {
     for (const Mapping& mapping : mappings) {
       if (mapping.to <= call.argument(0))
         may_be_new = mapping.path.find(kLibrary) != std::string::npos;
     }
   }
-  if (!may_be_new) return;
-  const ProcessCode code(call.caller);
-  for (const char* vendor_prefix : {"Genu", "Auth", "Hygo"})
-    code.replace(kLibrary, vendor_prefix, "None");
+  if (may_be_new) cpu::hide_random_instructions(call.caller, kLibrary);
 }
 
 void seed_new_program(const Caller& caller, raft::Random& random) {

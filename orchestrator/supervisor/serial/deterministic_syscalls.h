@@ -26,6 +26,6 @@ std::optional<Answer> serve_random_device(const TimedCall& call, const Handle& f
 // The kernel gives each new program 16 random bytes.
 void seed_new_program(const Caller& caller, raft::Random& random);
 // Keeps std::random_device from using rdseed. Call it for each syscall that precedes new code.
-void mask_cpu_vendor(const TimedCall& call, std::span<const Mapping> mappings);
+void hide_hardware_random(const TimedCall& call, std::span<const Mapping> mappings);
 
 }  // namespace supervisor

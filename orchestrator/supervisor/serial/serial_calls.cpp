@@ -10,7 +10,7 @@
 #include "orchestrator/supervisor/serial/idle_waits.h"
 #include "orchestrator/supervisor/serial/retried_calls.h"
 #include "orchestrator/supervisor/serial/watchdog.h"
-#include "orchestrator/supervisor/time/tsc.h"
+#include "orchestrator/supervisor/time/cycle_counter.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
 namespace supervisor {
@@ -161,9 +161,9 @@ Served SerialCalls::serve_on_disk(const TimedCall& call) {
 
 Answer SerialCalls::serve_new_code(Thread& thread, const TimedCall& call) {
   const std::vector<Mapping> code = code_mappings(call.caller);
-  mask_cpu_vendor(call, code);
-  replace_tsc_reads(call.caller, code, ClockUse::virtual_time, parts_.unmodelled,
-                    [&] { return parts_.tasks.try_stop(thread); });
+  hide_hardware_random(call, code);
+  replace_counter_reads(call.caller, code, ClockUse::virtual_time, parts_.unmodelled,
+                        [&] { return parts_.tasks.try_stop(thread); });
   return thread.tracee ? Answer::error(kRestartInAnyCase) : Answer::pass();
 }
 

@@ -18,6 +18,7 @@
 
 #include "node/disk/disk.h"
 #include "node/server/evidence.h"
+#include "orchestrator/supervisor/cpu/cpu.h"
 #include "orchestrator/supervisor/serial/local_timestamps.h"
 #include "orchestrator/supervisor/sync_watch.h"
 
@@ -102,8 +103,7 @@ class SerialSupervisor {
   // ---- For debuggers.
   // A thread that has spun, and rests in a syscall of the supervisor's making.
   struct Spin {
-    std::uint64_t sp = 0;
-    std::uint64_t pc = 0;  // in its loop
+    cpu::Position at;  // in its loop
     std::uint64_t parked_pc = 0;
   };
   struct LiveProcess {

@@ -22,11 +22,17 @@ struct Cycle {
 // looked makes no difference to the run.
 std::optional<Cycle> step_into_cycle(Tracee& tracee, const Filter& filter, std::size_t max_steps);
 
-// Whether the thread was stopped in a syscall, which it will make again.
-bool is_entering_syscall(const Tracee& tracee);
+// Where a thread was, which has made no call of its own.
+struct Parked {
+  cpu::Registers registers{};
+  std::string vector_registers{};
+  std::optional<std::size_t> cycle{};  // the length of its spin, if it was in one
+};
 
 // Makes the thread call VdsoRequest::parked when it goes on. `last_call` is any that it has made
-// before. Returns the registers with which it must continue.
-Registers park(Tracee& tracee, const seccomp_data& last_call);
+// before.
+Parked park(Tracee& tracee, const seccomp_data& last_call, std::optional<std::size_t> cycle);
+// For a thread that is held in that call.
+void unpark(Tracee& tracee, const Parked& parked);
 
 }  // namespace supervisor

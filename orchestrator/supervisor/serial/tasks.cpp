@@ -12,7 +12,6 @@
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/supervisor/serial/address_layout.h"
 #include "orchestrator/supervisor/serial/debugger.h"
-#include "orchestrator/supervisor/serial/spins.h"
 #include "orchestrator/supervisor/serial/unseen_calls.h"
 #include "orchestrator/supervisor/time/vdso.h"
 #include "orchestrator/supervisor/wait_alarm.h"
@@ -129,14 +128,14 @@ void Tasks::note_clone(Thread& thread) {
 void Tasks::resume(Thread& thread, const Answer& answer) {
   thread.may_have_signal = false;
   if (!thread.progress.is_restarting) thread.progress = {};
-  if (const std::optional<Thread::Parked> parked = std::exchange(thread.parked, {})) {
+  if (const std::optional<Parked> parked = std::exchange(thread.parked, {})) {
     Tracee& tracee = stop(thread);
-    tracee.set_registers(parked->registers);
+    unpark(tracee, *parked);
     // Usually nothing has changed, which shows much sooner than the watchdog would look.
     const auto cycle =
         parked->cycle ? step_into_cycle(tracee, filter_, 2 * *parked->cycle + 1) : std::nullopt;
     if (cycle && cycle->is_exact)
-      thread.parked = {park(tracee, thread.request.notification.data), cycle->length};
+      thread.parked = park(tracee, thread.request.notification.data, cycle->length);
   } else if (thread.tracee) {
     RAFT_ASSERT(answer.kind == Answer::Kind::result);
     thread.tracee->finish(answer.value);
@@ -221,7 +220,7 @@ void Tasks::interrupt(Thread& thread, Watchdog::Advice advice) {
     // Within an execve, the thread may take another TID, and its last call is of the old program.
     if (thread.syscall() == Syscall::execve && !must_preempt) return;
     tracee = Tracee::of_running(thread.tid);
-    if (tracee && is_entering_syscall(*tracee)) return;
+    if (tracee && cpu::is_entering_syscall(Caller(thread.tid), tracee->registers())) return;
     if (tracee && !must_preempt) cycle = step_into_cycle(*tracee, filter_, kMaxSpinSteps);
   } catch (const Unreachable&) {  // it has ended meanwhile
     return;
@@ -230,7 +229,7 @@ void Tasks::interrupt(Thread& thread, Watchdog::Advice advice) {
       (thread.syscall() == Syscall::execve || (!tracee && thread.caller().tracer() != 0)))
     refuse_to_simulate(thread.caller(), "computes without end, and squall cannot preempt it");
   if (!tracee || (!cycle && !must_preempt)) return;
-  thread.parked = {park(*tracee, thread.request.notification.data)};
+  thread.parked = park(*tracee, thread.request.notification.data, std::nullopt);
   if (cycle && cycle->is_exact) {
     thread.parked->cycle = cycle->length;
     thread.process->record.has_spun = true;

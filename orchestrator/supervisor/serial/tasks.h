@@ -10,6 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "orchestrator/supervisor/serial/spins.h"
 #include "orchestrator/supervisor/serial/watchdog.h"
 #include "orchestrator/supervisor/time/timed_call.h"
 #include "orchestrator/supervisor/tracee.h"
@@ -78,12 +79,6 @@ struct CallProgress {
 struct Thread {
   Caller caller() const { return Caller(tid, process->pidfd.get(), &process->files); }
   Syscall syscall() const { return rule->call; }
-
-  // Where it was, if it has made no call of its own.
-  struct Parked {
-    Registers registers{};
-    std::optional<std::size_t> cycle{};  // the length of its spin, if it was in one
-  };
 
   ThreadId id = 0;
   pid_t tid = 0;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The clocks of one node, in a page of memory that its processes share with the supervisor. The
-// code of vdso_code.cpp reads it.
+// code of cpu::vdso_code() reads it.
 #pragma once
 
 #include <atomic>

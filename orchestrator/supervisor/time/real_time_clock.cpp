@@ -9,7 +9,7 @@
 
 #include "node/process/descendants.h"
 #include "orchestrator/supervisor/code/process_code.h"
-#include "orchestrator/supervisor/time/tsc.h"
+#include "orchestrator/supervisor/time/cycle_counter.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
 namespace supervisor {
@@ -116,10 +116,10 @@ std::vector<pid_t> RealTimeClock::processes() const {
 }
 
 bool RealTimeClock::patch_code(const Waiting& waiting, const Caller& caller, pid_t process) {
-  if (waiting.rule->call == Syscall::arch_prctl && patch_vdso(caller, ClockUse::real_time))
+  if (waiting.rule->call == Syscall::program_start && patch_vdso(caller, ClockUse::real_time))
     clock_.timers.on_exec(process);
   std::unique_ptr<Tracee> tracee;
-  replace_tsc_reads(caller, code_mappings(caller), ClockUse::real_time, unmodelled_, [&] {
+  replace_counter_reads(caller, code_mappings(caller), ClockUse::real_time, unmodelled_, [&] {
     if (!tracee) tracee = Tracee::of_held(waiting.request, nullptr);
     return tracee.get();
   });
@@ -139,7 +139,8 @@ bool RealTimeClock::is_left_to_kernel(const Blocking& blocking, ClockReading now
 std::optional<Answer> RealTimeClock::attempt(Waiting& waiting) try {
   const Caller caller(static_cast<pid_t>(waiting.request.notification.pid));
   const Syscall syscall = waiting.rule->call;
-  if (syscall == Syscall::arch_prctl) threads_.erase(caller.thread());  // it may be a new program
+  if (syscall == Syscall::program_start)
+    threads_.erase(caller.thread());  // it may be a new program
   const Thread thread = thread_of(caller);
   if (sends_signal(syscall)) signalled_until_ = true_time().mono + kSignalDeliveryWindow;
   clock_.held.left_to_kernel(caller.thread(), std::nullopt);

@@ -12,12 +12,6 @@
 
 namespace supervisor {
 
-#ifdef __x86_64__
-inline constexpr bool kCanPatchClock = true;
-#else
-inline constexpr bool kCanPatchClock = false;
-#endif
-
 // The first argument of Syscall::from_vdso.
 enum class VdsoRequest : std::uint8_t {
   page,    // the result is a descriptor of the ClockPage
@@ -27,13 +21,12 @@ enum class VdsoRequest : std::uint8_t {
 
 enum class Runtime : std::uint8_t { other, go };
 
-// Call it before a new program has read the time. In virtual time it also replaces Go's use of
-// rdtsc, and spares its plain calls the trap. Returns nothing if the process has been patched since
-// its last exec. Throws PatchRefused and Unreachable.
+// Call it before a new program has read the time. In virtual time it also patches Go's runtime.
+// Returns nothing if the process has been patched since its last exec. Throws PatchRefused and
+// Unreachable.
 std::optional<Runtime> patch_vdso(const Caller& caller, ClockUse use);
 
-// The address of a function in a patched vDSO that returns the monotonic time in nanoseconds. It
-// may change rcx, rdx and r8 to r11.
+// The address of the function in a patched vDSO that reads the monotonic clock.
 std::uint64_t clock_function_of(const Caller& caller);
 
 // From the auxiliary vector of the process; 0 if it has no such entry.

@@ -9,6 +9,8 @@
 
 namespace supervisor {
 
+inline constexpr std::size_t kJumpBytes = 5;
+
 struct Instruction {
   static constexpr std::size_t kMaxBytes = 15;
   static constexpr int kNoRegister = -1;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/supervisor/code/instruction.h"
+#include "orchestrator/supervisor/cpu/x86_64/instruction.h"
 
 #include <array>
 #include <span>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes rdtsc and rdtscp follow the node's clock. Trapping them would need a tracer for the whole
-// life of each thread. So each is overwritten with a jump to code that reads the ClockPage.
+// Makes the CPU's cycle counter follow the node's clock. Trapping its instructions would need a
+// tracer for the whole life of each thread. So each is overwritten with a jump to code that reads
+// the ClockPage.
 #pragma once
 
 #include <functional>
@@ -18,7 +19,7 @@ inline constexpr int kVirtualCpuMegahertz = 1000;
 // For the files that the caller's process has mapped since the last call. None of their code may
 // be running. It calls `stop` if it needs the caller as a tracee; null leaves the code as it is.
 // Throws PatchRefused and Unreachable.
-void replace_tsc_reads(const Caller& caller, std::span<const Mapping> mappings, ClockUse use,
-                       Unmodelled& unmodelled, const std::function<Tracee*()>& stop);
+void replace_counter_reads(const Caller& caller, std::span<const Mapping> mappings, ClockUse use,
+                           Unmodelled& unmodelled, const std::function<Tracee*()>& stop);
 
 }  // namespace supervisor

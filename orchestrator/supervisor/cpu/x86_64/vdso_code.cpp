@@ -3,11 +3,19 @@
 // whatever stack the caller has. So they are written in assembly, and refer to nothing outside.
 #include <cstddef>
 
+#include <cpuid.h>
+
+#include "orchestrator/supervisor/cpu/cpu.h"
+#include "orchestrator/supervisor/cpu/x86_64/instruction.h"
 #include "orchestrator/supervisor/syscall_table.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
-#ifdef __x86_64__
-namespace supervisor {
+extern "C" const char squall_vdso_begin[], squall_vdso_now[], squall_vdso_clock_gettime[],
+    squall_vdso_gettimeofday[], squall_vdso_time[], squall_vdso_getcpu[], squall_vdso_getrandom[],
+    squall_vdso_go_ticks[], squall_vdso_go_syscall[], squall_vdso_end[];
+
+namespace supervisor::cpu {
+namespace {
 
 static_assert(offsetof(ClockData, rate) == 8 && offsetof(ClockData, mono) == 16 &&
               offsetof(ClockData, wall_offset) == 24 && offsetof(ClockData, since) == 32 &&
@@ -18,7 +26,69 @@ static_assert(offsetof(ClockData, free_calls) == 56 && offsetof(ClockData, free_
               kPlainCallCost == Nanos(5000));
 static_assert(kFilterBypass == 0x537175616c6c2121 && static_cast<int>(VdsoRequest::yield) == 1);
 
-}  // namespace supervisor
+std::uint64_t offset_in_code(const char* label) {
+  return reinterpret_cast<std::uintptr_t>(label) -
+         reinterpret_cast<std::uintptr_t>(squall_vdso_begin);
+}
+
+// Go before 1.22 seeds each thread's random numbers with the instruction rdtsc. Its code has no
+// unwind table for find_counter_sites(), but its runtime is at the start of it. Returns whether it
+// is Go.
+bool replace_go_ticks(const ProcessCode& code, std::uint64_t replacement) {
+  // shl $32, %rdx; add %rdx, %rax; mov %rax, 8(%rsp); ret
+  constexpr std::string_view kEndOfTicks = "\x48\xc1\xe2\x20\x48\x01\xd0\x48\x89\x44\x24\x08\xc3";
+  // movabs $replacement, %rax; jmp *%rax
+  return code.replace("", kEndOfTicks, "\x48\xb8" + bytes_of(replacement) + "\xff\xe0");
+}
+
+// Half of a Go server's syscalls are plain ones (clock_page.h). Since Go 1.19 all come from one
+// function, whose moves of the arguments leave room for a call.
+void replace_go_syscall(const ProcessCode& code, std::uint64_t replacement) {
+  // mov %rsi, %r10; mov %rdi, %rdx; mov %rcx, %rsi; mov %rbx, %rdi; syscall; cmp $-4095, %rax
+  constexpr std::string_view kSyscall6 =
+      "\x49\x89\xf2\x48\x89\xfa\x48\x89\xce\x48\x89\xdf\x0f\x05\x48\x3d\x01\xf0\xff\xff";
+  // movabs $replacement, %rdx; call *%rdx
+  code.replace("", kSyscall6, "\x48\xba" + bytes_of(replacement) + "\xff\xd2");
+}
+
+}  // namespace
+
+const VdsoCode& vdso_code() {
+  static const VdsoCode kCode{{squall_vdso_begin, offset_in_code(squall_vdso_end)},
+                              offset_in_code(squall_vdso_now),
+                              {{"__vdso_clock_gettime", offset_in_code(squall_vdso_clock_gettime)},
+                               {"__vdso_gettimeofday", offset_in_code(squall_vdso_gettimeofday)},
+                               {"__vdso_time", offset_in_code(squall_vdso_time)},
+                               {"__vdso_getcpu", offset_in_code(squall_vdso_getcpu), true},
+                               {"__vdso_getrandom", offset_in_code(squall_vdso_getrandom), true}}};
+  return kCode;
+}
+
+std::string function_jump(std::uint64_t from, std::uint64_t to) {
+  return "\xe9" + bytes_of(static_cast<std::uint32_t>(to - from - kJumpBytes));
+}
+
+bool patch_go_runtime(const ProcessCode& code, std::uint64_t vdso_code_at) {
+  if (!replace_go_ticks(code, vdso_code_at + offset_in_code(squall_vdso_go_ticks))) return false;
+  replace_go_syscall(code, vdso_code_at + offset_in_code(squall_vdso_go_syscall));
+  return true;
+}
+
+void prepare_program(pid_t /*thread*/) {}
+
+// Programs ask cpuid.
+std::uint64_t visible_features(std::uint64_t /*type*/, std::uint64_t value) {
+  return value;
+}
+
+// The library uses rdseed if it recognizes the first word of the vendor's name.
+void hide_random_instructions(const Caller& caller, std::string_view libstdcxx) {
+  unsigned vendor = 0;
+  __get_cpuid_max(0, &vendor);
+  ProcessCode(caller).replace(libstdcxx, bytes_of(vendor), "None");
+}
+
+}  // namespace supervisor::cpu
 
 asm(R"(
   .pushsection .rodata
@@ -225,4 +295,3 @@ squall_vdso_go_syscall:
 squall_vdso_end:
   .popsection
 )");
-#endif
