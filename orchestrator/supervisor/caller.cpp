@@ -267,14 +267,16 @@ std::optional<Handle> Caller::fetch(int fd) const {
   if (const long copy = pidfd_ < 0 ? -1 : ::syscall(SYS_pidfd_getfd, pidfd_, fd, 0); copy >= 0)
     return Handle(static_cast<int>(copy));
   long pidfd = ::syscall(SYS_pidfd_open, thread_, kPidfdOfThread);
-  if (pidfd < 0 && errno == EINVAL) pidfd = ::syscall(SYS_pidfd_open, process(), 0);
+  const bool is_of_leader = pidfd < 0 && errno == EINVAL;
+  if (is_of_leader) pidfd = ::syscall(SYS_pidfd_open, process(), 0);
   if (pidfd < 0) give_up("pidfd_open");
   const proxy::Descriptor owner(static_cast<int>(pidfd), "pidfd_open");
   const long copy = ::syscall(SYS_pidfd_getfd, owner.get(), fd, 0);
   if (copy >= 0) return Handle(static_cast<int>(copy));
   if (errno == EBADF && !Caller(thread_).status_of(fd))
     return std::nullopt;  // another thread has closed it
-  give_up("pidfd_getfd");
+  give_up(is_of_leader && errno == ESRCH ? "before Linux 6.9, pidfd_getfd needs the main thread"
+                                         : "pidfd_getfd");
 }
 
 SharedOpenFile Caller::open_file(int fd) const {
