@@ -30,9 +30,12 @@ squall_part(supervisor HEADERS orchestrator/evidence/harness_error.h PUBLIC node
 set(cpu other)
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   set(cpu x86_64)
+elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+  set(cpu arm64)
 endif()
 file(GLOB cpu_sources CONFIGURE_DEPENDS supervisor/cpu/${cpu}/*.cpp)
-target_sources(supervisor PRIVATE ${cpu_sources})
+# The second is pure, so that any machine can test it.
+target_sources(supervisor PRIVATE ${cpu_sources} ${CMAKE_CURRENT_SOURCE_DIR}/supervisor/cpu/arm64/instructions.cpp)
 
 # For the libraries that know both scenarios and evidence: each unit would parse them for seconds.
 set(model_headers <orchestrator/scenario/scenario.h> <orchestrator/evidence/run_events.h>

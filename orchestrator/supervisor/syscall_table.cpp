@@ -154,6 +154,8 @@ constexpr SyscallRule kRules[] = {
     // Each program makes the first call when it sets up its first thread. The loader makes the
     // second one for each library, before any of its code runs.
     {kProgramStartSyscall, 2, kVirtual, Handler::code, Syscall::program_start, kWithClock},
+    // Go makes no such call on arm64, and this one before it reads the clock.
+    {"sched_getaffinity", 3, kVirtual, Handler::code, Syscall::program_start, kClockFaults},
     {"mprotect", 3, kVirtual, Handler::code, Syscall::mprotect, kWithClock, equals(2, PROT_READ)},
 
     {"futex", 2, kBlocks, Handler::retried, Syscall::futex, kWithClock,

@@ -8,7 +8,7 @@ import subprocess
 
 import interface
 from interface import FAIL, PASS
-from kit import needs_namespaces, needs_x86_64
+from kit import needs_namespaces
 from stored import (EIGHTH, FIFTH, FOURTH, HERE, RELEASES, ROOT, SECOND, SEVENTH, SIXTH, SQUALL,
                     THIRD, Case)
 
@@ -211,7 +211,6 @@ class OwnRafts(Case):
         self.keeps_its_verdict("mapped_passing")
         self.keeps_its_verdict("mapped_failing")
 
-    @needs_x86_64
     def test_clients_without_ok(self):
         self.keeps_its_verdict("client_http")
         self.keeps_its_verdict("client_redis")

@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 # `squall debug`, and the stacks that a failure saves.
-if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-  return()
-endif()
 add_executable(ticker ticker.cpp)
 target_link_libraries(ticker PRIVATE Threads::Threads)
 target_compile_options(ticker PRIVATE -O0 -g)

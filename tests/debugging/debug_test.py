@@ -11,8 +11,7 @@ import signal
 import subprocess
 import unittest.mock
 
-from kit import (HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces,
-                 needs_x86_64)
+from kit import HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces
 
 TICKER = pathlib.Path(SQUALL).parent.parent / "tests/debugging/ticker"
 TOY = ROOT / "tests/servers/toy"
@@ -69,7 +68,6 @@ class DebugCase(Case):
 
 
 class Commands(DebugCase):
-    @needs_x86_64
     def test_a_command_has_the_files_the_server_and_the_faults_of_the_moment(self):
         self.record()
         self.write("ask.py", ASKS)

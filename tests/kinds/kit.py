@@ -4,7 +4,6 @@ import ctypes
 import json
 import os
 import pathlib
-import platform
 import subprocess
 import tempfile
 import unittest
@@ -16,8 +15,6 @@ PASS, FAIL, UNKNOWN, HARNESS_ERROR, USAGE = range(5)
 WITH_OWN_MOUNTS = ["unshare", "--map-root-user", "--mount"]
 NO_NAMESPACES = ("this machine refuses namespaces: start a container with --privileged, or see "
                  "docs/install.md#permissions")
-NO_CLOCK = "simulating a server, or setting its clock, needs x86-64"
-IS_X86_64 = platform.machine() == "x86_64"
 
 
 def needs_namespaces(case):
@@ -42,10 +39,6 @@ def needs_tracing(case):
         os.close(copy)
     return unittest.skipUnless(copy >= 0, "this machine refuses to trace processes: start a "
                                           "container with --privileged")(case)
-
-
-def needs_x86_64(case):
-    return unittest.skipUnless(IS_X86_64, NO_CLOCK)(case)
 
 
 class Case(unittest.TestCase):

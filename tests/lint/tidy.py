@@ -50,6 +50,10 @@ def calls(root: Path, build: Path, paths: list[str]) -> list[list[str]]:
             # build. Tests may use one name twice, unless the build compiles them together.
             unit_of_test = built_in.get(root / path, path)
             key = (nearest(root / path, flags), unit_of_test if path.startswith("tests/") else "")
+            # Each processor defines the same functions, and arm64 needs its own headers.
+            if cpu := re.match(r"orchestrator/supervisor/cpu/(\w+)/", path):
+                target = ("--target=aarch64-linux-gnu",) if cpu[1] == "arm64" else ()
+                key = (key[0] + target, cpu[1])
         units.setdefault(key, []).append(path)
     result = []
     for number, ((unit_flags, _), members) in enumerate(units.items()):

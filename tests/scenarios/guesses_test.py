@@ -4,7 +4,7 @@ import json
 import os
 from unittest import mock
 
-from kit import FAIL, PASS, ROOT, USAGE, Case, needs_namespaces, needs_x86_64
+from kit import FAIL, PASS, ROOT, USAGE, Case, needs_namespaces
 
 OWN = "squall-node"
 TOY = ROOT / "tests/servers/toy"
@@ -96,7 +96,6 @@ class Servers(Case):
         self.assertFalse(output.endswith("..."), output)
         self.assertNotIn("log_matching", self.squall(FAIL, "check", says=r"n/a \d+ checks"))
 
-    @needs_x86_64
     def test_a_tool_comes_from_the_users_path_or_its_scenario_is_skipped(self):
         steps = "run: {command: [my-tool]}, run: {command: [sh, -c, 'exec my-tool']}"
         scenario = self.scenario(self.toy("inherits: []"), steps, "")

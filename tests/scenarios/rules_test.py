@@ -10,8 +10,7 @@ import signal
 import subprocess
 
 from ci_test import REPORTS, SOAK, WRONG, SoakCase
-from kit import (FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, needs_namespaces,
-                 needs_x86_64)
+from kit import (FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, needs_namespaces)
 
 UNMET = "expectations.unmet"
 STALE = ROOT / "tests/scenarios/must_fail/lease_on_a_late_clock.yaml"
@@ -71,7 +70,6 @@ class Ids(RulesCase):
 class Crashes(RulesCase):
     TWO = "raise [KeyError(f'slot {CHOICE}'), OSError(f'no owner of n{CHOICE}')][CHOICE % 2]"
 
-    @needs_x86_64
     def test_two_panics_are_two_groups_and_a_known_one_hides_no_other(self):
         soak = [*SOAK, *self.register(self.TWO), "--seeds", 6, *REPORTS]
         self.squall(FAIL, *soak, "--keep-going", "--known-panic", "slot 3",

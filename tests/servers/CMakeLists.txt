@@ -3,7 +3,7 @@
 squall_python_tests()
 
 # These programs get no sanitizer, since they run under squall.
-if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
   add_executable(linux_behaviours linux/behaviours.cpp linux/clocks.cpp linux/processes.cpp
     linux/streams.cpp)
   add_executable(planted_flaws planted_flaws.cpp)

@@ -2,7 +2,7 @@
 """Nodes move, and names go wrong. Each fault passes on the toy, and fails on one of its plants."""
 import json
 
-from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces, needs_x86_64
+from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
 from server_kit import ONLY_CRASHES, TOY, ToyCase, needs_own_root
 
 LOAD = "workload: {rate: 10}\nfinish: {timeout: 5s}\n"
@@ -58,7 +58,6 @@ class Addresses(ToyCase):
         for mode in (["--simulate"], []):
             self.squall(PASS, "run", *mode, scenario)
 
-    @needs_x86_64
     def test_a_fault_that_meets_no_lookup_is_no_pass(self):
         steps = "{fault: resolver, target: all, lookups: fail}, sleep: 1s"
         self.squall(UNKNOWN, "run", "--simulate", self.scenario(str(TOY), steps, LOAD))

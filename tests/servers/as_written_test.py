@@ -5,13 +5,12 @@ import re
 
 import designs_test
 from designs_test import FAILOVER, OLDER_LOG, setups
-from kit import HARNESS_ERROR, PASS, UNKNOWN, USAGE, needs_x86_64
+from kit import HARNESS_ERROR, PASS, UNKNOWN, USAGE
 
 UP_TO_DATE = "conformance.up_to_date"
 
 
 class Addresses(designs_test.Designs):
-    @needs_x86_64
     def test_peers_on_localhost_are_judged(self):
         self.tells_apart("SETUP=loopback,from_zero", "ignores_logs", UP_TO_DATE, OLDER_LOG)
 

@@ -8,7 +8,7 @@ import subprocess
 import sys
 import unittest
 
-from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, Case, needs_namespaces, needs_x86_64
+from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, Case, needs_namespaces
 
 sys.path.insert(0, str(ROOT / "tests/servers/designs"))
 import setups  # noqa: E402
@@ -70,7 +70,6 @@ class Draws(Designs):
         self.assertEqual(done.returncode, 0, done.stdout)
         self.assertRegex(done.stdout, r"(?m)^[1-9]\d* pass")
 
-    @needs_x86_64
     def test_a_sample_of_the_guide(self):
         self.draw("--draws", "9", "--per-setup", "3", "--seed", "1", "guide")
 
@@ -101,7 +100,6 @@ class Transports(Designs):
         self.is_decoded("PEERS=http_query HABIT=upgrade,head CLIENT=http VALUE=keyed", "http",
                         "json")
 
-    @needs_x86_64
     def test_0_is_an_id(self):
         self.passes("PEERS=jsonrpc", FIRST_CALL, "commit_safety.no_quorum")
         self.breaks("commit_safety.no_quorum", "PEERS=jsonrpc BUG=failure_is_ack", WARMING_UP)
@@ -138,7 +136,6 @@ class Replies(Designs):
         self.tells_apart(f"{self.AS_FIRST_WRITTEN} LATE={style}", "timeout_is_success",
                          "linearizable", FAILOVER)
 
-    @needs_x86_64
     def test_202_is_not_written(self):
         self.is_not_written("202")
 
@@ -169,7 +166,6 @@ class Behaviour(Designs):
         self.tells_apart("DESIGN=mmap", "no_sync", "acknowledged_when_durable.early_ack",
                          NO_LEADER)
 
-    @needs_x86_64
     def test_without_a_client_the_wire_shows_the_leader(self):
         keys = setups.kind("PEERS=lines")
         del keys["client"]

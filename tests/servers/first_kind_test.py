@@ -6,7 +6,7 @@ import pathlib
 import shutil
 import tempfile
 
-from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces, needs_x86_64
+from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
 from server_kit import ONLY_CRASHES, CounterCase, needs_own_root
 
 RESTART = "{fault: kill, target: n1, restart_after: 100ms}, sleep: 1s"
@@ -20,7 +20,6 @@ class FirstKindCase(CounterCase):
 
 @needs_namespaces
 class WithoutDriver(FirstKindCase):
-    @needs_x86_64
     def test_a_pass_says_what_it_did_not_check(self):
         self.simulate(PASS, RESTART, "does not check for lost writes")
         self.assertIn("linearizable", self.checks("not_applicable"))
@@ -66,7 +65,6 @@ class ServiceHabits(FirstKindCase):
         self.ends(PASS, limit=2)
         self.assertIn("exited_by_design", self.text_of("nodes/n1.jsonl"))
 
-    @needs_x86_64
     def test_any_other_exit_fails(self):
         self.ends(FAIL, "no_crash.crashed", words="corrupt log")
         self.ends(FAIL, "no_crash.crashed", code=2, words="panic: no quorum\n\ngoroutine 1 "

@@ -11,7 +11,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, USAGE, Case, needs_namespaces, needs_x86_64
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, USAGE, Case, needs_namespaces
 from server_kit import DRIVER
 
 PYTHON = ["/usr/bin/python3", "-SB"]
@@ -104,7 +104,6 @@ class Variables(Server):
             self.play(kind, "--simulate", "--log-level", "debug")
         self.assertEqual((self.kept("nodes/n1.jsonl"), self.kept("provenance.json")), first)
 
-    @needs_x86_64
     def test_an_ignored_variable_is_named_once_without_its_value(self):
         kind = self.server(inherits=["DB_OK"], warns_about=["DB_*"],
                            options={"READS=local": {"description": "stale"}})
@@ -190,7 +189,6 @@ class KeptRuns(Server):
             self.assertIn("only this run has: OTHER", self.again())
         self.squall(PASS, "run", "moved/scenario.yaml", says="was simulated, and this one lacks")
 
-    @needs_x86_64
     def test_a_damaged_record_is_not_taken_for_equal(self):
         self.keep()
         (self.folder / "moved/provenance.json").write_text('{"kinds": 1')
@@ -332,7 +330,6 @@ sys.exit("{self.CAUSE}")
 
 @needs_namespaces
 class EscapedSpaces(Server):
-    @needs_x86_64
     def test_they_work_in_each_part_of_a_kind_and_in_the_printed_command(self):
         self.server(inherits=[])
         (self.folder / "my dir").mkdir()
@@ -358,7 +355,6 @@ class ShippedKinds(Case):
         self.assertIn(ROOT / "node/adapters/etcd/etcd.yaml", programs)
         self.assertEqual([file for file in programs if "\ninherits:" not in texts[file]], [])
 
-    @needs_x86_64
     def test_etcd_leaves_the_database_of_the_user_alone(self):
         if "not here" in self.lines("kinds", "etcd"):
             self.skipTest("etcd is not installed")

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A simulated syscall that fills a buffer goes on as soon as its reader has made room."""
-from kit import FAIL, needs_namespaces, needs_x86_64
+from kit import FAIL, needs_namespaces
 from server_kit import ONLY_CRASHES, PYTHON, ToyCase
 
 SERVER = """
@@ -18,7 +18,6 @@ os._exit(1)
 
 @needs_namespaces
 class LargeWrites(ToyCase):
-    @needs_x86_64
     def test_a_crash_after_one_is_seen(self):
         kind = self.kind(speaks="ip", time_scale=1, ready={"text": "up"},
                          command=[*PYTHON, "{here}/server.py"])

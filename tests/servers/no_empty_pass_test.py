@@ -7,7 +7,7 @@ import random
 import re
 import subprocess
 
-from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, Case, needs_namespaces, needs_x86_64
+from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, Case, needs_namespaces
 
 HERE = pathlib.Path(__file__).resolve().parent
 PYTHON = ["/usr/bin/python3", "-SB"]
@@ -108,7 +108,6 @@ class OneNode(Case):
         self.run_steps(UNKNOWN, [], "put: {key: x}, {fault: pause, target: n1, duration: 1s}",
                        says="add a `sleep`")
 
-    @needs_x86_64
     def test_a_refused_cas_of_an_absent_key_is_judged(self):
         create = 'cas: {key: x, from: "", to: a}, cas: {key: x, from: "", to: b}'
         self.run_steps(FAIL, ["never_creates"], create)
@@ -139,7 +138,6 @@ class SharedStore(Case):
 class Forming(SharedStore):
     SOON = {"text": "up", "serves_within": "1500ms"}
 
-    @needs_x86_64
     def test_the_faults_wait_for_the_last_node(self):
         rule = ("'refuse' if node == 'n3' and age < 1.5 else "
                 "'forget' if node == 'n3' and min(silent) > 0.2 else 'serve'")
@@ -184,7 +182,6 @@ class Forming(SharedStore):
 class RepeatedPuts(SharedStore):
     STEPS = 'put: {key: x, value: "1"}, put: {key: x, value: "2"}, get: {key: x}'
 
-    @needs_x86_64
     def test_a_slow_answer_is_awaited(self):
         rule = "{'1': 0.7, '2': 'forget'}.get(op.get('value') if op['key'] == 'x' else 0, 'serve')"
         self.run_steps(FAIL, rule, self.STEPS, "")

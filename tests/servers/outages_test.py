@@ -7,7 +7,7 @@ import json
 import os
 import random
 
-from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces, needs_x86_64
+from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
 from server_kit import HERE, PYTHON, ToyCase
 
 GRACE = 8  # of the default election timeout, in seconds
@@ -116,7 +116,6 @@ class Outages(ToyCase):
             with self.subTest(seed=seed, schedule=drawn(seed)):
                 self.check_draw(seed)
 
-    @needs_x86_64
     def test_a_queue_that_hangs_is_no_pass_under_a_long_timeout(self):
         workload = {"type": "queue", "rate": 10, "ttl": "200ms", "request_timeout": "30s",
                     "give_up_after": "30s"}
@@ -124,7 +123,6 @@ class Outages(ToyCase):
             self.play_schedule(Schedule(workload, ["publishes", "fetches"], how="hangs",
                                         length=length), exit_code)
 
-    @needs_x86_64
     def test_refused_acks_are_an_outage(self):
         workload = {"type": "queue", "keys": 1, "rate": 10, "ttl": "200ms"}
         self.play_schedule(Schedule(workload, ["acks"], length=14), FAIL)

@@ -9,7 +9,7 @@ import shutil
 import signal
 import subprocess
 
-from kit import FAIL, HERE, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces, needs_x86_64
+from kit import FAIL, HERE, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces
 
 EXAMPLE = ROOT / "node/adapters/example"
 PROTO = str(EXAMPLE / "example.proto")
@@ -72,11 +72,9 @@ class Transports(OwnRaft):
     def each(self, framing, encoding, clients):
         self.passes_and_shows_its_bug(self.transport(framing, encoding, clients), framing, encoding)
 
-    @needs_x86_64
     def test_grpc_with_protobuf(self):
         self.passes_and_shows_its_bug("example", "grpc", "protobuf")
 
-    @needs_x86_64
     def test_the_example_reaches_figure_8(self):
         self.squall(PASS, "run", "--simulate", "--kind", "example", "guide/figure_8")
 
@@ -102,7 +100,6 @@ class Transports(OwnRaft):
 
 
 class WithoutClient(OwnRaft):
-    @needs_x86_64
     def test_a_wire_that_is_not_decoded_accuses_nobody(self):
         mute = ["sh", "-c", "while read -r piece; do echo; done"]
         kind = self.transport(client=None, wire={"port": 7001, "decoder": mute})
@@ -119,7 +116,6 @@ class WithoutClient(OwnRaft):
         for exit_code, steps in (PASS, "sleep: 1s"), (USAGE, "wait_for: {leader: none}"):
             self.squall(exit_code, "validate", self.scenario(kind, steps, "needs: [check_quorum]"))
 
-    @needs_x86_64
     def test_a_thread_that_died_is_quoted(self):
         kind = self.transport(environment={"QUIRK": "thread_dies"})
         steps = "{fault: partition, isolate: all}, put: {key: k, value: v, timeout: 100ms}"
@@ -130,7 +126,6 @@ class WithoutClient(OwnRaft):
 
 
 class StaleReads(OwnRaft):
-    @needs_x86_64
     def test_steps_demand_no_more_than_the_kind_promises(self):
         steps = """wait_for: {leader: one, as: old}, put: {key: x, value: one},
             {fault: partition, id: cut, isolate: old},
@@ -152,13 +147,11 @@ class BadInput(OwnRaft):
         self.squall(USAGE, "run", "--simulate", "--kind", self.transport(*transport, **keys),
                     "lab/re_election", says=says)
 
-    @needs_x86_64
     def test_a_broken_proto(self):
         self.write("raft.proto", 'syntax = "proto3";\nmessage Vote { uint64 term = 1 }\n')
         self.refuses(r"raft.proto:2:\d+", wire={"port": 7001, "proto": "raft.proto"})
         self.refuses("gone.proto", wire={"port": 7001, "proto": "gone.proto"})
 
-    @needs_x86_64
     def test_a_wrong_method_or_field_of_the_client(self):
         for read, says in [({"grpc": "Fetch"}, "Fetch.*Store/Get"),
                            ({"grpc": "Get", "body": {"name": "{key}"}}, "name.*key, value"),
@@ -178,7 +171,6 @@ class BadInput(OwnRaft):
         self.refuses("gzip", "length_prefix", "json", environment={"QUIRK": "gzip"})
         self.refuses("`proto:", "http", "protobuf", wire={"port": 7001})
 
-    @needs_x86_64
     def test_tls_and_unknown_bytes(self):
         for greeting, says in [(r"\x16\x03\x01", "TLS"), (r"\xc1\xfehello", "hello")]:
             code = ("import socket, sys, time; s = socket.create_server(('', 7001)); "
@@ -188,7 +180,6 @@ class BadInput(OwnRaft):
             self.refuses(says, client=None, ready={"port": 7001},
                          command=["/usr/bin/python3", "-Sc", code, "{first_address}"])
 
-    @needs_x86_64
     def test_a_request_that_times_out_is_indeterminate(self):
         kind = self.transport(client={"port": 7002, "timeout": "50ms", **CLIENTS["http"]})
         steps = ("{mark: old, nodes: leader}, {fault: partition, isolate: old}, "

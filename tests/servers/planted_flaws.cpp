@@ -10,6 +10,8 @@
 
 #include <unistd.h>
 
+#include "linux/processor.h"
+
 namespace {
 
 using namespace std::chrono_literals;
@@ -45,8 +47,8 @@ void spin_and_count() {
   });
   while (!is_released) {
     for (int pauses = 0; pauses < 50; ++pauses)
-      __builtin_ia32_pause();
-    asm volatile("incl %0; cmp %%eax, %%eax" : "+m"(unguarded) : : "cc");
+      relax();
+    count_in_memory(unguarded);
   }
 }
 

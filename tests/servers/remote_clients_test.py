@@ -2,7 +2,7 @@
 """Clients hang up, sit beside one node, and reach their servers through the network."""
 import json
 
-from kit import FAIL, PASS, USAGE, needs_namespaces, needs_x86_64
+from kit import FAIL, PASS, USAGE, needs_namespaces
 from server_kit import PYTHON, ToyCase
 
 # Its nodes share their files. With the plant, it dies of a client that has gone.
@@ -61,7 +61,6 @@ class RemoteClients(ToyCase):
         history = map(json.loads, self.text_of("history.jsonl").splitlines())
         self.assertEqual({line["node"] for line in history if line.get("client") == "c2"}, {"n2"})
 
-    @needs_x86_64
     def test_errors_are_those_that_a_real_client_would_see(self):
         no_errors = "sleep: 3s, expect: {errors: {at_most: 0}}"
         self.play_on_store(PASS, "abandon: 30", no_errors)

@@ -3,7 +3,7 @@
 import csv
 import json
 
-from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces, needs_x86_64
+from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
 from server_kit import ONLY_CRASHES, ToyCase
 
 LEAK = """
@@ -58,7 +58,6 @@ class Resources(ToyCase):
         self.write("runs/latest/resources.csv", "".join([*rows[:4], "<b>,-1\n", *rows[4:]]))
         self.assertEqual(json.loads(self.lines("report", "--json"))["resources"]["count"], 3)
 
-    @needs_x86_64
     def test_thresholds(self):
         for code, time, threshold, says in [
                 (FAIL, "5s", "descriptors: [growth < 5]", r"it is \d+ on n1"),

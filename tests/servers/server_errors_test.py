@@ -3,7 +3,7 @@
 import json
 import shutil
 
-from kit import FAIL, PASS, ROOT, UNKNOWN, USAGE, Case, needs_namespaces, needs_x86_64
+from kit import FAIL, PASS, ROOT, UNKNOWN, USAGE, Case, needs_namespaces
 from toy.cases import kind
 
 REFUSES = 'return {"type": "error", "code": 11, "text": f"%s at offset {log.tell() + id(op)}"}'
@@ -45,7 +45,6 @@ class Errors(Case):
                                says="into 'x'.* was refused.*\"read-only at offset")
         self.assertNotIn("not_leader", said)
 
-    @needs_x86_64
     def test_a_cluster_that_never_serves_quotes_the_driver(self):
         self.run_server(UNKNOWN, (IS_WRITE, REFUSES % "no licence"),
                         says=r'no write was acknowledged.*\d+ times; on n1\): "no licence at')
@@ -111,7 +110,6 @@ class Histories(Case):
         history.write_text("".join(history.read_text().splitlines(keepends=True)[:40]))
         self.squall(UNKNOWN, "check-history", "runs/latest")
 
-    @needs_x86_64
     def test_a_level_replaces_the_promise(self):
         self.run_toy(PASS, "transactions", "write_skew", "snapshot_isolation")
         self.squall(PASS, "check-history", "runs/latest", says="as documented")

@@ -8,7 +8,7 @@ import shutil
 import subprocess
 import unittest
 
-from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces, needs_x86_64
+from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces
 
 HERE = pathlib.Path(__file__).resolve().parent
 TOY = HERE / "toy/toy.yaml"
@@ -56,7 +56,6 @@ LOAD = "workload: {rate: 60}"
 
 
 @needs_namespaces
-@needs_x86_64
 class ClockCase(Case):
     def waiting(self, *arguments, first="sleep: 1ms", **keys):
         """A scenario that lasts until the node has done its work."""

@@ -49,15 +49,7 @@ char state_of(const std::string& process) {
   return stat.at(stat.rfind(')') + 2);
 }
 
-class Traced : public Supervised {
- protected:
-  void SetUp() override {
-#ifndef __x86_64__
-    GTEST_SKIP() << "only this architecture lets a tracer restart a call";
-#endif
-    Supervised::SetUp();
-  }
-};
+class Traced : public Supervised {};
 
 TEST_F(Traced, AHandlerWithoutRestartFailsNoCall) {
   const auto calls = [] {

@@ -23,7 +23,7 @@ def gtest(case):
 
 
 class ThisBuild(unittest.TestCase):
-    @unittest.skipUnless(platform.machine() == "x86_64", "other processors have fewer tests")
+    @unittest.skipUnless(platform.machine() == "x86_64", "the costs are those of x86-64")
     def test_each_test_has_a_recorded_cost(self):
         tests = list(discovery.tests_of(pathlib.Path(SQUALL).parents[1]))
         self.assertEqual(len({test.name for test in tests}), len(tests))

@@ -21,6 +21,7 @@
 #include <sys/wait.h>
 
 #include "behaviours.h"
+#include "processor.h"
 
 namespace {
 
@@ -309,7 +310,7 @@ BEHAVIOUR(spin_ends_when_another_thread_acts) {
   std::atomic<bool> is_released = false;
   const auto releaser = later([&] { is_released = true; });
   while (!is_released)
-    __builtin_ia32_pause();
+    relax();
 }
 
 BEHAVIOUR(spin_ends_by_a_signal) {
