@@ -49,17 +49,21 @@ TEST(Arm64, tells_the_stores_that_a_single_step_would_fail) {
 
 TEST(Arm64, a_word_among_data_is_no_read_of_the_counter) {
   const std::string code =
-      code_of({kCounterToX3, 1, 2, kIsb, kCounterToX3, 3, 4, 5, 0xd53be000, kRet});
-  const auto at = [](std::uint64_t offset) {
-    return testing::Field(&cpu::CounterSite::offset, offset);
-  };
-  EXPECT_THAT(counter_sites_in(code, 100, false), ElementsAre(at(100), at(116), at(132)));
-  EXPECT_THAT(counter_sites_in(code, 100, true), ElementsAre(at(116), at(132)));
+      code_of({kCounterToX3, 1, kRet, kIsb, kCounterToX3, 3, 4, 5, 0xd53be000, kRet});
+  EXPECT_THAT(counter_reads_in(code, {{code}}), ElementsAre(0, 16, 32));
+  EXPECT_THAT(counter_reads_in(code, {}), ElementsAre(16, 32));
+  for (const Word names_it : {0x58000040U /* ldr x0, .+8 */, 0x5c000040U /* ldr d0, .+8 */,
+                              0x10000040U /* adr x0, .+8 */}) {
+    const std::string pool = code_of({names_it, kRet, 7, kCounterToX3, kRet});
+    EXPECT_THAT(counter_reads_in(pool, {{pool}}), testing::IsEmpty()) << names_it;
+  }
 }
 
 TEST(Arm64, a_trampoline_fills_the_register_and_returns_behind_its_site) {
-  const auto sites = counter_sites_in(code_of({kCounterToX3, 0xd53be003}), 0x100, false);
-  const cpu::Trampolines made = arm64::trampolines_for(sites, {0x1000, 0x2000}, code_of({kRet}));
+  const cpu::CounterSite sites[] = {{0x100, code_of({kCounterToX3})},
+                                    {0x104, code_of({0xd53be003})}};
+  const cpu::Trampolines made =
+      arm64::trampolines_for(sites, {0x1000, 0x2000}, code_of({kRet}), 1'000'000'000);
   EXPECT_THAT(made.jumps, ElementsAre(code_of({0x17fffbc1}), code_of({0x17fffbc5})));
   EXPECT_EQ(made.code, code_of({kRet, 0xa9b77be0, 0x97fffffe, 0xaa0003e3, 0xa8c97be0, 0x1400043c,
                                 0xd2994003, 0xf2a77343, 0x1400043a}));

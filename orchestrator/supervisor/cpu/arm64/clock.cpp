@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The code that replaces the vDSO's functions and the reads of the counter. It is data here, and
 // runs in another process. A write through /proc/PID/mem also flushes the instruction cache.
-#include <algorithm>
-
 #include <elf.h>
 
 #include "orchestrator/supervisor/code/elf_file.h"
@@ -65,25 +63,26 @@ std::uint64_t jump_reach() {
 // Assembly, such as OpenSSL's, is often in no unwind table.
 std::optional<std::vector<CounterSite>> find_counter_sites(std::string_view elf) {
   std::vector<CounterSite> sites;
-  const auto search = [&](const std::vector<std::string_view>& pieces, bool may_have_data) {
-    for (const std::string_view code : pieces) {
-      const auto offset = static_cast<std::uint64_t>(code.data() - elf.data());
-      for (CounterSite& site : arm64::counter_sites_in(code, offset, may_have_data)) {
-        if (std::ranges::count(sites, site.offset, &CounterSite::offset) == 0)
-          sites.push_back(std::move(site));
-      }
+  const std::vector<std::string_view> functions = functions_of(elf, EM_AARCH64);
+  for (const std::string_view section : code_sections_of(elf, EM_AARCH64)) {
+    for (const std::size_t at : arm64::counter_reads_in(section, functions)) {
+      sites.push_back({static_cast<std::uint64_t>(&section[at] - elf.data()),
+                       std::string(section.substr(at, sizeof(arm64::Word)))});
     }
-  };
-  search(functions_of(elf, EM_AARCH64), false);
-  search(code_sections_of(elf, EM_AARCH64), true);
+  }
   return sites;
 }
 
 Trampolines trampolines_for(std::span<const CounterSite> sites, const CounterPatch& patch) {
+  constexpr std::uint64_t kGigahertz = 1'000'000'000;
+  std::uint64_t hertz = kGigahertz;
+  if (!patch.is_in_virtual_time) asm("mrs %0, cntfrq_el0" : "=r"(hertz));
+  constexpr int kPlaces = 32;
+  const std::string parameters =
+      bytes_of(patch.clock_function) + bytes_of((hertz << kPlaces) / kGigahertz);
   std::string reader(squall_counter_begin, squall_counter_end);
-  reader.replace(reader.size() - sizeof patch.clock_function, sizeof patch.clock_function,
-                 bytes_of(patch.clock_function));
-  return arm64::trampolines_for(sites, patch, std::move(reader));
+  reader.replace(reader.size() - parameters.size(), parameters.size(), parameters);
+  return arm64::trampolines_for(sites, patch, std::move(reader), static_cast<std::uint32_t>(hertz));
 }
 
 }  // namespace supervisor::cpu
@@ -234,7 +233,7 @@ squall_vdso_getrandom:
   ret
 squall_vdso_end:
 
-  // Returns the monotonic time in x0. It ends with the address of squall_vdso_now.
+  // Returns the counter in x0. It ends with its parameters.
   .balign 8
 squall_counter_begin:
   stp x8, x9, [sp, #-80]!
@@ -245,7 +244,10 @@ squall_counter_begin:
   stp x8, x30, [sp, #64]
   ldr x8, .Lclock_function
   blr x8
-  mov x0, x9
+  ldr x10, .Lticks_per_nanosecond
+  mul x0, x9, x10
+  umulh x9, x9, x10
+  extr x0, x9, x0, #32
   ldp x8, x30, [sp, #64]
   msr nzcv, x8
   ldp x14, x15, [sp, #48]
@@ -253,7 +255,10 @@ squall_counter_begin:
   ldp x10, x11, [sp, #16]
   ldp x8, x9, [sp], #80
   ret
+  .balign 8
 .Lclock_function:
+  .quad 0
+.Lticks_per_nanosecond:         // with 32 fractional bits
   .quad 0
 squall_counter_end:
   .popsection

@@ -2,6 +2,7 @@
 // The encodings are those of the Arm Architecture Reference Manual, part C6.
 #include "orchestrator/supervisor/cpu/arm64/instructions.h"
 
+#include <algorithm>
 #include <cstring>
 
 #include "orchestrator/supervisor/code/process_code.h"
@@ -29,19 +30,31 @@ Word branch(Word opcode, std::uint64_t from, std::uint64_t to) {
   return opcode | (static_cast<Word>((to - from) >> 2) & kOffsetBits);
 }
 
-bool looks_like_code(std::string_view code, std::size_t at) {
-  constexpr std::size_t kWordsToReturn = 3;
-  if (at >= sizeof(Word) && word_at(code, at - sizeof(Word)) == kBarrier) return true;
-  for (std::size_t later = 1; later <= kWordsToReturn; ++later) {
-    if (word_at(code, at + later * sizeof(Word)) == kReturn) return true;
+// The offset that an adr or a literal load at `at` names.
+std::optional<std::int64_t> data_named_by(Word instruction, std::size_t at) {
+  const bool is_literal_load = (instruction & 0x3b000000) == 0x18000000;
+  const bool is_adr = (instruction & 0x9f000000) == 0x10000000;
+  if (!is_literal_load && !is_adr) return std::nullopt;
+  const std::int32_t words = static_cast<std::int32_t>(instruction << 8) >> 13;
+  return static_cast<std::int64_t>(at) + std::int64_t{words} * 4;
+}
+
+bool is_data(std::string_view code, std::size_t word) {
+  constexpr std::size_t kReach = 1 << 20;
+  constexpr std::int64_t kMaxLoadBytes = 16;
+  const std::size_t end = std::min(code.size(), word + kReach);
+  for (std::size_t at = word - std::min(word, kReach); at < end; at += sizeof(Word)) {
+    const std::optional<std::int64_t> named = data_named_by(word_at(code, at), at);
+    if (!named) continue;
+    const std::int64_t distance = static_cast<std::int64_t>(word) - *named;
+    if (distance >= 0 && distance < kMaxLoadBytes) return true;
   }
   return false;
 }
 
-std::string load_frequency(Word target) {
-  constexpr Word kHertz = 1'000'000'000;
-  return bytes_of(0xd2800000 | (kHertz & 0xffff) << 5 | target) +  // movz
-         bytes_of(0xf2a00000 | (kHertz >> 16) << 5 | target);      // movk, lsl #16
+std::string load_frequency(Word target, Word hertz) {
+  return bytes_of(0xd2800000 | (hertz & 0xffff) << 5 | target) +  // movz
+         bytes_of(0xf2a00000 | (hertz >> 16) << 5 | target);      // movk, lsl #16
 }
 
 // It leaves the 128 bytes below sp alone, since Go keeps its frame pointer there.
@@ -87,21 +100,31 @@ std::optional<unsigned> base_of_atomic(Word instruction) {
   return instruction >> 5 & kRegisterBits;
 }
 
-std::vector<cpu::CounterSite> counter_sites_in(std::string_view code, std::uint64_t offset,
-                                               bool may_have_data) {
-  std::vector<cpu::CounterSite> sites;
-  for (std::size_t at = 0; at < code.size(); at += sizeof(Word)) {
-    const Word opcode = word_at(code, at) & ~kRegisterBits;
-    const bool is_read =
-        opcode == kReadCounter || opcode == kReadSynchronizedCounter || opcode == kReadFrequency;
-    if (is_read && (!may_have_data || looks_like_code(code, at)))
-      sites.push_back({offset + at, std::string(code.substr(at, sizeof(Word)))});
+std::vector<std::size_t> counter_reads_in(std::string_view section,
+                                          std::span<const std::string_view> functions) {
+  std::vector<std::size_t> reads;
+  for (std::size_t at = 0; at < section.size(); at += sizeof(Word)) {
+    const Word opcode = word_at(section, at) & ~kRegisterBits;
+    if (opcode != kReadCounter && opcode != kReadSynchronizedCounter && opcode != kReadFrequency)
+      continue;
+    const bool is_in_function =
+        std::ranges::any_of(functions, [word = &section[at]](std::string_view one) {
+          return one.data() <= word && word < one.data() + one.size();
+        });
+    const bool follows_barrier = at > 0 && word_at(section, at - sizeof(Word)) == kBarrier;
+    const bool precedes_return = word_at(section, at + sizeof(Word)) == kReturn;
+    // Code that an adr names, such as a small function, still shows by its neighbours.
+    const bool is_code = follows_barrier ||
+                         (word_at(section, at) == kReadCounter && precedes_return) ||
+                         ((is_in_function || precedes_return) && !is_data(section, at));
+    if (is_code) reads.push_back(at);
   }
-  return sites;
+  return reads;
 }
 
 cpu::Trampolines trampolines_for(std::span<const cpu::CounterSite> sites,
-                                 const cpu::CounterPatch& patch, std::string reader) {
+                                 const cpu::CounterPatch& patch, std::string reader,
+                                 std::uint32_t hertz) {
   RAFT_ASSERT(reader.size() % sizeof(Word) == 0);
   cpu::Trampolines all{std::move(reader), {}};
   const auto end = [&] { return patch.address + all.code.size(); };
@@ -110,7 +133,7 @@ cpu::Trampolines trampolines_for(std::span<const cpu::CounterSite> sites,
     const Word read = word_at(site.code, 0);
     const Word target = read & kRegisterBits;
     all.jumps.push_back(bytes_of(branch(kBranch, origin, end())));
-    all.code += read - target == kReadFrequency ? load_frequency(target)
+    all.code += read - target == kReadFrequency ? load_frequency(target, hertz)
                                                 : load_time(target, end(), patch.address);
     all.code += bytes_of(branch(kBranch, end(), origin + sizeof(Word)));
   }

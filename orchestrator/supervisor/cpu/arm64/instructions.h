@@ -30,15 +30,16 @@ bool is_store_exclusive(Word instruction);
 // For an atomic operation such as stadd: the number of its address register, with 31 for sp.
 std::optional<unsigned> base_of_atomic(Word instruction);
 
-// The reads of the counter or its frequency in one piece of code, which begins at `offset`.
-// `may_have_data`: a word then counts only after an isb, or shortly before a return.
-std::vector<cpu::CounterSite> counter_sites_in(std::string_view code, std::uint64_t offset,
-                                               bool may_have_data);
+// The offsets of the reads of the counter or its frequency in a section of code. That may have
+// data too. So a word counts only if no instruction loads it, and it is within one of the
+// `functions`, after an isb, or before a ret. The functions are parts of the section.
+std::vector<std::size_t> counter_reads_in(std::string_view section,
+                                          std::span<const std::string_view> functions);
 
-// The counter shows the node's clock in nanoseconds, so its frequency reads as 1 GHz. `reader` is
-// the code that returns that time in x0, and changes nothing else but x30.
+// `reader` is the code that returns the counter in x0, and changes nothing else but x30.
 cpu::Trampolines trampolines_for(std::span<const cpu::CounterSite> sites,
-                                 const cpu::CounterPatch& patch, std::string reader);
+                                 const cpu::CounterPatch& patch, std::string reader,
+                                 std::uint32_t hertz);
 
 // By the rules of Go's runtime for processors with a link register.
 std::optional<cpu::Position> caller_of(const cpu::GoFrame& frame, const cpu::ReadWord& read_word);

@@ -159,9 +159,9 @@ void prepare_program(pid_t thread) {
   ::ptrace(PTRACE_SETREGSET, thread, kEnabledKeys, &part);
 }
 
-// The instruction rndr and the tags of MTE are random. The id registers would show both.
+// The results of rndr and pacga, and the tags of MTE, are random. The id registers would show them.
 std::uint64_t visible_features(std::uint64_t type, std::uint64_t value) {
-  if (type == AT_HWCAP) return value & ~std::uint64_t{HWCAP_CPUID};
+  if (type == AT_HWCAP) return value & ~std::uint64_t{HWCAP_CPUID | HWCAP_PACA | HWCAP_PACG};
   return type == AT_HWCAP2 ? value & ~std::uint64_t{HWCAP2_RNG | HWCAP2_MTE} : value;
 }
 
