@@ -14,10 +14,22 @@
 #include "orchestrator/supervisor/code/process_code.h"
 #include "orchestrator/supervisor/route_dumps.h"
 #include "orchestrator/supervisor/serial/address_layout.h"
+#include "orchestrator/supervisor/serial/packet_backlog.h"
 #include "orchestrator/supervisor/serial/unseen_calls.h"
 
 namespace supervisor {
 namespace {
+
+// An offline CPU has no line.
+TEST(AnyKernel, each_cpu_has_its_own_backlog_of_packets) {
+  std::string counters;
+  for (int column = 0; column < 11; ++column)
+    counters += "000000ff ";
+  const std::string text = counters + "00000000 00000000\n" + counters + "0000001a 00000002\n";
+  EXPECT_EQ(backlog_of(text, 0), 0U);
+  EXPECT_EQ(backlog_of(text, 1), 0U);
+  EXPECT_EQ(backlog_of(text, 2), 26U);
+}
 
 TEST(AnyKernel, the_initial_stack_loses_the_entries_of_later_kernels) {
   constexpr std::uint64_t kRseqSize = 27;

@@ -10,6 +10,7 @@
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/supervisor/serial/debugger.h"
 #include "orchestrator/supervisor/serial/idle_waits.h"
+#include "orchestrator/supervisor/serial/packet_backlog.h"
 #include "orchestrator/supervisor/serial/programs.h"
 #include "orchestrator/supervisor/serial/scheduler.h"
 #include "orchestrator/supervisor/serial/serial_calls.h"
@@ -117,6 +118,7 @@ class SerialSupervisor::Session {
       if (!next) break;
       give_turn(*tasks.find(*next));
     }
+    if (must_poll_) await_packet_backlog();
     machine_.unmodelled.report_to(machine_.disk.model);
     return has_output_;
   }
@@ -182,6 +184,7 @@ class SerialSupervisor::Session {
       processes.expect_signals();
       programs.settle();
     }
+    if (must_poll_) await_packet_backlog();
     if (std::exchange(must_poll_, false)) clock.held.poll_descriptors();
     clock.held.expire(clock.page.read());
     take_woken();
