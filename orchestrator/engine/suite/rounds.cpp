@@ -135,10 +135,25 @@ bool may_be_avoided(const scenario::Scenario& scenario) {
   return std::ranges::any_of(scenario::all_steps(scenario.steps), &scenario::Step::skips_if_unmet);
 }
 
+// The scenario writes past a threshold that it cannot raise, so a snapshot takes the place of the
+// entries that it aims at. That does not depend on the seed.
+bool is_outrun_by_snapshots(const FinishedRun& run, const scenario::Scenario& scenario) {
+  using enum checks::Point;
+  const auto& kind = scenario.cluster.settings.kind;
+  const auto is_settled = [&run](const std::string& id) {
+    const checks::Point point = checks::find_point(id).value();
+    return run.result.points[point] > 0 || point == conflict_replaced || point == restart_log;
+  };
+  return run.reason.check == "points" && kind && kind->server().fixed.snapshot_threshold > 0 &&
+         run.result.points[snapshot_installed] > 0 &&
+         std::ranges::all_of(scenario.points, is_settled);
+}
+
 // A violation that something may excuse is unknown too, but no later pass may replace it.
 bool has_missed_its_aim(const FinishedRun& run, const scenario::Scenario& scenario) {
   // Such a premise may have been missed by chance, unlike one that the nodes have refused.
   return run.exit_code == kUnknown && (!run.is_beyond_kind || may_be_avoided(scenario)) &&
+         !is_outrun_by_snapshots(run, scenario) &&
          std::ranges::none_of(run.result.checks, [](const checks::CheckResult& check) {
            return check.verdict == checks::Verdict::unknown && !check.excused.empty();
          });
