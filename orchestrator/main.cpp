@@ -146,7 +146,7 @@ int parse_and_run(int argc, char** argv) {
   const std::vector<std::string> after_dashes = take_words_for_node(argc, argv);
   CLI::App app(
       "squall starts a Raft cluster, breaks it as a scenario says, and decides from the\n"
-      "logs whether it stayed correct.\n",
+      "logs whether it stayed correct.",
       "squall");
   app.formatter(help_formatter());
   app.set_help_flag("-h,--help", "print this help");

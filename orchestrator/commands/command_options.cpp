@@ -233,6 +233,7 @@ Command add_commands(CLI::App& app, const std::vector<std::string>& after_dashes
   };
   add("run", "run scenarios, on real processes or simulated", declare_run);
   add("soak", "run random scenarios, and shrink one that fails", declare_soak);
+  add("logs", "print the events of a run as one timeline", declare_logs);
   add("sweep", "inject a power loss at every disk operation of a run", declare_sweep);
   add("shrink", "minimize a failing scenario", declare_shrink);
   add("confirm", "show with 99% confidence that a bug is fixed", declare_confirm);
@@ -241,7 +242,6 @@ Command add_commands(CLI::App& app, const std::vector<std::string>& after_dashes
   add("explain", "explain a check, or a keyword of a scenario or kind file", declare_explain);
   add("check", "recheck a finished run from its folder", declare_check);
   add("check-history", "check any client history for linearizability", declare_check_history);
-  add("logs", "print the events of a run as one timeline", declare_logs);
   add("debug", "replay a simulated run, stop it, and look inside",
       [&](CLI::App& debug) { return declare_debug(debug, after_dashes); });
   add("report", "write an HTML report of a run", declare_report);

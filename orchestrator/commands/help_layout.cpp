@@ -9,6 +9,12 @@
 namespace commands {
 namespace {
 
+constexpr auto kDailyExamples = std::to_array<std::string_view>({
+    "run --simulate --kind mine.yaml --fail-fast scenarios",
+    "soak --faults kill --length 1m",
+    "logs --grep 'becomes leader'",
+});
+
 constexpr auto kHelpExamples = std::to_array<std::string_view>({
     "run scenarios/first_light.yaml",
     "run --simulate --repeat 100 scenarios/lab",
@@ -53,13 +59,12 @@ constexpr auto kHelpExamples = std::to_array<std::string_view>({
 });
 
 constexpr auto kOptionGroups = std::to_array<OptionGroup>({
-    {"What to test",
-     " kind simulate filter tag set race upgrade-from time-scale fails-over encoded start-date "},
-    {"How long", " seed seeds for length repeat until-fail grace time-limit jobs resume shard "},
-    {"Faults and load", " faults without disk-faults workload nodes rate checks guided vary "},
+    {"Common options", " kind simulate faults seeds for length fail-fast "},
+    {"What to test", " filter tag set race upgrade-from time-scale fails-over encoded start-date "},
+    {"How long", " seed repeat until-fail grace time-limit jobs resume shard "},
+    {"Faults and load", " without disk-faults workload nodes rate checks guided vary "},
     {"Your own tests", " test alias test-timeout "},
-    {"After a failure",
-     " fail-fast keep-going known known-panic known-file no-shrink shrink-for confirm "},
+    {"After a failure", " keep-going known known-panic known-file no-shrink shrink-for confirm "},
     {"Which events",
      " node event just ignore term client grep ignore-case level field messages why "},
     {"Which time", " from to around context tail follow "},
@@ -70,6 +75,10 @@ constexpr auto kOptionGroups = std::to_array<OptionGroup>({
 
 std::string examples_of(std::string_view command) {
   std::string text;
+  if (command == "squall") {
+    for (const std::string_view example : kDailyExamples)
+      text += fmt::format("  squall {}\n", example);
+  }
   for (const std::string_view example : kHelpExamples) {
     if (example.substr(0, example.find(' ')) == command)
       text += fmt::format("  squall {}\n", example);

@@ -8,7 +8,7 @@
 
 namespace commands {
 
-// Lines with a heading; empty if `command` is none.
+// Lines with a heading; empty if `command` is none, and not "squall" either.
 std::string examples_of(std::string_view command);
 
 struct OptionGroup {
