@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/policy/points.h"
 #include "orchestrator/policy/rule.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/reference.h"
@@ -173,6 +174,34 @@ Articles kind_keys_explained() {
   return articles;
 }
 
+// The keys below a key such as `wire` follow that key's own article.
+Articles kind_maps_explained() {
+  constexpr std::string_view kUnder = ", under ";
+  Articles articles;
+  for (const Section& section : scenario::as_written(scenario::built_in_kinds_page())) {
+    if (const std::size_t at = section.title.find(kUnder); at != std::string::npos)
+      articles.push_back({section.title.substr(at + kUnder.size()), section_text(section)});
+  }
+  return articles;
+}
+
+// A point is explained under its id, and listed under "points".
+Articles points_explained() {
+  Articles articles;
+  for (const checks::RaftRule& rule : checks::raft_rules()) {
+    const std::string statement =
+        fmt::format("{} ({}): {}", rule.title, rule.source, rule.statement);
+    for (const checks::Situation& one : rule.situations) {
+      const std::string entry = fmt::format("  {}\n{}", one.id, report::indented(one.text, 6));
+      articles.push_back(
+          {std::string(one.id), fmt::format("a coverage point\n\n{}\n{}\n    points: [{}]\n", entry,
+                                            report::indented(statement, 2), one.id)});
+      articles.push_back({"points", entry});
+    }
+  }
+  return articles;
+}
+
 // A rule is explained under its id, and listed under its check and under "rules".
 Articles rules_explained() {
   Articles articles;
@@ -226,12 +255,13 @@ std::string list_of_words(const scenario::Reference& reference) {
   return text + word_group("faults", faults) + word_group("checks", words_of(checks_explained())) +
          word_group("a kind file", words_of(kind_keys_explained())) +
          "'squall explain WORD' explains one of these, 'targets' or 'values'.\n"
-         "'squall explain rules' lists the ids of the rules.\n";
+         "'squall explain rules' and 'squall explain points' list their ids.\n";
 }
 
 std::string everything_about(const std::string& word, const scenario::Reference& reference) {
   return explanation_of(word, reference) + text_about(word, checks_explained()) +
-         text_about(word, rules_explained()) + text_about(word, kind_keys_explained());
+         text_about(word, rules_explained()) + text_about(word, kind_keys_explained()) +
+         text_about(word, kind_maps_explained()) + text_about(word, points_explained());
 }
 
 std::vector<std::string> known_words(const scenario::Reference& reference) {
@@ -242,7 +272,8 @@ std::vector<std::string> known_words(const scenario::Reference& reference) {
     for (const scenario::Key& key : section.keys)
       known.push_back(key.word.key);
   }
-  for (const Articles& articles : {checks_explained(), kind_keys_explained(), rules_explained()}) {
+  for (const Articles& articles :
+       {checks_explained(), kind_keys_explained(), rules_explained(), points_explained()}) {
     for (const Article& article : articles)
       known.push_back(article.word);
   }

@@ -294,6 +294,16 @@ TEST(Explain, knows_every_check_and_every_key_of_a_kind_file) {
   EXPECT_THAT(explained("lockstp", 4), HasSubstr("did you mean 'lockstep'?"));
 }
 
+TEST(Reference, explain_knows_each_point_and_the_keys_below_a_map) {
+  for (const checks::Situation& situation : checks::all_situations()) {
+    EXPECT_THAT(explained(std::string(situation.id)),
+                HasSubstr(fmt::format("points: [{}]", situation.id)));
+    EXPECT_THAT(explained("points"), HasSubstr(situation.id));
+  }
+  EXPECT_THAT(explained("wire"), HasSubstr("log_files: "));
+  EXPECT_THAT(explained("client"), HasSubstr("refused: "));
+}
+
 TEST(Reference, the_page_on_coverage_points_has_each_situation) {
   const std::string page = read_page("docs/reference/points.md");
   for (const checks::Situation& situation : checks::all_situations())
