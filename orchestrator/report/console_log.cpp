@@ -64,6 +64,14 @@ const char* code(ConsoleLog::Colour colour) {
   return "";
 }
 
+// The steps `elect` and `freeze_timers` inject these. `squall logs` shows them.
+bool is_steering(std::string_view fault) {
+  constexpr std::string_view kPrefixes[] = {"elect.clock", "elect.mute", "elect.others",
+                                            "freeze.mute.", "freeze.thaw."};
+  return std::ranges::any_of(kPrefixes,
+                             [fault](std::string_view one) { return fault.starts_with(one); });
+}
+
 // "n1", "n1 and n2", "n1, n2 and n3".
 std::string enumerated(const std::vector<std::string>& items) {
   std::string text;
@@ -330,7 +338,7 @@ ConsoleLog::Line ConsoleLog::line_for(const run::StepFired& step) {
 
 ConsoleLog::Line ConsoleLog::line_for(const run::FaultStarted& fault) {
   // A kill starts no fault that could be healed: killed nodes have a line of their own.
-  if (node::process_fault(fault.fault) != nullptr) return {};
+  if (node::process_fault(fault.fault) != nullptr || is_steering(fault.id)) return {};
   if (!fault.process.empty()) {
     // When it ends on one node, it is logged anew for the others.
     const std::size_t before = std::exchange(down_[fault.id], fault.targets).size();
@@ -348,7 +356,7 @@ ConsoleLog::Line ConsoleLog::line_for(const run::FaultStarted& fault) {
 }
 
 ConsoleLog::Line ConsoleLog::line_for(const run::FaultEnded& fault) {
-  if (actions_.erase(fault.id) > 0) return {};
+  if (actions_.erase(fault.id) > 0 || is_steering(fault.id)) return {};
   add_to_group(fmt::format("'{}'", fault.id), "healed", Step::Effect::heal);
   return {};
 }

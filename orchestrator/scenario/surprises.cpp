@@ -10,6 +10,7 @@
 #include "orchestrator/scenario/meaning.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/suggest.h"
+#include "orchestrator/scenario/values.h"
 #include "orchestrator/scenario/writer.h"
 
 namespace scenario {
@@ -101,9 +102,11 @@ void find_stretched_limits(const YamlNode& root, const Scenario& scenario, Readi
       warn(node, "and so is this limit");
   });
   const YamlNode* cluster = root.find("cluster");
-  if (cluster != nullptr && cluster->find("kind") != nullptr) {
+  // A file that names no kind is written for any, and the run's first line states the factor.
+  const YamlNode* kind = cluster != nullptr ? cluster->find("kind") : nullptr;
+  if (kind != nullptr && kind->at.source == 0) {
     const std::string times = stretched_times(root, *scenario.scaled_by);
-    if (!times.empty()) warn(*cluster->find("kind"), "so " + times);
+    if (!times.empty()) warn(*kind, "so " + times);
   }
   const YamlNode* given = root.find("thresholds");
   if (given == nullptr || given->children.empty()) return;

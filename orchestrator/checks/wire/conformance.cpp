@@ -148,15 +148,15 @@ class VotesAndReads final : public Matches {
     const LogBound& own = state.log;
     RAFT_ASSERT(own.term < message.term);
     const bool has_restarted = own.acknowledged.incarnation != step.event.incarnation;
-    const auto although = [&] {
-      const std::string since = own.late_append
-                                    ? fmt::format(
-                                          ". At {} it got a late append that ends at entry {}, and "
-                                          "must not have cut its log there",
-                                          clock(own.late_append->first.at), own.late_append->second)
-                                : has_restarted ? ". It has restarted since, and may have read "
-                                                  "back another log than it had"
-                                                : "";
+    const auto although = [&](bool may_blame_restart = true) {
+      const std::string since =
+          own.late_append ? fmt::format(
+                                ". At {} it got a late append that ends at entry {}, and "
+                                "must not have cut its log there",
+                                clock(own.late_append->first.at), own.late_append->second)
+          : has_restarted && may_blame_restart ? ". It has restarted since, and may have read "
+                                                 "back another log than it had"
+                                               : "";
       return fmt::format("although it had vouched for {} by {}{}", entry_text(own.last),
                          clock(own.acknowledged.at), since);
     };
@@ -185,11 +185,13 @@ class VotesAndReads final : public Matches {
     ledger().count(kUpToDate);
     if (request->second.last >= own.last) return;
     proof.insert(proof.begin(), request->second.where);
-    broke(
-        kUpToDate, Cited(step),
-        fmt::format("voted in term {} for {}, whose log ends at {}, {}", message.term,
-                    node::node_name(step.wire.peer), entry_text(request->second.last), although()),
-        proof);
+    // Then the comparison is a likelier mistake than the recovery.
+    const bool is_longer = request->second.last.index > own.last.index;
+    broke(kUpToDate, Cited(step),
+          fmt::format("voted in term {} for {}, whose log ends at {}, {}", message.term,
+                      node::node_name(step.wire.peer), entry_text(request->second.last),
+                      although(!is_longer)),
+          proof);
   }
 
   // A leader has chosen the index of a read when it asks its followers to confirm that read. This

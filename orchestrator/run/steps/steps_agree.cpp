@@ -278,11 +278,11 @@ class RunningStart final : public RunningStep {
       const bool is_accepted = was_accepted(submission, context);
       if (i < 3) {
         const std::string answer = index ? fmt::format("accepted it at index {}", index->value)
-                                   : is_accepted ? "has taken it, but sent no entry yet"
+                                   : is_accepted ? "has taken one, but sent no entry yet"
                                    : submission.is_answered() ? "refused it"
                                                               : "did not answer";
-        outcome->observed +=
-            fmt::format("{}{} {}", i == 0 ? "" : ", ", node::node_name(submission.to), answer);
+        const std::string told = fmt::format("{} {}", node::node_name(submission.to), answer);
+        if (!outcome->observed.ends_with(told)) outcome->observed += (i == 0 ? "" : ", ") + told;
       }
       const bool is_answered = is_accepted || submission.is_answered();
       if (step_.accepted && (!is_answered || is_accepted != *step_.accepted)) {
