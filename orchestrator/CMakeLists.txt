@@ -35,7 +35,8 @@ elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
 endif()
 file(GLOB cpu_sources CONFIGURE_DEPENDS supervisor/cpu/${cpu}/*.cpp)
 # The second is pure, so that any machine can test it.
-target_sources(supervisor PRIVATE ${cpu_sources} ${CMAKE_CURRENT_SOURCE_DIR}/supervisor/cpu/arm64/instructions.cpp)
+target_sources(supervisor PRIVATE ${cpu_sources}
+  ${CMAKE_CURRENT_SOURCE_DIR}/supervisor/cpu/arm64/instructions.cpp)
 
 # For the libraries that know both scenarios and evidence: each unit would parse them for seconds.
 set(model_headers <orchestrator/scenario/scenario.h> <orchestrator/evidence/run_events.h>

@@ -84,7 +84,7 @@ class Limits(Operations):
 
     def test_a_failure_after_a_real_rdtsc_names_its_file(self):
         crash = "; (sleep 0.5; kill -ABRT $$) & true"
-        self.run_toy(UNKNOWN, f"{BEHAVIOURS} code_with_counter_loads_far_from_any_free_page" + crash,
+        self.run_toy(UNKNOWN, f"{BEHAVIOURS} counter_is_read_far_from_any_free_page" + crash,
                      says=r"code in linux_behaviours whose \w+ reads the real clock")
         self.assertIn("not_deterministic", self.result())
         self.run_toy(FAIL, f"{BEHAVIOURS} adjtimex_reads_the_clock" + crash)

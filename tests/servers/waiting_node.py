@@ -192,7 +192,7 @@ def watch_the_clock():
 
 
 def wait_for_a_requeue():
-    futex, wait_requeue_pi = 202, 11
+    futex, wait_requeue_pi = {"x86_64": 202, "aarch64": 98}[os.uname().machine], 11
     words = (ctypes.c_int(), ctypes.c_int())
     LIBC.syscall(futex, ctypes.byref(words[0]), wait_requeue_pi, 0, None, ctypes.byref(words[1]), 0)
 

@@ -151,7 +151,7 @@ BEHAVIOUR(adjtimex_reads_the_clock) {
 
 // As a library that Erlang loads between its large reservations. This program reads the cycle
 // counter.
-BEHAVIOUR(code_with_counter_loads_far_from_any_free_page) {
+BEHAVIOUR(counter_is_read_far_from_any_free_page) {
   constexpr std::size_t kHalf = std::size_t{3} << 30;
   auto* const reserved = static_cast<char*>(
       ::mmap(nullptr, 2 * kHalf, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0));

@@ -179,7 +179,7 @@ squall_vdso_now:
 squall_vdso_clock_gettime:
   cmp w0, #11
   b.hi .Lother_clock
-  mov w9, #0xbf3                // the wall clocks; MONOTONIC with RAW and COARSE; BOOTTIME with ALARM
+  mov w9, #0xbf3                // the wall clocks, and those of MONOTONIC and BOOTTIME
   lsr w9, w9, w0
   tbz w9, #0, .Lother_clock
   mov x16, x30
