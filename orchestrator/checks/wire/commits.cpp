@@ -140,8 +140,11 @@ class Commits final : public QuorumAnswers {
       return std::ranges::includes(holders, voters);
     };
     if (std::ranges::any_of(run().wire().configurations(step), is_on_all)) return;
-    if (!is_own && index <= committed_by_pair_.of(step))
-      return suspend(kNoCommitQuorum, step.event.at, kInferredCommit);
+    const bool may_be_inferred = !is_own && index <= committed_by_pair_.of(step);
+    if (may_be_inferred) {
+      suspend(kNoCommitQuorum, step.event.at, kInferredCommit);
+      return suspend(kOldTermCommit, step.event.at, kInferredCommit);
+    }
     Lines replies;
     for (const auto& [node, follower] : leader.followers)
       replies.push_back(follower.acknowledged);

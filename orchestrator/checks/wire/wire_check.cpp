@@ -48,7 +48,7 @@ std::string names_of(const NodeSet& nodes) {
 }
 
 std::string_view remark_on_half(Share share) {
-  return share == Share::half ? ". Exactly half of them are no majority" : "";
+  return share == Share::half ? ". Half of them is not a majority" : "";
 }
 
 NodeSet holders_of(std::uint64_t index, const Step& step) {

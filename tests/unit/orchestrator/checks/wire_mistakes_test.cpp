@@ -154,6 +154,7 @@ TEST(WireMistakes, a_follower_and_its_leader_are_a_quorum_only_of_three) {
     EXPECT_EQ(s.broken(), voters == 3 ? Ids{} : Ids{"commit_safety.no_quorum"}) << s.said;
     if (voters == 3) {
       EXPECT_EQ(s.states["commit_safety.no_quorum"], "suspended");
+      EXPECT_EQ(s.states["commit_safety.old_term"], "suspended");
     }
   }
 }
