@@ -75,12 +75,10 @@ std::string go_stacks(Inspector& inspector, raft::NodeId node, const Process& pr
 }
 
 // With -Xrs, or while it starts, a JVM dies of SIGQUIT.
-bool catches_sigquit(pid_t process) {
-  constexpr std::string_view kKey = "SigCgt:";
-  const std::string status = proc_text(process, "status");
-  const std::size_t at = status.find(kKey);
-  return at != std::string::npos && (std::stoull(status.substr(at + kKey.size()), nullptr, 16) &
-                                     supervisor::bit_of_signal(SIGQUIT)) != 0;
+bool catches_sigquit(pid_t process) try {
+  return (supervisor::Caller(process).caught_signals() & supervisor::bit_of_signal(SIGQUIT)) != 0;
+} catch (const supervisor::Unreachable&) {  // it has ended
+  return false;
 }
 
 // The JVM prints the dump on stdout, which only for a server is no protocol. jcmd would use a

@@ -126,6 +126,7 @@ class Caller {
     std::uint64_t pending() const { return for_thread | for_process; }
   };
   Signals signals() const;
+  std::uint64_t caught_signals() const { return status_field("SigCgt:", 16); }
   // The text of a file in the thread's folder in /proc; empty if it is gone.
   std::string text_of(const std::string& entry) const;
 

@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <bitset>
+#include <cstddef>
 #include <cstdint>
 
 #include "orchestrator/supervisor/time/wait_queue.h"
@@ -36,6 +37,11 @@ struct ClockData {
   std::atomic<std::int64_t> free_until{};
   PlainSockets plain_sockets{};
 };
+// The assembly of each processor relies on these.
+static_assert(offsetof(ClockData, rate) == 8 && offsetof(ClockData, mono) == 16 &&
+              offsetof(ClockData, wall_offset) == 24 && offsetof(ClockData, since) == 32 &&
+              offsetof(ClockData, end_of_turn) == 40 && offsetof(ClockData, per_reading) == 48 &&
+              ClockData::kRateShift == 20);
 
 // Of the machine.
 ClockReading true_time();

@@ -16,10 +16,6 @@ extern "C" const char squall_vdso_begin[], squall_vdso_now[], squall_vdso_clock_
 namespace supervisor::cpu {
 namespace {
 
-static_assert(offsetof(ClockData, rate) == 8 && offsetof(ClockData, mono) == 16 &&
-              offsetof(ClockData, wall_offset) == 24 && offsetof(ClockData, since) == 32 &&
-              offsetof(ClockData, end_of_turn) == 40 && offsetof(ClockData, per_reading) == 48 &&
-              ClockData::kRateShift == 20);
 static_assert(kFilterBypass == 0x537175616c6c2121 && static_cast<int>(VdsoRequest::yield) == 1 &&
               kUnusedSyscall == 244);
 

@@ -19,13 +19,6 @@ namespace {
 
 constexpr auto kInterrupted = static_cast<std::uint64_t>(-EINTR);
 
-std::uint64_t handled_signals(const Caller& caller) {
-  constexpr std::string_view kKey = "SigCgt:";
-  const std::string status = caller.text_of("status");
-  const std::size_t at = status.find(kKey);
-  return at == std::string::npos ? 0 : std::stoull(status.substr(at + kKey.size()), nullptr, 16);
-}
-
 // The thread is at the start of a handler, whose frame begins with a siginfo_t and the context.
 void return_to_call(const Caller& caller, const user_regs_struct& before) {
   const std::uint64_t context = position_in(read_registers(caller.thread())).sp +
@@ -59,7 +52,7 @@ void restart_epoll(const Caller& caller, Native r) {
   if (!has_failed || has_own_mask) return;
   const Caller::Signals signals = caller.signals();
   const bool will_run_handler =
-      (signals.pending() & ~signals.blocked & handled_signals(caller)) != 0;
+      (signals.pending() & ~signals.blocked & caller.caught_signals()) != 0;
   const std::optional<std::uint64_t> epoll = only_epoll_of(caller);
   if (will_run_handler || !epoll) return;
   r.user.regs[0] = *epoll;
@@ -73,7 +66,7 @@ std::optional<int> deliver_signal(pid_t thread, int signal, const IsSpurious& is
   const Caller caller(thread);
   try {
     const Registers registers = read_registers(thread);
-    const bool has_handler = (handled_signals(caller) & bit_of_signal(signal)) != 0;
+    const bool has_handler = (caller.caught_signals() & bit_of_signal(signal)) != 0;
     if (!has_handler && signal != SIGSTOP && signal != SIGCONT)
       restart_epoll(caller, unpack<Native>(registers));
     if (has_handler && is_entering_syscall(caller, registers) &&

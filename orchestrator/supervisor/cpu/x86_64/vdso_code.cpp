@@ -17,10 +17,6 @@ extern "C" const char squall_vdso_begin[], squall_vdso_now[], squall_vdso_clock_
 namespace supervisor::cpu {
 namespace {
 
-static_assert(offsetof(ClockData, rate) == 8 && offsetof(ClockData, mono) == 16 &&
-              offsetof(ClockData, wall_offset) == 24 && offsetof(ClockData, since) == 32 &&
-              offsetof(ClockData, end_of_turn) == 40 && offsetof(ClockData, per_reading) == 48 &&
-              ClockData::kRateShift == 20);
 static_assert(offsetof(ClockData, free_calls) == 56 && offsetof(ClockData, free_until) == 64 &&
               offsetof(ClockData, plain_sockets) == 72 && sizeof(PlainSockets) == 256 / 8 &&
               kPlainCallCost == Nanos(5000));
