@@ -136,7 +136,7 @@ bool may_be_avoided(const scenario::Scenario& scenario) {
 }
 
 // The scenario writes past a threshold that it cannot raise, so a snapshot takes the place of the
-// entries that it aims at. That does not depend on the seed.
+// entries that it aims at. Another seed would most likely do the same.
 bool is_outrun_by_snapshots(const FinishedRun& run, const scenario::Scenario& scenario) {
   using enum checks::Point;
   const auto& kind = scenario.cluster.settings.kind;

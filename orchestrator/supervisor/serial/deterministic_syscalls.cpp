@@ -244,9 +244,8 @@ std::optional<Answer> serve_random_device(const TimedCall& call, const Handle& f
   return result_of(size);
 }
 
-// The loader
-// has mapped a program's libraries when it sets up the first thread. In dlopen, it protects the
-// relocated data behind a library's code before any of that code runs.
+// The loader has mapped a program's libraries when it sets up the first thread. In dlopen, it
+// protects the relocated data behind a library's code before any of that code runs.
 void hide_hardware_random(const TimedCall& call, std::span<const Mapping> mappings) {
   constexpr std::string_view kLibrary = "/libstdc++.so";
   bool may_be_new = call.syscall == Syscall::program_start && call.caller.thread() == call.process;
