@@ -3,13 +3,13 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 
 #include <fmt/format.h>
 
 #include "node/client/scripts.h"
 #include "node/protocol/server_spec.h"
 #include "node/rpc/framings/grpc.h"
+#include "proxy/wire/numbers.h"
 
 namespace node::client {
 namespace {
@@ -246,10 +246,9 @@ std::string Description::decoded_value(const std::string& text) const {
   if (encoding != "hex" || text.size() % 2 != 0) return text;
   std::string bytes;
   for (std::size_t at = 0; at < text.size(); at += 2) {
-    unsigned char byte = 0;
-    const char* end = text.data() + at + 2;
-    if (std::from_chars(end - 2, end, byte, 16).ptr != end) return text;
-    bytes += static_cast<char>(byte);
+    const auto byte = squall::parse_number<unsigned char>(text.substr(at, 2), squall::kHexadecimal);
+    if (!byte) return text;
+    bytes += static_cast<char>(*byte);
   }
   return bytes;
 }

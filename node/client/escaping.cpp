@@ -2,9 +2,10 @@
 #include "node/client/escaping.h"
 
 #include <cctype>
-#include <charconv>
 
 #include <fmt/format.h>
+
+#include "proxy/wire/numbers.h"
 
 namespace node::client {
 namespace {
@@ -82,11 +83,10 @@ std::string meaning_of_entity(std::string_view entity) {
     if (entity == name) return {sign};
   if (!entity.starts_with("&#")) return std::string(entity);
   const bool is_hex = entity.starts_with("&#x");
-  const char* const end = &entity.back();
-  std::uint32_t code = 0;
-  const auto read = std::from_chars(entity.data() + (is_hex ? 3 : 2), end, code, is_hex ? 16 : 10);
-  const bool is_code = read.ec == std::errc() && read.ptr == end && code <= kLastCode;
-  return is_code ? utf8_of(code) : std::string(entity);
+  std::string_view digits = entity.substr(is_hex ? 3 : 2);
+  const auto code = squall::take_number<std::uint32_t>(digits, is_hex ? squall::kHexadecimal : 10);
+  const bool is_code = code && digits.size() == 1 && *code <= kLastCode;
+  return is_code ? utf8_of(*code) : std::string(entity);
 }
 
 std::string from_xml(std::string_view text) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // A route between two servers of NATS: lines of text, some followed by a payload.
 #include <algorithm>
-#include <charconv>
 
 #include "node/decoders/nats_raft.h"
+#include "proxy/wire/numbers.h"
 
 namespace node::decoders {
 namespace {
@@ -23,10 +23,9 @@ std::vector<std::string_view> split_at(std::string_view text, std::string_view s
 }
 
 std::uint32_t decimal_in(std::string_view word) {
-  std::uint32_t number = 0;
-  if (std::from_chars(word.data(), word.data() + word.size(), number).ec != std::errc())
-    throw Undecodable("a line of NATS lacks a number");
-  return number;
+  const auto number = squall::leading_number<std::uint32_t>(word);
+  if (!number) throw Undecodable("a line of NATS lacks a number");
+  return *number;
 }
 
 class RouteDirection {

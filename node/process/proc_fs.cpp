@@ -2,21 +2,15 @@
 #include "node/process/proc_fs.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <dirent.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 
+#include "proxy/wire/numbers.h"
+
 namespace node {
 namespace {
-
-template <class Number>
-Number leading_number(std::string_view text) {
-  Number number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
 
 template <class... Ids>
 proxy::Descriptor open_in_proc(fmt::format_string<Ids...> pattern, Ids... ids) {
@@ -53,9 +47,11 @@ std::optional<TaskStat> parse_stat(std::string_view stat) {
     rest.remove_prefix(field.size() + 1);
   }
   if (fields[state].empty()) return std::nullopt;
-  const auto ticks = [&](Field field) { return leading_number<long>(fields[field]); };
-  TaskStat task{.pid = leading_number<pid_t>(stat),
-                .parent = leading_number<pid_t>(fields[ppid]),
+  const auto ticks = [&](Field field) {
+    return squall::leading_number<long>(fields[field]).value_or(0);
+  };
+  TaskStat task{.pid = squall::leading_number<pid_t>(stat).value_or(0),
+                .parent = squall::leading_number<pid_t>(fields[ppid]).value_or(0),
                 .state = fields[state].front(),
                 .own_ticks = ticks(utime) + ticks(stime),
                 .reaped_ticks = ticks(cutime) + ticks(cstime)};
@@ -88,7 +84,7 @@ std::optional<pid_t> TaskIds::next() {
     }
     const auto* entry = reinterpret_cast<const dirent64*>(entries_.data() + at_);
     at_ += entry->d_reclen;
-    if (const auto id = leading_number<pid_t>(entry->d_name); id > 0) return id;
+    if (const auto id = squall::leading_number<pid_t>(entry->d_name).value_or(0); id > 0) return id;
   }
 }
 

@@ -3,12 +3,12 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "node/protocol/protocol.h"
+#include "proxy/wire/numbers.h"
 
 namespace node {
 namespace {
@@ -23,9 +23,7 @@ std::string with_number(std::string pattern, std::uint64_t number) {
 
 // 0 if the text is anything else.
 std::uint16_t port_in(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  return error == std::errc() && end == text.data() + text.size() ? port : 0;
+  return squall::parse_number<std::uint16_t>(text).value_or(0);
 }
 
 bool is_same_host(std::string_view one, std::string_view other) {

@@ -12,6 +12,7 @@
 #include "node/protocol/requests.h"
 #include "proxy/wire/envelope.h"
 #include "proxy/wire/json.h"
+#include "proxy/wire/numbers.h"
 
 namespace node {
 namespace {
@@ -622,11 +623,10 @@ std::string node_name(raft::NodeId node) {
 std::optional<raft::NodeId> node_from_name(std::string_view name) {
   if (name.empty()) return raft::NodeId{};
   if (name.size() < 2 || name[0] != 'n' || name[1] == '0') return std::nullopt;
-  std::uint32_t number = 0;  // as many as an address on the wire has room for
-  const char* end = name.data() + name.size();
-  const auto [rest, error] = std::from_chars(name.data() + 1, end, number);
-  if (error != std::errc() || rest != end) return std::nullopt;
-  return raft::NodeId{number};
+  // as many as an address on the wire has room for
+  const auto number = squall::parse_number<std::uint32_t>(name.substr(1));
+  if (!number) return std::nullopt;
+  return raft::NodeId{*number};
 }
 
 std::optional<raft::NodeId> host_from_name(std::string_view name) {

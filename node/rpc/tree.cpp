@@ -2,24 +2,18 @@
 #include "node/rpc/tree.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include "proxy/wire/numbers.h"
 
 namespace node::rpc {
 namespace {
 
 constexpr std::string_view kBase64Digits =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-std::optional<std::int64_t> integer_in(std::string_view text) {
-  std::int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
 
 }  // namespace
 
@@ -38,7 +32,7 @@ bool Tree::is_zero() const {
 
 std::optional<std::int64_t> Tree::integer() const {
   if (kind == Kind::number) return number;
-  return kind == Kind::text ? integer_in(text) : std::nullopt;
+  return kind == Kind::text ? squall::parse_number<std::int64_t>(text) : std::nullopt;
 }
 
 std::string Tree::shown() const {
@@ -49,7 +43,7 @@ const Tree* Tree::find(std::string_view path) const {
   const std::string_view first = path.substr(0, path.find('.'));
   const Tree* child = nullptr;
   if (kind == Kind::list) {
-    const std::int64_t position = integer_in(first).value_or(-1);
+    const std::int64_t position = squall::parse_number<std::int64_t>(first).value_or(-1);
     if (position >= 0 && position < std::ssize(children))
       child = &children[static_cast<std::size_t>(position)];
   } else if (const auto found = std::ranges::find(children, first, &Tree::key);
@@ -123,12 +117,10 @@ std::optional<std::string> from_base64(std::string_view text) {
 std::string percent_decoded(std::string_view text) {
   std::string bytes;
   for (std::size_t at = 0; at < text.size(); ++at) {
-    unsigned char byte = 0;
     const std::string_view digits = text.substr(at + 1, 2);
-    const char* const end = digits.data() + digits.size();
-    const bool is_escape = text[at] == '%' && digits.size() == 2 &&
-                           std::from_chars(digits.data(), end, byte, 16).ptr == end;
-    bytes += is_escape ? static_cast<char>(byte) : text[at];
+    const auto byte = squall::parse_number<unsigned char>(digits, squall::kHexadecimal);
+    const bool is_escape = text[at] == '%' && digits.size() == 2 && byte;
+    bytes += is_escape ? static_cast<char>(*byte) : text[at];
     if (is_escape) at += digits.size();
   }
   return bytes;

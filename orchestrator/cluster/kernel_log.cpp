@@ -3,10 +3,11 @@
 
 #include <array>
 #include <cerrno>
-#include <charconv>
 
 #include <fcntl.h>
 #include <unistd.h>
+
+#include "proxy/wire/numbers.h"
 
 namespace cluster {
 namespace {
@@ -24,8 +25,7 @@ std::string killing_in(std::string_view record, std::string_view program, raft::
   const std::string_view head = record.substr(0, text);
   const std::size_t time = head.find(',', head.find(',') + 1);
   if (time == head.npos) return {};
-  std::int64_t at = 0;
-  std::from_chars(head.data() + time + 1, head.data() + head.size(), at);
+  const auto at = squall::leading_number<std::int64_t>(head.substr(time + 1)).value_or(0);
   const std::string name = " (" + std::string(program.substr(0, kLongestName)) + ")";
   std::string_view words = record.substr(text + 1);
   words = words.substr(0, words.find('\n'));

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <limits>
 #include <map>
 
@@ -18,6 +17,7 @@
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/scenario/writer.h"
 #include "proxy/edge/diagnostics.h"
+#include "proxy/wire/numbers.h"
 
 namespace command_line {
 
@@ -83,11 +83,8 @@ void add_output(CLI::App& app, Options& options, const std::string& default_keep
 // CLI11 itself would accept -1 as the largest number.
 CLI::Validator whole_number(std::uint64_t least, std::uint64_t most) {
   return {[least, most](const std::string& text) {
-            std::uint64_t number = 0;
-            const char* const end = text.data() + text.size();
-            const auto [rest, error] = std::from_chars(text.data(), end, number);
-            const bool good =
-                error == std::errc{} && rest == end && number >= least && number <= most;
+            const auto number = squall::parse_number<std::uint64_t>(text);
+            const bool good = number && *number >= least && *number <= most;
             return good ? "" : fmt::format("must be a whole number from {} to {}", least, most);
           },
           ""};

@@ -2,10 +2,11 @@
 #include "orchestrator/commands/test_progress.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 #include <fmt/format.h>
+
+#include "proxy/wire/numbers.h"
 
 namespace commands {
 namespace {
@@ -24,9 +25,9 @@ bool take_word(std::string_view& text, std::string_view word) {
 
 bool take_number(std::string_view& text, std::size_t& number) {
   take_word(text, "");
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-  return error == std::errc();
+  const auto taken = squall::take_number<std::size_t>(text);
+  number = taken.value_or(number);
+  return taken.has_value();
 }
 
 bool is_start(std::string_view line) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads `cause`: the input that a node handled in the step that the line belongs to.
 #include <algorithm>
-#include <charconv>
 #include <string_view>
 #include <unordered_map>
 
@@ -10,6 +9,7 @@
 #include "orchestrator/evidence/decode.h"
 #include "orchestrator/evidence/fields.h"
 #include "orchestrator/evidence/plain_fields.h"
+#include "proxy/wire/numbers.h"
 
 namespace evidence {
 namespace {
@@ -100,9 +100,9 @@ template <class Number>
 bool pop_number(std::string_view& text, Number& number) {
   if (text.empty() || text.front() != '.') return false;
   text.remove_prefix(1);
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-  return error == std::errc{};
+  const auto taken = squall::take_number<Number>(text);
+  number = taken.value_or(number);
+  return taken.has_value();
 }
 
 // "n2.1.17" is message 17 that n2 sent in its first incarnation.

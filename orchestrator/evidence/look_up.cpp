@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/evidence/look_up.h"
 
-#include <charconv>
 #include <optional>
 #include <set>
+
+#include "proxy/wire/numbers.h"
 
 namespace evidence {
 namespace {
@@ -24,10 +25,10 @@ std::optional<Event> event_at(const std::filesystem::path& folder, Where line) {
 // Zero if the line has none. Inside a JSON string, the quotes of the key would be escaped.
 raft::Time time_in(std::string_view line) {
   constexpr std::string_view kKey = "\"mono_us\":";
-  raft::Time::rep time = 0;
-  if (const std::size_t at = line.find(kKey); at != line.npos)
-    std::from_chars(line.data() + at + kKey.size(), line.data() + line.size(), time);
-  return raft::Time(time);
+  const std::size_t at = line.find(kKey);
+  if (at == line.npos) return {};
+  return raft::Time(
+      squall::leading_number<raft::Time::rep>(line.substr(at + kKey.size())).value_or(0));
 }
 
 }  // namespace

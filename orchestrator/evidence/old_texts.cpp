@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/evidence/old_texts.h"
 
-#include <charconv>
+#include "proxy/wire/numbers.h"
 
 namespace evidence {
 namespace {
@@ -15,12 +15,6 @@ bool consume(std::string_view& text, std::string_view prefix) {
   return true;
 }
 
-std::uint64_t leading_number(std::string_view text) {
-  std::uint64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
 // "connections reset: 2"
 LineFacts facts_of_old_remark(std::string_view text) {
   if (consume(text, "livelock: ")) return {.type = LineType::livelock, .detail = std::string(text)};
@@ -28,7 +22,8 @@ LineFacts facts_of_old_remark(std::string_view text) {
   if (text == "no longer stuck") return {.type = LineType::stuck};
   if (consume(text, "note: ")) return {.type = LineType::note, .detail = std::string(text)};
   if (consume(text, "connections reset: "))
-    return {.type = LineType::connections_reset, .number = leading_number(text)};
+    return {.type = LineType::connections_reset,
+            .number = squall::leading_number<std::uint64_t>(text).value_or(0)};
   return {.type = LineType::remark};
 }
 
@@ -59,10 +54,11 @@ LineFacts facts_of_old_trace(std::string_view operation, std::string_view step) 
       .type = LineType::trace, .subject = std::string(operation), .detail = std::string(step)};
   if (consume(step, "calls n")) {
     facts.type = LineType::trace_call;
-    facts.peer = {static_cast<decltype(facts.peer.value)>(leading_number(step))};
+    facts.peer = {static_cast<decltype(facts.peer.value)>(
+        squall::leading_number<std::uint64_t>(step).value_or(0))};
   } else if (consume(step, "Start returns index ")) {
     facts.type = LineType::trace_start;
-    facts.number = leading_number(step);
+    facts.number = squall::leading_number<std::uint64_t>(step).value_or(0);
   } else if (step.starts_with("applyCh delivers ")) {
     facts.type = LineType::trace_delivery;
   } else if (step.starts_with("the clerk's ")) {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/evidence/resources.h"
 
-#include <charconv>
 #include <map>
 #include <optional>
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/line_reader.h"
 #include "orchestrator/evidence/run_folder.h"
+#include "proxy/wire/numbers.h"
 
 namespace evidence {
 namespace {
@@ -25,9 +25,8 @@ std::optional<ResourceSample> sample_in_row(std::string_view row) {
     row.remove_prefix(std::min(row.size(), cell.size() + 1));
     std::int64_t& value = sample.*column.value;
     if (cell.empty() && value == kUnmeasured) continue;
-    const auto [end, error] = std::from_chars(cell.begin(), cell.end(), value);
-    if (error != std::errc() || end != cell.end() || value < 0 || value > kLargest)
-      return std::nullopt;
+    value = squall::parse_number<std::int64_t>(cell).value_or(-1);
+    if (value < 0 || value > kLargest) return std::nullopt;
   }
   return sample;
 }

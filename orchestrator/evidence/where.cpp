@@ -2,11 +2,11 @@
 #include "orchestrator/evidence/where.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 
 #include "node/protocol/protocol.h"
+#include "proxy/wire/numbers.h"
 
 namespace evidence {
 
@@ -34,10 +34,8 @@ std::optional<std::uint32_t> file_from(std::string_view name) {
   if (!name.starts_with(kFolder) || !name.ends_with(kExtension)) return std::nullopt;
   name.remove_prefix(kFolder.size());
   name.remove_suffix(std::min(kExtension.size(), name.size()));
-  std::uint32_t node = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), node);
-  const bool whole = error == std::errc() && end == name.data() + name.size();
-  return whole && node > 0 ? std::optional(Where::kNodes + node) : std::nullopt;
+  const auto node = squall::parse_number<std::uint32_t>(name).value_or(0);
+  return node > 0 ? std::optional(Where::kNodes + node) : std::nullopt;
 }
 
 }  // namespace evidence

@@ -2,12 +2,12 @@
 #include "orchestrator/history/history_builder.h"
 
 #include <algorithm>
-#include <charconv>
 #include <system_error>
 
 #include <fmt/format.h>
 
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/numbers.h"
 
 namespace linearizability {
 namespace {
@@ -43,10 +43,7 @@ bool is_plain(const Form& value, Kind kind) {
 }
 
 bool is_whole(const Scalar& scalar) {
-  std::int64_t number = 0;
-  const char* end = scalar.text.data() + scalar.text.size();
-  const auto [rest, error] = std::from_chars(scalar.text.data(), end, number);
-  return scalar.kind == Scalar::Kind::atom && error == std::errc{} && rest == end;
+  return scalar.kind == Scalar::Kind::atom && squall::parse_number<std::int64_t>(scalar.text);
 }
 
 std::string shown(const Scalar& scalar) {

@@ -2,9 +2,10 @@
 #include "orchestrator/linearizability/history.h"
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <utility>
+
+#include "proxy/wire/numbers.h"
 
 namespace linearizability {
 namespace {
@@ -15,9 +16,7 @@ constexpr std::size_t kFirstSlots = 64;
 }  // namespace
 
 std::uint64_t number_in(std::string_view text) {
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return static_cast<std::uint64_t>(number);
+  return static_cast<std::uint64_t>(squall::leading_number<std::int64_t>(text).value_or(0));
 }
 
 StringPool::StringPool() : slots_(kFirstSlots) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The values that refer to nodes: node names and targets.
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 
@@ -10,6 +9,7 @@
 #include "orchestrator/scenario/text_check.h"
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/scenario/writer.h"
+#include "proxy/wire/numbers.h"
 
 namespace scenario {
 namespace {
@@ -38,11 +38,7 @@ constexpr Name<Kind> kStateWords[] = {
 constexpr std::string_view kReserved[] = {"random", "none", "nobody", "stable", "clients"};
 
 std::optional<unsigned> positive_number(std::string_view text) {
-  unsigned n = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
-  const bool whole = error == std::errc() && end == text.data() + text.size();
-  if (!whole || text.front() == '0') return std::nullopt;
-  return n;
+  return text.starts_with('0') ? std::nullopt : squall::parse_number<unsigned>(text);
 }
 
 // "n" and digits. The cluster need not have the node.

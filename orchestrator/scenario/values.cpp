@@ -10,6 +10,7 @@
 
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/text_check.h"
+#include "proxy/wire/numbers.h"
 #include "proxy/wire/utf8.h"
 
 namespace scenario {
@@ -27,20 +28,14 @@ bool all_digits(std::string_view text) {
 // Accepts "0" and "17", but not "017".
 std::optional<std::uint64_t> whole(std::string_view text) {
   if (!all_digits(text) || (text.size() > 1 && text.front() == '0')) return std::nullopt;
-  std::uint64_t n = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return n;
+  return squall::parse_number<std::uint64_t>(text);
 }
 
 std::optional<double> with_fraction(std::string_view text) {
   const std::size_t point = text.find('.');
   const bool fraction = point != text.npos && all_digits(text.substr(point + 1));
   if (!whole(text.substr(0, point)) || (point != text.npos && !fraction)) return std::nullopt;
-  double n = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return n;
+  return squall::parse_number<double>(text);
 }
 
 // The shortest text that reads back as the same number, without an exponent.

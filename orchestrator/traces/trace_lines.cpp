@@ -3,12 +3,12 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <cmath>
 
 #include <fmt/format.h>
 
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/numbers.h"
 
 namespace traces {
 namespace {
@@ -58,10 +58,7 @@ std::optional<std::uint64_t> traced_number(json::JsonValue value) {
     const bool whole = !value.number() && real >= 0 && real < 0x1p53 && real == std::floor(real);
     return whole ? static_cast<std::uint64_t>(real) : value.number();
   }
-  std::uint64_t number = 0;
-  const char* end = text->data() + text->size();
-  const auto [rest, error] = std::from_chars(text->data(), end, number);
-  return error == std::errc{} && rest == end ? std::optional(number) : std::nullopt;
+  return squall::parse_number<std::uint64_t>(*text);
 }
 
 std::string in_lower_case(std::string text) {

@@ -2,10 +2,11 @@
 #include "proxy/edge/arguments.h"
 
 #include <algorithm>
-#include <charconv>
 #include <system_error>
 
 #include <fmt/format.h>
+
+#include "proxy/wire/numbers.h"
 
 namespace proxy {
 
@@ -18,13 +19,11 @@ std::function<squall::Result<void>(const std::string&)> store_text(std::string& 
 
 squall::Result<std::uint64_t> parse_number(const std::string& text, std::uint64_t least,
                                            std::uint64_t most) {
-  std::uint64_t number = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number);
-  if (error != std::errc{} || stop != end || number < least || number > most) {
+  const auto number = squall::parse_number<std::uint64_t>(text);
+  if (!number || *number < least || *number > most) {
     return squall::Error{fmt::format("'{}' is not a number from {} to {}", text, least, most)};
   }
-  return number;
+  return *number;
 }
 
 squall::Result<void> read_arguments(const std::vector<std::string>& arguments,

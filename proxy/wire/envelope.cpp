@@ -3,13 +3,13 @@
 
 #include <array>
 #include <bit>
-#include <charconv>
 #include <cstring>
 #include <stdexcept>
 
 #include <fmt/format.h>
 
 #include "proxy/wire/crc32c.h"
+#include "proxy/wire/numbers.h"
 
 namespace proxy {
 namespace {
@@ -174,11 +174,9 @@ std::string node_name(Address node) {
 std::optional<Address> node_from(std::string_view name) {
   if (name == kClientsName) return kClients;
   if (name.size() < 2 || name[0] != 'n' || name[1] == '0') return std::nullopt;
-  std::uint32_t number = 0;
-  const char* end = name.data() + name.size();
-  const auto [stop, error] = std::from_chars(name.data() + 1, end, number);
-  if (error != std::errc{} || stop != end) return std::nullopt;
-  return Address{number};
+  const auto number = squall::parse_number<std::uint32_t>(name.substr(1));
+  if (!number) return std::nullopt;
+  return Address{*number};
 }
 
 std::string_view message_type_name(MessageType type) {

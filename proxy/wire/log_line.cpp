@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "proxy/wire/crc32c.h"
+#include "proxy/wire/numbers.h"
 
 namespace proxy {
 namespace {
@@ -57,11 +58,7 @@ std::optional<std::uint64_t> number_at_end(std::string_view line) {
   while (digits > 0 && (*rest)[digits - 1] >= '0' && (*rest)[digits - 1] <= '9')
     --digits;
   if (!rest->substr(0, digits).ends_with(kSeq)) return std::nullopt;
-  std::uint64_t number = 0;
-  const char* end = rest->data() + rest->size();
-  const auto read = std::from_chars(rest->data() + digits, end, number);
-  if (read.ptr != end || read.ec != std::errc()) return std::nullopt;
-  return number;
+  return squall::parse_number<std::uint64_t>(rest->substr(digits));
 }
 
 squall::Result<std::uint64_t> number_of_log_line(std::string_view line) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/library/library_host.h"
 
-#include <charconv>
 #include <set>
 
 #include <fmt/format.h>
@@ -13,6 +12,7 @@
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
 #include "node/storage/wal.h"
+#include "proxy/wire/numbers.h"
 
 namespace node {
 namespace {
@@ -214,8 +214,7 @@ std::uint64_t LibraryHost::setting(const char* name) {
     const std::string_view text = std::string_view(settings_text_).substr(at + key.size());
     if (text.starts_with("true")) return 1;
     if (text.starts_with("false")) return 0;
-    std::uint64_t number = 0;
-    if (std::from_chars(text.begin(), text.end(), number).ec == std::errc{}) return number;
+    if (const auto number = squall::leading_number<std::uint64_t>(text)) return *number;
   }
   broke_contract(fmt::format("the settings have no number or flag '{}'", name));
 }

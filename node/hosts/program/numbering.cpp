@@ -3,9 +3,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include <fmt/format.h>
+
+#include "proxy/wire/numbers.h"
 
 namespace node {
 namespace {
@@ -16,12 +17,6 @@ constexpr std::uint64_t kWordsFrom = 9'000;
 constexpr std::uint64_t kStems = 10'000;
 constexpr std::array<std::string_view, 4> kStemWords{"probe", "final", "agree", "start"};
 
-std::uint64_t leading_number(std::string_view text) {
-  std::uint64_t number = 0;
-  std::from_chars(text.begin(), text.end(), number);
-  return number;
-}
-
 }  // namespace
 
 std::optional<std::uint64_t> number_of_name(std::string_view name) {
@@ -30,8 +25,10 @@ std::optional<std::uint64_t> number_of_name(std::string_view name) {
   const auto word = std::find(kStemWords.begin(), kStemWords.end(), name.substr(0, dot));
   std::uint64_t number = word != kStemWords.end()
                              ? kWordsFrom + static_cast<std::uint64_t>(word - kStemWords.begin())
-                             : leading_number(name.substr(1)) + (name[0] == 'k' ? kKeysAbove : 0);
-  if (dot != name.npos) number += kStems * leading_number(name.substr(dot + 1));
+                             : squall::leading_number<std::uint64_t>(name.substr(1)).value_or(0) +
+                                   (name[0] == 'k' ? kKeysAbove : 0);
+  if (dot != name.npos)
+    number += kStems * squall::leading_number<std::uint64_t>(name.substr(dot + 1)).value_or(0);
   if (name_of_number(number) != name) return std::nullopt;
   return number;
 }

@@ -2,7 +2,6 @@
 #include "orchestrator/engine/output/page.h"
 
 #include <cerrno>
-#include <charconv>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -15,6 +14,7 @@
 
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/report/terminal.h"
+#include "proxy/wire/numbers.h"
 
 namespace engine {
 namespace {
@@ -25,10 +25,7 @@ unsigned width_of_stdout() {
   winsize size{};
   if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) return size.ws_col;
   const char* variable = std::getenv("COLUMNS");
-  const std::string_view text = variable ? variable : "";
-  unsigned columns = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), columns);
-  return error == std::errc() ? columns : 0;
+  return squall::leading_number<unsigned>(variable ? variable : "").value_or(0);
 }
 
 }  // namespace

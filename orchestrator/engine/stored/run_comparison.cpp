@@ -2,12 +2,12 @@
 #include "orchestrator/engine/stored/run_comparison.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/numbers.h"
 
 namespace engine {
 namespace {
@@ -18,10 +18,8 @@ using evidence::Where;
 raft::Time time_of_line(std::string_view line) {
   constexpr std::string_view kKey = "\"mono_us\":";
   const std::size_t at = line.starts_with('{') ? line.find(kKey) : std::string_view::npos;
-  std::int64_t time = INT64_MAX;
-  std::from_chars(line.data() + (at == std::string_view::npos ? 0 : at + kKey.size()),
-                  line.data() + line.size(), time);
-  return raft::Time(time);
+  line.remove_prefix(at == std::string_view::npos ? 0 : at + kKey.size());
+  return raft::Time(squall::leading_number<std::int64_t>(line).value_or(INT64_MAX));
 }
 
 // A long line is cut around `differs_at`.

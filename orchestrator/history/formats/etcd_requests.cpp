@@ -2,7 +2,6 @@
 #include "orchestrator/history/formats/etcd_requests.h"
 
 #include <algorithm>
-#include <charconv>
 #include <initializer_list>
 #include <utility>
 
@@ -10,6 +9,7 @@
 
 #include "orchestrator/history/formats/forms.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/numbers.h"
 
 namespace linearizability::etcd {
 namespace {
@@ -67,12 +67,9 @@ class RequestReader {
   std::int64_t number(const Form& map, std::string_view name) {
     const Form form = map.field(name);
     if (form.is_scalar() && form.scalar().is_empty()) return 0;
-    const std::string_view digits = form.scalar().text;
-    std::int64_t value = 0;
-    const char* end = digits.data() + digits.size();
-    const auto [rest, error] = std::from_chars(digits.data(), end, value);
-    if (error != std::errc{} || rest != end) fail(fmt::format("{} is not a whole number", name));
-    return value;
+    const auto value = squall::parse_number<std::int64_t>(form.scalar().text);
+    if (!value) fail(fmt::format("{} is not a whole number", name));
+    return value.value_or(0);
   }
 
   bool flag(const Form& map, std::string_view name) {

@@ -3,11 +3,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstring>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include "proxy/wire/numbers.h"
 
 namespace linearizability {
 namespace {
@@ -73,8 +74,9 @@ void append_utf8(std::string& text, unsigned code) {
 
 // Decodes the four hexadecimal digits of \uXXXX.
 bool code_unit(std::string_view digits, unsigned& code) {
-  const char* end = digits.data() + 4;
-  return digits.size() >= 4 && std::from_chars(digits.data(), end, code, 16).ptr == end;
+  const auto unit = squall::parse_number<unsigned>(digits.substr(0, 4), squall::kHexadecimal);
+  code = unit.value_or(code);
+  return digits.size() >= 4 && unit;
 }
 
 // In JSON the first field of an object is a string, in EDN it is a keyword.
@@ -88,11 +90,8 @@ bool is_json(std::string_view text) {
 }  // namespace
 
 std::optional<std::uint64_t> number_from(const Scalar& scalar) {
-  std::uint64_t number = 0;
-  const char* end = scalar.text.data() + scalar.text.size();
-  const auto [rest, error] = std::from_chars(scalar.text.data(), end, number);
-  const bool whole = scalar.kind == Scalar::Kind::atom && error == std::errc{} && rest == end;
-  return whole ? std::optional(number) : std::nullopt;
+  if (scalar.kind != Scalar::Kind::atom) return std::nullopt;
+  return squall::parse_number<std::uint64_t>(scalar.text);
 }
 
 bool Form::is_list() const {

@@ -2,12 +2,12 @@
 #include "orchestrator/report/logs/field_filter.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "orchestrator/report/topic.h"
+#include "proxy/wire/numbers.h"
 
 namespace report {
 namespace {
@@ -33,11 +33,7 @@ bool has_value(json::JsonValue value, std::string_view wanted) {
   if (const auto text = value.text()) return *text == wanted;
   if (const auto flag = value.flag()) return wanted == (*flag ? "true" : "false");
   if (const auto number = value.number()) return wanted == std::to_string(*number);
-  if (const auto real = value.real()) {
-    double number = 0;
-    const auto [end, error] = std::from_chars(wanted.begin(), wanted.end(), number);
-    return error == std::errc() && end == wanted.end() && number == *real;
-  }
+  if (const auto real = value.real()) return squall::parse_number<double>(wanted) == *real;
   if (!value.is_array()) return value.is_null() && wanted == "null";
   for (json::JsonValue element = value.first(); element; element = element.next()) {
     if (has_value(element, wanted)) return true;

@@ -2,7 +2,6 @@
 #include "orchestrator/report/logs/request.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,6 +10,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/values.h"
+#include "proxy/wire/numbers.h"
 
 namespace report {
 namespace {
@@ -50,8 +50,9 @@ squall::Result<void> read_nodes(const LogWords& words, const std::vector<raft::N
     LogFilter::Part part{*node};
     std::string_view rest = std::string_view(word).substr(name.size());
     if (rest.starts_with('.')) {
-      const char* end = std::from_chars(rest.begin() + 1, rest.end(), part.incarnation).ptr;
-      if (part.incarnation > 0) rest = {end, rest.end()};
+      std::string_view after = rest.substr(1);
+      part.incarnation = squall::take_number<decltype(part.incarnation)>(after).value_or(0);
+      if (part.incarnation > 0) rest = after;
     }
     if (rest.starts_with('/')) part.process = rest.substr(1);
     if (!rest.empty() && part.process.empty())
@@ -137,11 +138,8 @@ std::optional<evidence::Where> line_from(const std::string& text) {
   const std::size_t colon = text.rfind(':');
   if (colon == text.npos) return std::nullopt;
   const auto file = evidence::file_from(text.substr(0, colon));
-  std::uint32_t line = 0;
-  const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data() + colon + 1, end, line);
-  const bool whole = error == std::errc() && rest == end && line > 0;
-  return file && whole ? std::optional(evidence::Where{*file, line}) : std::nullopt;
+  const auto line = squall::parse_number<std::uint32_t>(text.substr(colon + 1)).value_or(0);
+  return file && line > 0 ? std::optional(evidence::Where{*file, line}) : std::nullopt;
 }
 
 squall::Result<raft::Duration> read_time(const std::string& text) {

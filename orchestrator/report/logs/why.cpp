@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/report/logs/why.h"
 
-#include <charconv>
 #include <optional>
 
 #include <fmt/format.h>
@@ -9,15 +8,14 @@
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/report/logs/why_parts.h"
+#include "proxy/wire/numbers.h"
 
 namespace report {
 namespace {
 
 std::optional<std::uint64_t> number_from(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool whole = error == std::errc() && end == text.data() + text.size();
-  return whole && number > 0 ? std::optional(number) : std::nullopt;
+  const auto number = squall::parse_number<std::uint64_t>(text).value_or(0);
+  return number > 0 ? std::optional(number) : std::nullopt;
 }
 
 }  // namespace

@@ -2,11 +2,12 @@
 #include "orchestrator/run/clients/workload.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include "proxy/wire/numbers.h"
 
 namespace run {
 namespace {
@@ -270,11 +271,8 @@ std::optional<raft::Time> Workload::next_wake(const ClientState& state) const {
 }
 
 Workload::ClientState* Workload::find_client(std::string_view client) {
-  std::size_t number = 0;
   if (client.size() < 2 || client[0] != 'c') return nullptr;
-  const auto [end, error] =
-      std::from_chars(client.data() + 1, client.data() + client.size(), number);
-  if (error != std::errc() || end != client.data() + client.size()) return nullptr;
+  const auto number = squall::parse_number<std::size_t>(client.substr(1)).value_or(0);
   return number >= 1 && number <= clients_.size() ? &clients_[number - 1] : nullptr;
 }
 

@@ -2,11 +2,11 @@
 #include "orchestrator/run/clients/workload_model.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 
 #include "orchestrator/run/clients/clerks.h"
+#include "proxy/wire/numbers.h"
 
 namespace run {
 namespace {
@@ -37,9 +37,8 @@ std::string WorkloadModel::invariant() const {
 
 // 32 bits, so that no sum overflows, whatever a faulty node answers.
 std::int64_t WorkloadModel::number_in(const std::string& value) const {
-  std::int32_t number = type_ == Type::bank ? kFirstBalance : 0;
-  std::from_chars(value.data(), value.data() + value.size(), number);
-  return number;
+  return squall::leading_number<std::int32_t>(value).value_or(type_ == Type::bank ? kFirstBalance
+                                                                                  : 0);
 }
 
 std::string WorkloadModel::next_number(const std::string& client, const std::string& seen,

@@ -2,7 +2,6 @@
 #include "orchestrator/scenario/kinds/thresholds.h"
 
 #include <algorithm>
-#include <charconv>
 #include <locale>
 
 #include <fmt/format.h>
@@ -11,6 +10,7 @@
 #include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/scenario/text_check.h"
 #include "orchestrator/scenario/values.h"
+#include "proxy/wire/numbers.h"
 
 namespace scenario {
 namespace {
@@ -22,12 +22,12 @@ bool needs_no_quotes(const std::string& word) {
 // Empty unless the text consists of numbers with dots between them.
 std::vector<unsigned> numbers_of_version(std::string_view text) {
   std::vector<unsigned> numbers;
-  const char* const end = text.data() + text.size();
-  for (const char* at = text.data();; ++at) {
-    const auto read = std::from_chars(at, end, numbers.emplace_back());
-    at = read.ptr;
-    if (read.ec != std::errc{} || (at != end && *at != '.')) return {};
-    if (at == end) break;
+  while (true) {
+    const auto number = squall::take_number<unsigned>(text);
+    if (!number || (!text.empty() && !text.starts_with('.'))) return {};
+    numbers.push_back(*number);
+    if (text.empty()) break;
+    text.remove_prefix(1);
   }
   while (numbers.size() > 1 && numbers.back() == 0)  // 3.6.0 equals 3.6
     numbers.pop_back();

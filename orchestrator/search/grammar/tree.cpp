@@ -2,11 +2,11 @@
 #include "orchestrator/search/grammar/tree.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/scenario/writer.h"
+#include "proxy/wire/numbers.h"
 
 namespace search {
 
@@ -68,10 +68,7 @@ unsigned fault_steps(const Tree& tree) {
 }
 
 std::optional<std::uint64_t> number_from(std::string_view text) {
-  std::uint64_t number = 0;
-  const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, number);
-  return error == std::errc{} && rest == end ? std::optional(number) : std::nullopt;
+  return squall::parse_number<std::uint64_t>(text);
 }
 
 std::optional<Duration> duration_from(const std::string& text) {

@@ -2,13 +2,14 @@
 #include "orchestrator/supervisor/code/process_code.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstring>
 #include <map>
 #include <tuple>
 
 #include <fcntl.h>
 #include <unistd.h>
+
+#include "proxy/wire/numbers.h"
 
 namespace supervisor {
 namespace {
@@ -66,10 +67,10 @@ std::optional<std::uint64_t> free_address_near(std::string_view maps, const Mapp
   size = (size + page - 1) / page * page;
   std::optional<std::uint64_t> best;
   for (std::uint64_t gap = kMinAddress; !maps.empty();) {
-    std::uint64_t from = 0;
-    std::uint64_t to = 0;
-    const char* const end = maps.data() + maps.size();
-    std::from_chars(std::from_chars(maps.data(), end, from, 16).ptr + 1, end, to, 16);
+    const auto from = squall::leading_number<std::uint64_t>(maps, squall::kHexadecimal).value_or(0);
+    const auto to =
+        squall::leading_number<std::uint64_t>(maps.substr(maps.find('-') + 1), squall::kHexadecimal)
+            .value_or(0);
     if (from >= gap + size) {
       const std::uint64_t at = std::clamp(wanted, gap, from - size);
       const bool reaches = std::max(at + size, mapping.to) - std::min(at, mapping.from) < reach;

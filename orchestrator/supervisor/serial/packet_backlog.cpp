@@ -2,7 +2,6 @@
 #include "orchestrator/supervisor/serial/packet_backlog.h"
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 
 #include <fcntl.h>
@@ -11,6 +10,7 @@
 #include <unistd.h>
 
 #include "node/process/machine_lacks.h"
+#include "proxy/wire/numbers.h"
 
 namespace supervisor {
 namespace {
@@ -24,9 +24,7 @@ bool defers_packets() {
 std::uint64_t column_of(std::string_view line, std::size_t number) {
   constexpr std::size_t kDigits = 8;
   const std::string_view text = line.substr(std::min(line.size(), number * (kDigits + 1)), kDigits);
-  std::uint64_t value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value, 16);
-  return value;
+  return squall::leading_number<std::uint64_t>(text, squall::kHexadecimal).value_or(0);
 }
 
 }  // namespace

@@ -2,13 +2,13 @@
 #include "node/hosts/binary/lifecycle/listeners.h"
 
 #include <array>
-#include <charconv>
 #include <sstream>
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include "node/hosts/binary/packets/packet.h"
+#include "proxy/wire/numbers.h"
 
 namespace node {
 namespace {
@@ -16,9 +16,7 @@ namespace {
 constexpr std::size_t kMaxListenersShown = 8;
 
 std::uint32_t from_hex(std::string_view digits) {
-  std::uint32_t number = 0;
-  std::from_chars(digits.data(), digits.data() + digits.size(), number, 16);
-  return number;
+  return squall::leading_number<std::uint32_t>(digits, squall::kHexadecimal).value_or(0);
 }
 
 std::string address_text(int family, const void* bytes) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/user_tests/junit_report.h"
 
-#include <charconv>
 #include <map>
 #include <memory>
 #include <optional>
@@ -10,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "node/protocol/log_record.h"
+#include "proxy/wire/numbers.h"
 
 namespace node {
 namespace {
@@ -31,14 +31,13 @@ std::string without_xml_controls(std::string_view piece) {
   while (!piece.empty()) {
     if (piece.starts_with("&#")) {
       const bool is_hex = piece.starts_with("&#x");
-      unsigned code = ' ';
-      const char* end =
-          std::from_chars(piece.begin() + (is_hex ? 3 : 2), piece.end(), code, is_hex ? 16 : 10)
-              .ptr;
+      std::string_view rest = piece.substr(is_hex ? 3 : 2);
+      const unsigned code =
+          squall::take_number<unsigned>(rest, is_hex ? squall::kHexadecimal : 10).value_or(' ');
       const char byte = code < ' ' ? static_cast<char>(code) : ' ';
-      if (end != piece.end() && *end == ';' && allowed_in_xml(byte) != byte) {
+      if (rest.starts_with(';') && allowed_in_xml(byte) != byte) {
         clean += allowed_in_xml(byte);
-        piece = {end + 1, piece.end()};
+        piece = rest.substr(1);
         continue;
       }
     }

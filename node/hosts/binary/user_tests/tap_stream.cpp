@@ -2,9 +2,10 @@
 #include "node/hosts/binary/user_tests/tap_stream.h"
 
 #include <cctype>
-#include <charconv>
 
 #include <fmt/format.h>
+
+#include "proxy/wire/numbers.h"
 
 namespace node {
 namespace {
@@ -52,11 +53,9 @@ std::optional<TestCase> tap_test_in(std::string_view line, std::uint64_t number)
 // "1..4", perhaps with a comment.
 std::optional<std::uint64_t> tap_plan_in(std::string_view line) {
   if (!line.starts_with("1..")) return std::nullopt;
-  std::uint64_t count = 0;
-  const auto [end, error] = std::from_chars(line.begin() + 3, line.end(), count);
-  const std::string_view rest(end, line.end());
-  return error == std::errc() && (rest.empty() || rest.starts_with(" #")) ? std::optional(count)
-                                                                          : std::nullopt;
+  std::string_view rest = line.substr(3);
+  const auto count = squall::take_number<std::uint64_t>(rest);
+  return rest.empty() || rest.starts_with(" #") ? count : std::nullopt;
 }
 
 // "ok  <tab>shop/store<tab>3.010s"
