@@ -9,6 +9,7 @@
 #include "node/client/scripts.h"
 #include "node/protocol/server_spec.h"
 #include "node/rpc/framings/grpc.h"
+#include "proxy/wire/base64.h"
 #include "proxy/wire/numbers.h"
 
 namespace node::client {
@@ -105,7 +106,7 @@ std::string content_type_in(const Tree* headers) {
 }  // namespace
 
 Description::Description(std::string_view json, std::string_view schema)
-    : keys_(rpc::parse_json(json)), schema_(rpc::from_base64(schema).value_or("")) {
+    : keys_(rpc::parse_json(json)), schema_(squall::from_base64(schema).value_or("")) {
   if (const Tree* layout = keys_.find("layout")) layout_ = decode_layout(layout->text);
 }
 
@@ -231,7 +232,7 @@ void Description::try_all() const {
 
 std::string Description::encoded(std::string_view key, const std::string& text) const {
   const std::string encoding = keys_.text_at(key);
-  if (encoding == "base64") return rpc::base64_of(text);
+  if (encoding == "base64") return squall::base64_of(text);
   if (encoding != "hex") return text;
   std::string digits;
   for (const char byte : text)
@@ -242,7 +243,7 @@ std::string Description::encoded(std::string_view key, const std::string& text) 
 // What cannot be decoded is a value that nobody wrote, and the checks must see it.
 std::string Description::decoded_value(const std::string& text) const {
   const std::string encoding = keys_.text_at("value_encoding");
-  if (encoding == "base64") return rpc::from_base64(text).value_or(text);
+  if (encoding == "base64") return squall::from_base64(text).value_or(text);
   if (encoding != "hex" || text.size() % 2 != 0) return text;
   std::string bytes;
   for (std::size_t at = 0; at < text.size(); at += 2) {

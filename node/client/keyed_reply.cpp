@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "proxy/wire/base64.h"
+
 namespace node::client {
 namespace {
 
@@ -54,7 +56,7 @@ bool has_key_in(const Tree& place) {
 }
 
 bool is_named_like_key(const std::string& name) {
-  const std::string decoded = rpc::from_base64(name).value_or("");
+  const std::string decoded = squall::from_base64(name).value_or("");
   const bool is_encoded = decoded.starts_with('k') || decoded.starts_with("squall_");
   const std::string& plain = is_encoded ? decoded : name;
   return plain.starts_with("squall_") || plain.find_first_of("0123456789") != plain.npos;

@@ -9,6 +9,7 @@
 
 #include "node/client/keyed_reply.h"
 #include "node/rpc/mapping/vocabulary.h"
+#include "proxy/wire/base64.h"
 #include "proxy/wire/utf8.h"
 #include "raft/assert.h"
 
@@ -115,7 +116,7 @@ ReplyShapes::Sample::Sample(std::string its_request, Meaning its_meaning, const 
 }
 
 ReplyShapes::Sample::Sample(std::string_view word) {
-  const Tree all = rpc::parse_json(rpc::from_base64(word).value_or(""));
+  const Tree all = rpc::parse_json(squall::from_base64(word).value_or(""));
   constexpr std::size_t kParts = 8;
   if (all.children.size() != kParts) throw rpc::Undecodable("a sample of a reply is damaged");
   request = all.children[0].text;
@@ -129,7 +130,7 @@ ReplyShapes::Sample::Sample(std::string_view word) {
 }
 
 std::string ReplyShapes::Sample::word() const {
-  return rpc::base64_of(rpc::json_of(
+  return squall::base64_of(rpc::json_of(
       {.kind = Tree::Kind::list,
        .children = {Tree::of_text(request), Tree::of_number(static_cast<int>(meaning)), fields,
                     Tree::of_flag(has_good_status), Tree::of_text(condition), place,

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "proxy/wire/base64.h"
 #include "raft/assert.h"
 
 namespace node::rpc {
@@ -156,7 +157,7 @@ CallReader::CallReader(const RpcSpec& spec)
       granted_(success_in(spec, WireType::request_vote_reply)),
       accepted_(success_in(spec, WireType::append_entries_reply)) {
   if (spec.encoding == "protobuf")
-    schema_ = std::make_shared<Schema>(from_base64(spec.schema).value_or(""));
+    schema_ = std::make_shared<Schema>(squall::from_base64(spec.schema).value_or(""));
 }
 
 std::unique_ptr<Encoding> CallReader::make_encoding() const {
@@ -230,7 +231,7 @@ void CallReader::Connection::open_payload(Tree& body, const std::string& name) c
   for (Tree& field : body.children) {
     if (field.text.empty() || !names_a_payload(field.key)) continue;
     if (std::ranges::any_of(body.children, is_of_message)) return;
-    const std::string bytes = from_base64(field.text).value_or(field.text);
+    const std::string bytes = squall::from_base64(field.text).value_or(field.text);
     try {
       Tree inner =
           bytes.starts_with('{') ? parse_json(bytes) : reader_.make_encoding()->read(bytes, {name});

@@ -8,6 +8,7 @@
 
 #include "node/rpc/mapping/guess.h"
 #include "node/rpc/mapping/id_field.h"
+#include "proxy/wire/base64.h"
 #include "raft/assert.h"
 
 namespace node::rpc {
@@ -116,7 +117,7 @@ auto merit_of(const Reading& reading) {
 // A number in the prefix says which message of protobuf follows, but not by its name. It is the one
 // of Raft's messages that all those bodies fit. Returns a question if several do.
 std::string name_numbered_messages(RpcSpec& spec, const std::vector<Sighting>& sightings) {
-  const Schema schema(from_base64(spec.schema).value_or(""));
+  const Schema schema(squall::from_base64(spec.schema).value_or(""));
   std::map<std::string, Words> candidates;  // by number
   for (const Sighting& sighting : sightings) {
     const Call& call = sighting.call;

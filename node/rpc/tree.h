@@ -83,8 +83,6 @@ class TreeBuilder {
 Tree parse_json(std::string_view text);
 std::string json_of(const Tree& tree);
 
-std::string base64_of(std::string_view bytes);
-std::optional<std::string> from_base64(std::string_view text);
 // A % that no two hexadecimal digits follow stays as it is.
 std::string percent_decoded(std::string_view text);
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "proxy/wire/base64.h"
 #include "raft/assert.h"
 
 namespace node::rpc {
@@ -40,7 +41,7 @@ std::string canonical_digest(const Tree& tree) {
 
 // JSON carries bytes in base64.
 void append_texts(const Tree& tree, std::string& texts) {
-  if (!tree.text.empty()) texts += from_base64(tree.text).value_or(tree.text) + '\n';
+  if (!tree.text.empty()) texts += squall::from_base64(tree.text).value_or(tree.text) + '\n';
   for (const Tree& child : tree.children)
     append_texts(child, texts);
 }

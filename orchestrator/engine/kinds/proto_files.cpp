@@ -17,6 +17,7 @@
 #include "orchestrator/engine/kinds/well_known_types.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
+#include "proxy/wire/base64.h"
 #include "proxy/wire/utf8.h"
 
 namespace engine {
@@ -122,7 +123,7 @@ squall::Result<std::string> schema_of(const std::vector<std::string>& files,
   if (!compiled) return compiled;
   if (compiled->size() > kMaxSchemaBytes)
     return squall::Error{"the .proto files compile to more than 44 KB. Name only those in use"};
-  return node::rpc::base64_of(*compiled);
+  return squall::base64_of(*compiled);
 }
 
 std::vector<std::string> proto_files_near(const scenario::NodeKind& kind) {

@@ -8,22 +8,10 @@
 
 #include <zlib.h>
 
+#include "proxy/wire/base64.h"
+
 namespace report {
 namespace {
-
-std::string base64_of(const std::vector<Bytef>& bytes) {
-  constexpr char kDigits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  for (std::size_t at = 0; at < bytes.size(); at += 3) {
-    const std::size_t count = std::min<std::size_t>(3, bytes.size() - at);
-    unsigned bits = 0;
-    for (std::size_t i = 0; i < count; ++i)
-      bits |= unsigned{bytes[at + i]} << (16 - 8 * i);
-    for (std::size_t i = 0; i < 4; ++i)
-      text += i <= count ? kDigits[(bits >> (18 - 6 * i)) & 63] : '=';
-  }
-  return text;
-}
 
 class PackedNumbers {
  public:
@@ -42,12 +30,15 @@ class PackedNumbers {
   void write(proxy::JsonLine& json) const {
     constexpr int kLevel = 4;
     uLongf size = compressBound(bytes_.size());
-    std::vector<Bytef> deflated(size);
-    if (compress2(deflated.data(), &size, bytes_.data(), bytes_.size(), kLevel) != Z_OK) {
+    std::string deflated(size, '\0');
+    if (compress2(reinterpret_cast<Bytef*>(deflated.data()), &size, bytes_.data(), bytes_.size(),
+                  kLevel) != Z_OK) {
       throw std::bad_alloc();
     }
     deflated.resize(size);
-    json.field("max", most_).field("bytes", bytes_.size()).word("zlib", base64_of(deflated));
+    json.field("max", most_)
+        .field("bytes", bytes_.size())
+        .word("zlib", squall::base64_of(deflated));
   }
 
  private:

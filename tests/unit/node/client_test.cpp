@@ -8,6 +8,7 @@
 
 #include "node/client/exchange.h"
 #include "node/client/operation.h"
+#include "proxy/wire/base64.h"
 
 namespace node::client {
 namespace {
@@ -82,7 +83,7 @@ std::string small_schema() {
                             record(2, record(1, "BUSY") + "\x10\1");
   const std::string service =
       record(1, "S") + record(2, record(1, "Put") + record(2, ".M") + record(3, ".M"));
-  return rpc::base64_of(record(1, record(4, message) + record(5, names) + record(6, service)));
+  return squall::base64_of(record(1, record(4, message) + record(5, names) + record(6, service)));
 }
 
 TEST(DescribedClient, null_matches_an_enum_that_is_not_set) {

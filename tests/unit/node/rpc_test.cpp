@@ -6,6 +6,7 @@
 
 #include "node/rpc/calls.h"
 #include "node/rpc/framings/grpc.h"
+#include "proxy/wire/base64.h"
 #include "tests/unit/node/allocation_meter.h"
 
 namespace node::rpc {
@@ -50,7 +51,8 @@ TEST(Rpc, gob_as_go_writes_it) {
       "Af+MAAEFSW5uZXIBEAABAkF0Af+OAAAAHv+LBAEBDm1hcFtzdHJpbmddaW50Af+MAAEMAQQAABD/jQUBAQRUaW1lAf"
       "+OAAAASv+KLwEBawEBAWECAQptYWluLklubmVy/48DAQEFSW5uZXIB/5AAAQEBA0FueQEQAAAADv+QCgEDaW50BAIA"
       "CgAAAAEGAAH+4D8AGf+CARJSYWZ0LkFwcGVuZEVudHJpZXMBCAAF/4QBCAA=";
-  const std::string stream = "CONNECT /_goRPC_ HTTP/1.0\n\n" + from_base64(recorded).value();
+  const std::string stream =
+      "CONNECT /_goRPC_ HTTP/1.0\n\n" + squall::from_base64(recorded).value();
   EXPECT_THAT(
       calls_in({.framing = "net_rpc", .encoding = "gob"}, {{kClient, stream}}),
       ElementsAre(R"(Raft.AppendEntries {"Term":300,"PrevLogIndex":-1,"Entries":[{"Term":2,)"
@@ -190,7 +192,8 @@ TEST(Rpc, the_order_of_a_protobuf_map_is_no_content) {
 }
 
 TEST(Rpc, an_envelope_is_opened) {
-  const std::string line = R"({"type":"vote","payload":")" + base64_of(R"({"term":3})") + "\"}";
+  const std::string line =
+      R"({"type":"vote","payload":")" + squall::base64_of(R"({"term":3})") + "\"}";
   EXPECT_THAT(calls_in({.framing = "stream", .encoding = "json"}, {{kClient, line}}),
               ElementsAre(R"(vote {"type":"vote","payload":{"term":3}})"));
 }
