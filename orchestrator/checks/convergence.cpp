@@ -15,6 +15,7 @@
 #include "orchestrator/checks/liveness/leaderless.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/replay/by_index.h"
+#include "proxy/wire/seconds.h"
 
 namespace checks {
 namespace {
@@ -103,7 +104,7 @@ class Convergence final : public Check {
     std::vector<evidence::Where> lines{run().end().where()};
     if (leaderless.holds()) {
       message += fmt::format(" There had been no leader for {:.1f} s.{}",
-                             static_cast<double>((end - leaderless.since()).count()) / 1e6,
+                             squall::in_seconds(end - leaderless.since()),
                              leaderless.why(run().members()));
       for (const evidence::Where line : leaderless.lines())
         lines.push_back(line);

@@ -44,6 +44,7 @@
 #include "orchestrator/checks/liveness/waits.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/policy/shared_rules.h"
+#include "proxy/wire/seconds.h"
 
 namespace checks {
 namespace {
@@ -79,7 +80,7 @@ constexpr std::size_t kShownNodes = 3;
 constexpr raft::Duration kSpreadPerNode{5'000};
 
 std::string seconds(raft::Duration time) {
-  return fmt::format("{:.1f} s", static_cast<double>(time.count()) / 1e6);
+  return fmt::format("{:.1f} s", squall::in_seconds(time));
 }
 
 class Liveness final : public Check {

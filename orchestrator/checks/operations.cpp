@@ -8,15 +8,12 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/replay/blame.h"
 #include "orchestrator/replay/replay.h"
+#include "proxy/wire/seconds.h"
 
 namespace checks {
 namespace {
 
 constexpr double kNotableDifference = 0.5;  // seconds
-
-double as_seconds(raft::Duration time) {
-  return std::chrono::duration<double>(time).count();
-}
 
 // By fault, the longest outage that it fills.
 using Harms = std::map<const replay::Incidents::Fault*, raft::Duration>;
@@ -32,17 +29,17 @@ Outage longest_outage_of(const replay::RequestClass& of, const replay::Replay& r
     const replay::Outage& gap = bounds.seen[i];
     const replay::Incidents::Fault* const fault = blamed[i];
     harms[fault] = std::max(harms[fault], gap.length());
-    if (worst.seconds >= as_seconds(gap.length())) continue;
-    worst.seconds = as_seconds(gap.length());
-    worst.from = as_seconds(gap.from - incidents.start());
+    if (worst.seconds >= squall::in_seconds(gap.length())) continue;
+    worst.seconds = squall::in_seconds(gap.length());
+    worst.from = squall::in_seconds(gap.from - incidents.start());
     worst.fault = fault == nullptr ? "" : fault->name;
     if (fault != nullptr && !fault->targets.empty()) worst.fault += " of " + fault->targets;
   }
   for (const replay::Outage& gap : bounds.possible)
-    worst.max_seconds = std::max(worst.max_seconds, as_seconds(gap.length()));
+    worst.max_seconds = std::max(worst.max_seconds, squall::in_seconds(gap.length()));
   worst.is_unended = bounds.is_unended;
   if (worst.is_unended)
-    worst.unended_from = as_seconds(bounds.seen.back().from - incidents.start());
+    worst.unended_from = squall::in_seconds(bounds.seen.back().from - incidents.start());
   return worst;
 }
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "proxy/wire/seconds.h"
 
 namespace checks {
 
@@ -100,7 +101,7 @@ std::string RunFacts::cut_short(const Result& result) const {
 
 void RunFacts::fill(Result& result) const {
   const evidence::NetworkTotal network = network_.value_or(evidence::NetworkTotal{});
-  result.numbers = {.seconds = std::chrono::duration<double>(last_ - started_at_).count(),
+  result.numbers = {.seconds = squall::in_seconds(last_ - started_at_),
                     .peers = started_ ? started_->nodes : 0,
                     .messages = network.messages,
                     .bytes = network.bytes,

@@ -10,6 +10,7 @@
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/logs/request.h"
+#include "proxy/wire/seconds.h"
 
 namespace debugging {
 namespace {
@@ -67,7 +68,7 @@ squall::Result<Stop> stop_at(const std::string& text, const Recording& recording
 }  // namespace
 
 std::string time_text(raft::Duration time) {
-  return fmt::format("{:.6f} s", std::chrono::duration<double>(time).count());
+  return fmt::format("{:.6f} s", squall::in_seconds(time));
 }
 
 squall::Result<Recording> read_recording(const std::filesystem::path& folder) {

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "proxy/wire/seconds.h"
 #include "raft/assert.h"
 
 namespace checks {
@@ -33,7 +34,7 @@ void Ledger::allow(const Rule& rule, std::string_view what, std::uint64_t times)
 void Ledger::suspend(const Rule& rule, raft::Duration since, std::string_view reason) {
   RAFT_ASSERT(!reason.empty());
   LedgerEntry& entry = entry_of(rule);
-  const double seconds = std::max(std::chrono::duration<double>(since).count(), 0.0);
+  const double seconds = std::max(squall::in_seconds(since), 0.0);
   if (entry.is_suspended() && entry.since <= seconds) return;
   entry.since = seconds;
   entry.reason = reason;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "proxy/wire/seconds.h"
 
 namespace replay {
 namespace {
@@ -151,7 +152,7 @@ const Incidents::Fault* Incidents::recovery_before(raft::Time at) const {
 }
 
 std::string Incidents::clock(raft::Time at, int digits) const {
-  return fmt::format("{:.{}f} s", std::chrono::duration<double>(at - start_).count(), digits);
+  return fmt::format("{:.{}f} s", squall::in_seconds(at - start_), digits);
 }
 
 }  // namespace replay

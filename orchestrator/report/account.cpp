@@ -16,6 +16,7 @@
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/seconds.h"
 
 namespace report {
 namespace {
@@ -52,7 +53,7 @@ struct Problem {
   std::string heading() const {
     const bool has_rule = check->verdict == Verdict::fail && !check->broken.empty();
     std::string text = has_rule ? check->broken.front().rule : check->name;
-    if (at) text += fmt::format(", at {:.6f}", static_cast<double>(at->count()) / 1e6);
+    if (at) text += fmt::format(", at {:.6f}", squall::in_seconds(*at));
     if (!check->lines.empty()) text += " in " + where();
     return text;
   }
@@ -229,8 +230,8 @@ std::string note_rows(const checks::Result& result) {
 std::string clue_rows(const checks::Result& result) {
   std::string out = result.why.empty() ? "" : "  Why, from the servers' messages:\n";
   for (const checks::Clue& clue : result.why)
-    out += fmt::format("{:9.3f}  {}\n", std::chrono::duration<double>(clue.at).count(),
-                       hanging(clue.text, kNameColumn));
+    out +=
+        fmt::format("{:9.3f}  {}\n", squall::in_seconds(clue.at), hanging(clue.text, kNameColumn));
   return out;
 }
 

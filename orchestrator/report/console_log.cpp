@@ -17,6 +17,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/seconds.h"
 
 namespace report {
 namespace {
@@ -29,10 +30,6 @@ constexpr std::size_t kLastLines = 8;
 constexpr std::size_t kEventLines = 8;  // of one event
 constexpr std::size_t kLastLinesOfFailure = 4;
 constexpr raft::Duration kGroupInterval{100'000};
-
-double seconds(raft::Duration duration) {
-  return static_cast<double>(duration.count()) / 1e6;
-}
 
 // The lines of a terminal that the caller's end fills. A command is never broken, so that it can be
 // copied, but the terminal wraps it.
@@ -169,10 +166,11 @@ void ConsoleLog::clients(const run::Counts& counts, raft::Duration since_start) 
   if (since_start >= group_.since + kGroupInterval) print_group();
   if (since_start < printed_at_ + progress_interval_) return;
   if (counts.ok + counts.fail + counts.info == 0) return;  // the run may have no clients
-  const double rate =
-      static_cast<double>(counts.ok - printed_counts_.ok) / seconds(since_start - printed_at_);
+  const double rate = static_cast<double>(counts.ok - printed_counts_.ok) /
+                      squall::in_seconds(since_start - printed_at_);
   show_progress(fmt::format("{:7.2f}  clients: {} ok ({:.0f}/s), {} without effect, {} unknown",
-                            seconds(since_start), counts.ok, rate, counts.fail, counts.info));
+                            squall::in_seconds(since_start), counts.ok, rate, counts.fail,
+                            counts.info));
   if (!style_.redraw) progress_interval_ = since_start;
   printed_counts_ = counts;
   printed_at_ = since_start;
@@ -184,9 +182,10 @@ void ConsoleLog::result(const checks::Result& result, const std::filesystem::pat
   print_kept();
   if (stalls_ > 0) {
     ++lines_;
-    prose(indented(fmt::format("This machine is busy: squall ran late {}, by up to {:.0f} ms.",
-                               evidence::count(stalls_, "time"), seconds(longest_stall_) * 1000),
-                   kTimeColumns));
+    prose(indented(
+        fmt::format("This machine is busy: squall ran late {}, by up to {:.0f} ms.",
+                    evidence::count(stalls_, "time"), squall::in_seconds(longest_stall_) * 1000),
+        kTimeColumns));
   }
   const std::size_t used =
       std::min(lines_ + lines_of_end(result, folder), kMostLines - kLeastAccount);
@@ -226,7 +225,7 @@ std::string ConsoleLog::coloured(Colour colour, std::string_view text) const {
 }
 
 void ConsoleLog::print(raft::Duration since_start, const Line& line) {
-  const std::string time = fmt::format("{:7.2f}  ", seconds(since_start));
+  const std::string time = fmt::format("{:7.2f}  ", squall::in_seconds(since_start));
   std::string text = hanging(printable(line.text), kTimeColumns);
   for (std::size_t end = 0, lines = 1; (end = text.find('\n', end)) != text.npos; ++end, ++lines) {
     if (lines == kEventLines) text.replace(end, text.npos, fmt::format("\n{:9}...", ""));

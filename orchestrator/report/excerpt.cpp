@@ -12,6 +12,7 @@
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/seconds.h"
 
 namespace report {
 namespace {
@@ -109,7 +110,7 @@ std::string Excerpts::text_of_events(const Section& section) {
     const bool near = around.contains(line) && !shown_.contains(event.where);
     if (mark || near) {
       const std::string head = fmt::format("  {} {:>6} {:>10.6f}  ", mark ? '>' : ' ', line,
-                                           static_cast<double>((event.at - start_).count()) / 1e6);
+                                           squall::in_seconds(event.at - start_));
       std::string text;
       if constexpr (std::is_same_v<Event, NodeEvent>) {
         text = printable(sentence(event, node));

@@ -9,6 +9,7 @@
 #include "node/protocol/rpc_texts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/wrap.h"
+#include "proxy/wire/seconds.h"
 
 namespace report {
 namespace {
@@ -17,10 +18,6 @@ constexpr std::uint64_t kMinRefusals = 3;
 // Refusals must have continued to within this time of the end, and a request must be this old.
 constexpr raft::Duration kRecently{1'000'000};
 constexpr std::size_t kMaxRpcs = 3;
-
-double as_seconds(raft::Duration time) {
-  return std::chrono::duration<double>(time).count();
-}
 
 std::string quoted_message(std::string_view title, const std::string& body) {
   return indented(fmt::format("{}: {}", title, body), 4);
@@ -110,7 +107,7 @@ std::string FailingRpcs::refused_text(const Key& key, const Rpc& rpc) const {
   if (refusals.count < kMinRefusals || *end_ - refusals.last > kRecently) return {};
   return indented(fmt::format("{} refused {} from {} {} times in a row, over {:.1f} s.", callee,
                               type, caller, evidence::grouped(refusals.count),
-                              as_seconds(refusals.last - refusals.first)),
+                              squall::in_seconds(refusals.last - refusals.first)),
                   2) +
          quoted_message("last request", rpc.unanswered.body) +
          quoted_message("last reply", refusals.body);
@@ -129,7 +126,7 @@ std::string FailingRpcs::unanswered_text(const Key& key, const Rpc& rpc) const {
                                              : fmt::format(" The network dropped {} on that link.",
                                                            evidence::count(rpc.dropped, "request"));
   return indented(fmt::format("{} has not answered {} from {} for {:.1f} s ({}).{}", callee, type,
-                              caller, as_seconds(*end_ - requests.first),
+                              caller, squall::in_seconds(*end_ - requests.first),
                               evidence::count(requests.count, "request"), drops),
                   2) +
          quoted_message("last request", requests.body);

@@ -16,6 +16,7 @@
 #include "orchestrator/policy/ledger.h"
 #include "orchestrator/report/account.h"
 #include "proxy/wire/json.h"
+#include "proxy/wire/seconds.h"
 
 namespace report {
 namespace {
@@ -137,7 +138,7 @@ void add_clues(proxy::JsonLine& line, const std::vector<checks::Clue>& clues) {
   for (const checks::Clue& clue : clues) {
     line.begin_object().field("clue", clue.id);
     if (clue.node != raft::NodeId{}) line.field("node", node::node_name(clue.node));
-    line.field("at", std::chrono::duration<double>(clue.at).count()).field("text", clue.text);
+    line.field("at", squall::in_seconds(clue.at)).field("text", clue.text);
     line.field("file", evidence::file_name(clue.line.file))
         .field("line", clue.line.line)
         .end_object();

@@ -13,6 +13,7 @@
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/seconds.h"
 
 namespace report {
 namespace {
@@ -161,7 +162,7 @@ std::vector<QuotedTraceback> tracebacks(const std::filesystem::path& folder) {
     const std::string at_place = place.empty() ? "" : ", at " + brief(place, kMaxColumns);
     quotes.push_back(
         {since,
-         fmt::format("At {:.3f}s {} {}: \"{}\"{}", std::chrono::duration<double>(since).count(),
+         fmt::format("At {:.3f}s {} {}: \"{}\"{}", squall::in_seconds(since),
                      one.ends_thread ? "a thread died on" : "a traceback was printed by",
                      node::node_name(one.node), words, at_place),
          node::without_values(words + at_place)});

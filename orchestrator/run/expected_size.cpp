@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "proxy/edge/log_file.h"
+#include "proxy/wire/seconds.h"
 
 namespace run {
 namespace {
@@ -35,7 +36,7 @@ std::uint64_t expected_size(const scenario::Scenario& scenario) {
       std::min(scenario::total_sleep(scenario.steps), scenario.time_limit);
   const double rate =
       load.rate > 0 ? load.rate : std::min(load.clients * kRatePerClient, kHighestRate);
-  const double operations = rate * std::chrono::duration<double>(length).count();
+  const double operations = rate * squall::in_seconds(length);
 
   const double all = load.mix.read + load.mix.put + load.mix.append + load.mix.cas;
   const bool reads_are_entries = scenario.cluster.settings.raft.reads == raft::Reads::log;

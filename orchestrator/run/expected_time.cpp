@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "proxy/wire/seconds.h"
+
 namespace run {
 namespace {
 
@@ -20,7 +22,7 @@ class TimeEstimate {
   }
 
  private:
-  static double of(scenario::Duration time) { return std::chrono::duration<double>(time).count(); }
+  static double of(scenario::Duration time) { return squall::in_seconds(time); }
   double of(const std::vector<scenario::Step>& steps) const {
     double sum = 0;
     for (const scenario::Step& step : steps)

@@ -6,6 +6,7 @@
 
 #include "node/protocol/protocol.h"
 #include "node/protocol/rpc_texts.h"
+#include "proxy/wire/seconds.h"
 #include "proxy/wire/utf8.h"
 #include "raft/random.h"
 
@@ -54,8 +55,7 @@ std::string RpcWatch::on_request(raft::NodeId self, const squall_message& messag
   return fmt::format(
       "{0} keeps sending {1} a request that {1} has already answered, and gets the same answer "
       "again: {2} times in {3:.1f} s. The last request is {4}{5}",
-      node_name(self), node_name(peer), found->repeats,
-      std::chrono::duration<double>(found->lasted).count(),
+      node_name(self), node_name(peer), found->repeats, squall::in_seconds(found->lasted),
       squall::first_bytes(text, kQuotedRequest), text.size() > kQuotedRequest ? "..." : "");
 }
 

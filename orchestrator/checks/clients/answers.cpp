@@ -11,6 +11,7 @@
 #include "orchestrator/checks/servers/resignations.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/workloads/queue/resizes.h"
+#include "proxy/wire/seconds.h"
 
 namespace checks::from_clients {
 namespace {
@@ -54,10 +55,6 @@ class AnswersCome final : public Check {
  private:
   using Outages = std::vector<replay::Outage>;
 
-  static double in_seconds(raft::Duration time) {
-    return std::chrono::duration<double>(time).count();
-  }
-
   void note_start_up(const evidence::FaultEvent& event) {
     if (std::holds_alternative<evidence::RunStarted>(event.detail)) all_ready_ = event.at;
     const auto* outcome = std::get_if<evidence::Expectation>(&event.detail);
@@ -88,7 +85,8 @@ class AnswersCome final : public Check {
     return having_seen(
         fmt::format("while service was owed, clients waited at most {:.1f} s of the {:.1f} s "
                     "allowed; a majority owed it for up to {:.1f} s",
-                    in_seconds(longest_), in_seconds(patience()), in_seconds(degraded)));
+                    squall::in_seconds(longest_), squall::in_seconds(patience()),
+                    squall::in_seconds(degraded)));
   }
 
   // A server that was slow to serve after its first start may be as slow after each other one.
@@ -146,7 +144,7 @@ class AnswersCome final : public Check {
       doubt_ = fmt::format(
           "from {}, no {} succeeded within {:.1f} s, but too few were sent to prove an outage; "
           "lower `request_timeout` and `give_up_after`",
-          run().incidents().clock(from), one_of(of), in_seconds(patience()));
+          run().incidents().clock(from), one_of(of), squall::in_seconds(patience()));
       return;
     }
   }
@@ -218,7 +216,8 @@ class AnswersCome final : public Check {
       if (proven_part(outage) <= patience()) continue;
       has_failed = true;
       found(kUnavailable, owed, outage, outage.where, proven_part(outage) - patience(),
-            fmt::format("For {:.1f} s no {} succeeded", in_seconds(outage.length()), one_of(of)));
+            fmt::format("For {:.1f} s no {} succeeded", squall::in_seconds(outage.length()),
+                        one_of(of)));
     }
     return has_failed;
   }
@@ -251,8 +250,8 @@ class AnswersCome final : public Check {
         continue;
       }
       found(kMostlyFails, owed, time, last->where, {},
-            fmt::format("For {:.1f} s of {:.1f} s no {} succeeded", in_seconds(within),
-                        in_seconds(time.to - time.from), one_of(of)));
+            fmt::format("For {:.1f} s of {:.1f} s no {} succeeded", squall::in_seconds(within),
+                        squall::in_seconds(time.to - time.from), one_of(of)));
       return true;
     }
     return false;
@@ -288,7 +287,7 @@ class AnswersCome final : public Check {
       if (elections - 2 * moves < kTooMany) continue;
       return found(kEndlessElections, owed, {since, election.at}, election.where, {},
                    fmt::format("{} leaders were elected within {:.1f} s", elections,
-                               in_seconds(patience())));
+                               squall::in_seconds(patience())));
     }
   }
 

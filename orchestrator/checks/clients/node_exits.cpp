@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "proxy/wire/seconds.h"
 
 namespace checks::from_clients {
 namespace {
@@ -58,10 +59,9 @@ std::optional<NodeExits::Cause> NodeExits::cause_in(const Span& span) const {
     if (end.at == first.at && end.how == first.how) together.push_back(end.node);
     hit.insert(end.node);
   }
-  return Cause{
-      fmt::format("{} {} at {:.3f} s", evidence::names_of_nodes(together), verb_of(first.how),
-                  std::chrono::duration<double>(first.at - start_).count()),
-      first.where, !spares_disk(first) && 2 * hit.size() > nodes_};
+  return Cause{fmt::format("{} {} at {:.3f} s", evidence::names_of_nodes(together),
+                           verb_of(first.how), squall::in_seconds(first.at - start_)),
+               first.where, !spares_disk(first) && 2 * hit.size() > nodes_};
 }
 
 }  // namespace checks::from_clients

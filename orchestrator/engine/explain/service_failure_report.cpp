@@ -16,6 +16,7 @@
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/seconds.h"
 
 namespace engine {
 namespace {
@@ -162,7 +163,7 @@ std::vector<std::string> operations_in(const std::string& message,
 }
 
 std::string seconds_text(raft::Time at, const ServiceEvidence& seen) {
-  return fmt::format("{:.3f}", std::chrono::duration<double>(at - seen.began.value_or(at)).count());
+  return fmt::format("{:.3f}", squall::in_seconds(at - seen.began.value_or(at)));
 }
 
 std::vector<TraceEntry> moments_of(const std::string& name, const ServiceEvidence& seen) {

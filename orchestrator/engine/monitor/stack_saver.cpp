@@ -11,6 +11,7 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "proxy/edge/diagnostics.h"
+#include "proxy/wire/seconds.h"
 
 namespace engine {
 
@@ -43,8 +44,7 @@ void StackSaver::on_progress(raft::Duration since_start) {
 
 std::string StackSaver::stacks_of_stopping(raft::NodeId node, raft::Duration now) try {
   inspect::Inspector inspector(cluster_, scenario_, folder_);
-  return fmt::format("In its shutdown, after {:.3f} s.\n\n{}",
-                     std::chrono::duration<double>(now).count(),
+  return fmt::format("In its shutdown, after {:.3f} s.\n\n{}", squall::in_seconds(now),
                      inspect::stacks_of(inspector, node).text);
 } catch (const std::exception& error) {
   return fmt::format("The stacks of its shutdown could not be read: {}\n", error.what());
@@ -84,10 +84,10 @@ void StackSaver::save() {
   inspect::Inspector inspector(cluster_, scenario_, folder_);
   for (raft::NodeId node{1}; node.value <= scenario_.cluster.nodes; ++node) {
     if (inspector.is_in_process(node) || cluster::Interrupts::has_come()) continue;
-    evidence::write_file(folder_.node_stacks(node),
-                         fmt::format("At the end of the run, after {:.3f} s.\n\n{}",
-                                     std::chrono::duration<double>(ended_at_).count(),
-                                     inspect::stacks_of(inspector, node).text));
+    evidence::write_file(
+        folder_.node_stacks(node),
+        fmt::format("At the end of the run, after {:.3f} s.\n\n{}", squall::in_seconds(ended_at_),
+                    inspect::stacks_of(inspector, node).text));
   }
 }
 

@@ -9,6 +9,7 @@
 #include "orchestrator/engine/monitor/stack_saver.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "proxy/edge/descriptor.h"
+#include "proxy/wire/seconds.h"
 
 namespace engine {
 
@@ -39,7 +40,7 @@ class Watcher final : public run::RunObserver {
     next_poll_ = since_start + std::chrono::milliseconds(50);
     progress_->leader = view_->leader().value_or(raft::NodeId{}).value;
     if (!is_polled_) progress_->committed = view_->commit_index().value;
-    progress_->seconds = std::chrono::duration<double>(since_start).count();
+    progress_->seconds = squall::in_seconds(since_start);
   }
   void on_evidence_written(raft::Time before) override {
     if (options_.reads_ahead) return judge().read_before(before);

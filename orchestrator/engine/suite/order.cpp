@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "orchestrator/run/expected_time.h"
+#include "proxy/wire/seconds.h"
 
 namespace engine {
 namespace {
@@ -65,7 +66,7 @@ double operations_of(const scenario::WorkloadSpec& load, double seconds) {
 double expected_cost(scenario::Scenario scenario) {
   cut_loops_with_until(scenario.steps);
   const double nodes = scenario.cluster.nodes;
-  const double seconds = std::chrono::duration<double>(run::expected_time(scenario)).count();
+  const double seconds = squall::in_seconds(run::expected_time(scenario));
   const double operations = scenario.workload ? operations_of(*scenario.workload, seconds) : 0;
   return nodes * (kStartCost + seconds + kOperationCost * operations) +
          cost_of_steps(scenario.steps, nodes);

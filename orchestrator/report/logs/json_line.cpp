@@ -2,6 +2,7 @@
 #include "orchestrator/report/logs/json_line.h"
 
 #include "proxy/wire/json.h"
+#include "proxy/wire/seconds.h"
 
 namespace report {
 
@@ -9,7 +10,7 @@ std::string json_line(const LogEvent& event, const LogLine& line, std::string_vi
   const evidence::Where where = where_of(event);
   std::string out;
   proxy::JsonLine(out)
-      .field("t", static_cast<double>(line.at.count()) / 1e6)
+      .field("t", squall::in_seconds(line.at))
       .field("file", evidence::file_name(where.file))
       .field("line", where.line)
       .field("who", line.who)

@@ -7,6 +7,7 @@
 
 #include "orchestrator/report/logs/short_words.h"
 #include "orchestrator/report/wrap.h"
+#include "proxy/wire/seconds.h"
 
 namespace report {
 namespace {
@@ -20,7 +21,7 @@ constexpr std::size_t kNarrowestText = 20;
 constexpr std::size_t kNarrowestColumn = 9;  // on a narrower page the lines are too long
 
 std::string time_text(raft::Duration since_start) {
-  return fmt::format("{:{}.3f}", static_cast<double>(since_start.count()) / 1e6, kTime);
+  return fmt::format("{:{}.3f}", squall::in_seconds(since_start), kTime);
 }
 
 }  // namespace

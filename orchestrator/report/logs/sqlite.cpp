@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/report/logs/export.h"
+#include "proxy/wire/seconds.h"
 
 namespace report {
 namespace {
@@ -45,9 +46,7 @@ class Row {
     return put(quoted + '\'');
   }
   Row& add(std::uint64_t number) { return put(fmt::format("{}", number)); }
-  Row& add(raft::Duration time) {
-    return put(fmt::format("{:.6f}", static_cast<double>(time.count()) / 1e6));
-  }
+  Row& add(raft::Duration time) { return put(fmt::format("{:.6f}", squall::in_seconds(time))); }
   std::string end() { return std::move(sql_) + ");\n"; }
 
  private:

@@ -12,6 +12,7 @@
 #include "orchestrator/report/logs/why_parts.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/seconds.h"
 
 namespace report {
 namespace {
@@ -19,7 +20,7 @@ namespace {
 using evidence::NodeEvent;
 
 std::string clock_text(raft::Duration time) {
-  return fmt::format("{:.3f}", static_cast<double>(time.count()) / 1e6);
+  return fmt::format("{:.3f}", squall::in_seconds(time));
 }
 
 class Election {

@@ -14,6 +14,7 @@
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/report/logs/story.h"
 #include "orchestrator/report/logs/why_parts.h"
+#include "proxy/wire/seconds.h"
 
 namespace report {
 namespace {
@@ -327,7 +328,7 @@ class Life {
     if (!harmed_.empty()) {
       text +=
           fmt::format(" At {:.3f} s a disk fault took data from {}, which may have held the write.",
-                      std::chrono::duration<double>(harmed_at_).count(),
+                      squall::in_seconds(harmed_at_),
                       evidence::names_of_nodes({harmed_.begin(), harmed_.end()}));
     }
     if (!retries_.empty()) {

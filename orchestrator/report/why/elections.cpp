@@ -75,8 +75,8 @@ bool explain_unused_majority(const Stall& stall, NodeId node, std::vector<Round>
       "{} had a majority of {} ({}), but did not {} {}.", name(node),
       first.is_pre_vote() ? "pre-votes" : fmt::format("votes in term {}", first.request->term),
       names(first.granted), first.is_pre_vote() ? "ask for votes" : "send anything as leader",
-      first.is_repeated() ? "before it began anew, " + in_seconds(wait_of(first)) + " later"
-                          : "in the next " + in_seconds(wait_of(first)));
+      first.is_repeated() ? "before it began anew, " + seconds_text(wait_of(first)) + " later"
+                          : "in the next " + seconds_text(wait_of(first)));
   if (rounds.size() > 1) text += fmt::format(" That happened {} times.", rounds.size());
   for (const NodeId voter : stall.trace.machines.at(node).voters) {
     const std::string absence = stall.trace.absence_of(voter, node);
@@ -145,7 +145,7 @@ void explain_ignored_term(const Stall& stall, NodeId node, Clues& clues) {
           "{} got {} with a higher term, first term {} from {}, and did not adopt it: at {} "
           "it still asks for {} in term {}.",
           name(node), evidence::count(denials.count, "denial"), denials.first->term,
-          name(denials.first->peer), in_seconds(last.at),
+          name(denials.first->peer), seconds_text(last.at),
           last.type == WireType::pre_vote ? "pre-votes" : "votes", last.term)));
 }
 
@@ -165,7 +165,7 @@ void explain_no_campaign(const Stall& stall, NodeId node, Clues& clues) {
       "no_campaign", node,
       fmt::format(
           "{} has had no leader for {} from here, and the wire shows no vote request of it{}.",
-          name(node), in_seconds(stall.trace.now - led.last->at),
+          name(node), seconds_text(stall.trace.now - led.last->at),
           denials
               ? fmt::format(". It denied {} meanwhile", evidence::count(denials.count, "request"))
               : "")));

@@ -41,7 +41,7 @@ void explain_forgetting(const Trace& trace, const Group& group, Clues& clues) {
         fmt::format("{} had {} index {} in term {}, at {}. Its first message after its restart "
                     "shows less: {}.",
                     name(node), before.acknowledges() ? "acknowledged" : "sent", before.end.index,
-                    before.term, in_seconds(before.at), after.content())));
+                    before.term, seconds_text(before.at), after.content())));
   }
 }
 

@@ -177,14 +177,14 @@ class MissedWrite {
     const Found own =
         group_.find(from, read_.ended.at, [node](const Message& m) { return m.node == node; });
     std::string text =
-        has_restarted ? fmt::format("It had restarted at {}. ", in_seconds(started)) : "";
+        has_restarted ? fmt::format("It had restarted at {}. ", seconds_text(started)) : "";
     if (!own) return text + "It had exchanged no Raft message.";
     const Found spoke =
         group_.find(from, read_.ended.at, [node](const Message& m) { return m.left(node); });
     if (spoke)
       text += fmt::format("It had last spoken as {} in term {}, at {}. ",
                           evidence::words(raft::name_of(spoke.last->state.role)), spoke.last->term,
-                          in_seconds(spoke.last->at));
+                          seconds_text(spoke.last->at));
     const Found held =
         group_.find(std::max(from, write_.invoked.at), read_.ended.at, [&](const Message& m) {
           return m.node == node && m.carries_log() && m.end.index >= first_;
@@ -194,7 +194,7 @@ class MissedWrite {
     });
     if (sent_ != nullptr) {
       text += held ? fmt::format("It had {} {} at {}. ", held.first->is_sent ? "sent" : "received",
-                                 held.first->content(), in_seconds(held.first->at))
+                                 held.first->content(), seconds_text(held.first->at))
                    : fmt::format("No message had brought it index {}. ", first_);
     }
     if (told)
@@ -225,7 +225,7 @@ class MissedWrite {
     return fmt::format(
         "During the read it got {} from {}. That was sent before the read, at {}, and cannot "
         "confirm it.",
-        last.content(), name(last.peer), in_seconds(sent.last->at));
+        last.content(), name(last.peer), seconds_text(sent.last->at));
   }
 
   void explain_read() {

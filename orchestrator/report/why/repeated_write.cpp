@@ -27,7 +27,7 @@ Clues explain_repeated_write(const Trace& trace, const Group& group,
         "One request wrote {}, but it is in two entries: {} sent it as {} at {}, and {} as {} at "
         "{}. Only one of them may take effect.",
         evidence::in_quotes(value), name(first_sent.node), entry_text(first),
-        in_seconds(first_sent.at), name(clue.node), entry_text(last), in_seconds(clue.at));
+        seconds_text(first_sent.at), name(clue.node), entry_text(last), seconds_text(clue.at));
     return {clue};
   }
   return {};

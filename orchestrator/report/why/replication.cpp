@@ -44,7 +44,7 @@ void explain_backtracking(const Stall& stall, Clues& clues) {
       "{} backed up from index {} to {} in {} rounds that {} rejected: {} a round, for {}.",
       name(longest.first->node), from, to, longest.rounds, name(longest.first->peer),
       evidence::count((from - to) / longest.rounds, "entry", "entries"),
-      in_seconds(longest.last->at - longest.first->at));
+      seconds_text(longest.last->at - longest.first->at));
   const std::uint64_t first_term = std::get<0>(links.begin()->first);
   const std::uint64_t last_term = std::get<0>(links.rbegin()->first);
   if (first_term < last_term)
@@ -123,7 +123,7 @@ void explain_lag(const Stall& stall, NodeId leader, NodeId follower, Clues& clue
   std::string text = fmt::format("{} lags behind the leader {}, whose log reaches index {}. ",
                                  name(follower), name(leader), led.last.index);
   text += acks ? fmt::format("Its last ack was of index {}, at {}. ", acks.last->end.index,
-                             in_seconds(acks.last->at))
+                             seconds_text(acks.last->at))
                : "It has acknowledged no entry. ";
   const auto is_to_it = [&](const Message& m) {
     return m.left(leader, follower) && m.replicates() && m.term == led.term;
@@ -147,7 +147,7 @@ void explain_lag(const Stall& stall, NodeId leader, NodeId follower, Clues& clue
     const Found heartbeats = stall.group.since(
         last.at, [&](const Message& m) { return is_to_it(m) && !m.carries_log(); });
     text += fmt::format(" In the {} since, it has {}sent it {} and got {}.",
-                        in_seconds(stall.trace.now - last.at),
+                        seconds_text(stall.trace.now - last.at),
                         appends ? "retransmitted nothing, but " : "",
                         evidence::count(heartbeats.count, "heartbeat"),
                         evidence::count(answers.count, "reply", "replies"));
@@ -175,7 +175,7 @@ void explain_no_commit(const Stall& stall, NodeId leader, Clues& clues) {
         fmt::format("{} leads term {}, and knows that {} have index {}, but still announces commit "
                     "index {} at {}. Its log ends with {}.",
                     name(leader), led.term, names(holders), led.commit_index + 1, led.commit_index,
-                    in_seconds(announced.last->at), entry_text(led.last))));
+                    seconds_text(announced.last->at), entry_text(led.last))));
   }
 }
 
@@ -200,7 +200,8 @@ void explain_no_append(const Stall& stall, NodeId leader, Clues& clues) {
                   "failed. It last sent a heartbeat at {}, and got {}.",
                   name(leader), led.term, led.last.index,
                   evidence::count(static_cast<std::uint64_t>(failed), "write"),
-                  in_seconds(idle.last->at), evidence::count(answers.count, "reply", "replies"))));
+                  seconds_text(idle.last->at),
+                  evidence::count(answers.count, "reply", "replies"))));
 }
 
 void explain_no_resignation(const Stall& stall, NodeId node, Clues& clues) {
@@ -218,7 +219,7 @@ void explain_no_resignation(const Stall& stall, NodeId node, Clues& clues) {
         m->clue("no_quorum", node,
                 fmt::format("{} last heard from a majority here, and {} later still calls itself "
                             "the leader of term {}.",
-                            name(node), in_seconds(stall.trace.now - m->at), state.term)));
+                            name(node), seconds_text(stall.trace.now - m->at), state.term)));
   }
 }
 

@@ -6,6 +6,7 @@
 #include "node/protocol/requests.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/sentence.h"
+#include "proxy/wire/seconds.h"
 
 namespace report::why {
 namespace {
@@ -14,8 +15,8 @@ constexpr std::size_t kMaxTraced = 200'000;
 
 }  // namespace
 
-std::string in_seconds(raft::Duration time) {
-  return fmt::format("{:.3f} s", std::chrono::duration<double>(time).count());
+std::string seconds_text(raft::Duration time) {
+  return fmt::format("{:.3f} s", squall::in_seconds(time));
 }
 
 std::string name(NodeId node) {

@@ -135,7 +135,7 @@ struct Trace {
 };
 
 // "4.250 s"
-std::string in_seconds(raft::Duration time);
+std::string seconds_text(raft::Duration time);
 // "n2"
 std::string name(NodeId node);
 std::string names(const std::set<NodeId>& nodes);

@@ -49,7 +49,7 @@ void explain_silence(const Stall& stall, NodeId node, Clues& clues) {
       "silent", node,
       fmt::format("{} runs, but has sent no Raft message since {}. It left {} unanswered, first {} "
                   "from {}.",
-                  name(node), sent ? in_seconds(sent.last->at) : "its start",
+                  name(node), sent ? seconds_text(sent.last->at) : "its start",
                   evidence::count(unanswered.count, "request"), unanswered.first->content(),
                   name(unanswered.first->peer))));
 }

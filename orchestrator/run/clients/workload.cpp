@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "proxy/wire/numbers.h"
+#include "proxy/wire/seconds.h"
 
 namespace run {
 namespace {
@@ -54,9 +55,7 @@ void Workload::run_for_finish(raft::Time now) {
   finishing_ = true;
   running_ = true;
   // The steps may have ended with a rate at which no client would ask again in time.
-  set_rate(std::max(spec_.rate,
-                    spec_.clients / std::chrono::duration<double>(spec_.request_timeout).count()),
-           now);
+  set_rate(std::max(spec_.rate, spec_.clients / squall::in_seconds(spec_.request_timeout)), now);
 }
 
 void Workload::release(raft::Time now) {

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "proxy/wire/seconds.h"
 
 namespace run {
 namespace {
@@ -91,8 +92,8 @@ FailedOperations::Count FailedOperations::since(raft::Time from, raft::Time now,
     count.examples +=
         fmt::format("{}{}.{}, a {} at {:.2f} s, {} after {}", count.examples.empty() ? "" : "; ",
                     one.event.client, one.event.request, node::name_of(one.event.op),
-                    std::chrono::duration<double>(one.event.at - start).count(),
-                    outcome_in_words(one.event), evidence::count(one.attempts, "attempt"));
+                    squall::in_seconds(one.event.at - start), outcome_in_words(one.event),
+                    evidence::count(one.attempts, "attempt"));
   };
   const auto add_if_error = [&](const Tried& one) {
     if (!is_error(one, from)) return;

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "proxy/wire/seconds.h"
 
 namespace run {
 namespace {
@@ -134,7 +135,7 @@ std::optional<double> statistic_of(const scenario::Threshold& threshold, const D
   const auto count = static_cast<double>(times.size());
   if (statistic == Statistic::count) return count;
   if (statistic == Statistic::rate) {
-    return times.empty() ? 0 : count / std::chrono::duration<double>(span).count();
+    return times.empty() ? 0 : count / squall::in_seconds(span);
   }
   if (times.empty()) return std::nullopt;
   if (statistic == Statistic::avg) {

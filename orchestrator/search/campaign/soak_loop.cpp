@@ -32,6 +32,7 @@
 #include "orchestrator/search/shrink/investigation.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
+#include "proxy/wire/seconds.h"
 
 namespace search {
 namespace {
@@ -395,13 +396,11 @@ class Soak {
     }
   }
 
-  double elapsed() const {
-    return std::chrono::duration<double>(proxy::monotonic_now() - began_).count();
-  }
+  double elapsed() const { return squall::in_seconds(proxy::monotonic_now() - began_); }
 
   std::optional<double> seconds_left() const {
     std::optional<double> left;
-    if (time_) left = std::chrono::duration<double>(*time_).count() - elapsed();
+    if (time_) left = squall::in_seconds(*time_) - elapsed();
     if (!options_.seeds || campaign_.seeds == 0) return left;
     const double share = static_cast<double>(campaign_.seeds * options_.shard.count) /
                          static_cast<double>(*options_.seeds);

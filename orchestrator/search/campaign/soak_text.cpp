@@ -16,6 +16,7 @@
 #include "orchestrator/search/campaign/soak_glance.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
+#include "proxy/wire/seconds.h"
 
 namespace search {
 namespace {
@@ -310,9 +311,8 @@ std::vector<std::string> soak_status(const Campaign& campaign, const TrialProgre
 
 std::string one_run_status(const TrialProgress& running, raft::Duration length) {
   Activity activity = running.activity;
-  return fmt::format("{} of {}, {}, {}",
-                     stopwatch(std::chrono::duration<double>(running.elapsed).count()),
-                     stopwatch(std::chrono::duration<double>(length).count()),
+  return fmt::format("{} of {}, {}, {}", stopwatch(squall::in_seconds(running.elapsed)),
+                     stopwatch(squall::in_seconds(length)),
                      evidence::count(activity["restarts"], "restart"),
                      evidence::count(activity["operations"], "operation"));
 }
@@ -348,8 +348,7 @@ std::string slow_seeds_line(const std::map<std::uint64_t, raft::Duration>& ages)
   std::vector<std::string> seeds;
   seeds.reserve(ages.size());
   for (const auto& [seed, age] : ages)
-    seeds.push_back(
-        fmt::format("seed {} for {}", seed, stopwatch(std::chrono::duration<double>(age).count())));
+    seeds.push_back(fmt::format("seed {} for {}", seed, stopwatch(squall::in_seconds(age))));
   return fmt::format("  slow: {}", fmt::join(seeds, ", "));
 }
 

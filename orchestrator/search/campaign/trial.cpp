@@ -17,6 +17,7 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "proxy/edge/descriptor.h"
+#include "proxy/wire/seconds.h"
 #include "proxy/wire/utf8.h"
 
 namespace search {
@@ -211,7 +212,7 @@ Trial run_trial(const TrialRequest& request, Coverage* coverage) {
   const raft::Time began = proxy::monotonic_now();
   const engine::FinishedRun run = engine::run_scenario(request.scenario, options, silent);
   Trial trial = trial_of(run, request.known ? *request.known : engine::KnownFailures{});
-  trial.wall_seconds = std::chrono::duration<double>(proxy::monotonic_now() - began).count();
+  trial.wall_seconds = squall::in_seconds(proxy::monotonic_now() - began);
   trial.workload = workload_of(request.scenario);
   if (const auto& kind = scenario::kind_of(request.scenario.cluster.settings);
       kind.speaks.is_binary()) {

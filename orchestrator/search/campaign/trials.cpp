@@ -19,6 +19,7 @@
 #include "orchestrator/engine/suite/workers.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/load_meter.h"
+#include "proxy/wire/seconds.h"
 
 namespace search {
 namespace {
@@ -285,7 +286,7 @@ class SeriesRun {
           trial.verdict == TrialVerdict::harness_error) {
         trial = unjudged_trial(requests_.at(*place), workers_.signal());
         trial.activity = unreported_[*place].activity;
-        trial.seconds = std::chrono::duration<double>(unreported_[*place].elapsed).count();
+        trial.seconds = squall::in_seconds(unreported_[*place].elapsed);
       }
       const bool is_unfinished = batch.stopped_at && trial.verdict != TrialVerdict::fail;
       finish(*place, is_unfinished ? unfinished(*place, trial.folder) : std::move(trial));

@@ -11,6 +11,7 @@
 #include "orchestrator/search/shrink/shrinking.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/json.h"
+#include "proxy/wire/seconds.h"
 
 namespace search {
 namespace {
@@ -58,7 +59,7 @@ std::vector<ForkPoint> fork_points(const std::filesystem::path& folder,
 }
 
 std::string point_text(const ForkPoint& point) {
-  return fmt::format("{:.3f} s ({})", std::chrono::duration<double>(point.at).count(), point.event);
+  return fmt::format("{:.3f} s ({})", squall::in_seconds(point.at), point.event);
 }
 
 }  // namespace
@@ -92,7 +93,7 @@ void bisect_no_return(const Reruns& simulated, const scenario::Scenario& scenari
   if (table.empty()) return inquiry.print(kNoTime);
   inquiry.print(
       fmt::format("\nsquall continued the run with other random numbers. Failures by {:.1f} s:\n{}",
-                  std::chrono::duration<double>(horizon).count(), table));
+                  squall::in_seconds(horizon), table));
   if (certain == 0)
     return inquiry.say("The point of no return is the start: it fails regardless of timing.");
   if (first == points.size())
@@ -122,7 +123,7 @@ void show_no_return(const Reruns& simulated, const scenario::Scenario& scenario)
     const std::string place =
         step == 0 ? "the start"
                   : fmt::format("step {}: {}", step, run::describe(scenario.steps[step - 1]));
-    const double seconds = std::chrono::duration<double>(at).count();
+    const double seconds = squall::in_seconds(at);
     table += report::shortened(
                  fmt::format("{:8.3f} s {:3} {:.<{}}  {}", seconds, rate.failed,
                              std::string(rate.failed, '#'), kFutures, report::printable(place)),

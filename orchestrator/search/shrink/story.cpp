@@ -10,6 +10,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/writer.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/seconds.h"
 
 namespace search {
 namespace {
@@ -30,10 +31,6 @@ std::string scenario_name_of(const evidence::MessageEvent& message) {
 
 std::string whole_ms(Duration duration) {
   return fmt::format("{}ms", std::max<std::int64_t>(1, (duration.count() + 500) / 1000));
-}
-
-double in_seconds(Duration time) {
-  return std::chrono::duration<double>(time).count();
 }
 
 std::string victims_of(const evidence::FaultStarted& fault) {
@@ -262,12 +259,13 @@ std::string Story::comment_on(std::size_t step) const {
     sentences.emplace_back("This step follows the first wrong line, and lets the check prove it");
   if (sentences.empty())
     sentences.push_back(outcomes_.contains(step) ? outcomes_.at(step) : "Sets the timing");
-  return fmt::format("{:.3f} s: {}.", in_seconds(step_times_[step]), fmt::join(sentences, ". "));
+  return fmt::format("{:.3f} s: {}.", squall::in_seconds(step_times_[step]),
+                     fmt::join(sentences, ". "));
 }
 
 std::string Story::ending() const {
   return fmt::format("{}{}The violation is at {:.3f} s{}{}.", finding_,
-                     finding_.empty() ? "" : "\n", in_seconds(violation_time()),
+                     finding_.empty() ? "" : "\n", squall::in_seconds(violation_time()),
                      violated_.empty() ? "" : ": ", violated_);
 }
 

@@ -19,6 +19,7 @@
 #include "orchestrator/supervisor/socket_messages.h"
 #include "orchestrator/supervisor/time/cycle_counter.h"
 #include "orchestrator/supervisor/time/vdso.h"
+#include "proxy/wire/seconds.h"
 
 namespace supervisor {
 namespace {
@@ -118,7 +119,7 @@ std::optional<std::string> deterministic_text_of(const TimedCall& call, std::str
   if (path == "/proc/version")
     return fmt::format("Linux version {} {}\n", kVirtualKernelRelease, kVirtualKernelBuild);
   if (path == "/proc/uptime")
-    return fmt::format("{0:.2f} {0:.2f}\n", std::chrono::duration<double>(call.now.mono).count());
+    return fmt::format("{0:.2f} {0:.2f}\n", squall::in_seconds(call.now.mono));
   if (path == "/proc/stat") {
     return fmt::format("cpu  1 0 1 1000 0 0 0 0 0 0\ncpu0 1 0 1 1000 0 0 0 0 0 0\nbtime {}\n",
                        call.now.wall_offset / std::chrono::seconds(1));

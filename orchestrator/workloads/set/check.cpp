@@ -21,6 +21,7 @@
 #include "orchestrator/history/models/set_fates.h"
 #include "orchestrator/workloads/analysis.h"
 #include "orchestrator/workloads/shipped.h"
+#include "proxy/wire/seconds.h"
 #include "raft/assert.h"
 
 namespace workloads {
@@ -264,9 +265,7 @@ class SetDecision {
     } else if (is_lost_on_a_node) {
       const std::string how =
           wait ? fmt::format("after a wait of {:.1f} s",
-                             std::chrono::duration<double>(call_of(fate.final_without).ended.at -
-                                                           wait->since)
-                                 .count())
+                             squall::in_seconds(call_of(fate.final_without).ended.at - wait->since))
                : "and has later ones";
       add_miss(kLostOnNode, fate,
                lacks(fate.final_without,

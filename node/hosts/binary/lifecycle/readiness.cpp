@@ -7,6 +7,7 @@
 
 #include "node/hosts/binary/packets/packet.h"
 #include "node/protocol/protocol.h"
+#include "proxy/wire/seconds.h"
 
 namespace node {
 namespace {
@@ -49,7 +50,7 @@ bool Readiness::lacks_text(const OutputTail& output) const {
 }
 
 std::string within_ready_timeout(const ServerSpec& spec) {
-  return fmt::format("within {:g} s", std::chrono::duration<double>(spec.ready_timeout).count());
+  return fmt::format("within {:g} s", squall::in_seconds(spec.ready_timeout));
 }
 
 }  // namespace node

@@ -10,6 +10,7 @@
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/search/shrink/tracker/tracker_report.h"
+#include "proxy/wire/seconds.h"
 
 namespace search {
 namespace {
@@ -64,8 +65,7 @@ class LinePicker final : public evidence::Observer {
     std::multimap<raft::Time, std::string> all;
     for (const auto& [marker, lines] : {std::pair(' ', &faults_), std::pair('>', &proven_)}) {
       for (const auto& [at, text] : *lines) {
-        all.emplace(at, fmt::format("{} {:7.3f} s  {}", marker,
-                                    std::chrono::duration<double>(at - start_).count(),
+        all.emplace(at, fmt::format("{} {:7.3f} s  {}", marker, squall::in_seconds(at - start_),
                                     report::shortened(text, kMaxLineColumns)));
       }
     }
