@@ -17,6 +17,7 @@
 
 #include "node/process/descendants.h"
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/text/printable.h"
 
@@ -26,26 +27,6 @@ namespace {
 cpu_set_t cpus_of_user;
 bool has_terminal = false;      // on stdin, with squall in its foreground
 pid_t* debugger_pid = nullptr;  // in memory that the child shares
-
-class ScratchFolder {
- public:
-  ScratchFolder() {
-    std::string name = std::filesystem::temp_directory_path() / "squall-debug-XXXXXX";
-    if (::mkdtemp(name.data()) == nullptr)
-      throw std::system_error(errno, std::generic_category(), "cannot make " + name);
-    path_ = std::filesystem::absolute(name);
-  }
-  ~ScratchFolder() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path_, ignored);
-  }
-  ScratchFolder(const ScratchFolder&) = delete;
-
-  const std::filesystem::path& path() const { return path_; }
-
- private:
-  std::filesystem::path path_;
-};
 
 // A program that is killed leaves the terminal in its own mode.
 class TerminalState {
@@ -125,7 +106,7 @@ int guard(const std::function<void(const std::filesystem::path&)>& replay) {
       ::mmap(nullptr, sizeof(pid_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (shared == MAP_FAILED) throw std::system_error(errno, std::generic_category(), "mmap");
   debugger_pid = static_cast<pid_t*>(shared);
-  const ScratchFolder scratch;
+  const engine::ScratchFolder scratch("debug");
   const TerminalState terminal;
   report::standard_output().flush();
   report::standard_error().flush();

@@ -21,6 +21,7 @@
 #include "node/hosts/binary/lifecycle/server_machine.h"
 #include "node/hosts/program/program.h"
 #include "orchestrator/cluster/interrupts.h"
+#include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
@@ -110,14 +111,12 @@ std::string version_in(std::string_view output) {
 std::optional<std::string> output_in_isolation(const std::vector<std::string>& command,
                                                const scenario::NodeKind& kind) {
   const cluster::Interrupts interrupts;  // defers signals until the folder is removed
-  std::error_code ignored;
-  std::string home = std::filesystem::temp_directory_path(ignored) / "squall-version-XXXXXX";
-  if (::mkdtemp(home.data()) == nullptr) return {};
   proxy::diagnostics::info(fmt::format("querying the version of {:?}", command.front()));
   std::string output;
   bool has_succeeded = false;
   try {
-    node::Program program(command, home + "/work",
+    const ScratchFolder home("version");
+    node::Program program(command, home.path() / "work",
                           {.errors = node::ProgramOptions::Errors::in_output,
                            .environment = stated_variables(kind),
                            .inherits = kind.process().inherits,
@@ -131,7 +130,6 @@ std::optional<std::string> output_in_isolation(const std::vector<std::string>& c
   } catch (const std::runtime_error& error) {
     proxy::diagnostics::info(error.what());
   }
-  std::filesystem::remove_all(home, ignored);
   return has_succeeded ? std::optional(output) : std::nullopt;
 }
 

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 #include <sstream>
+#include <system_error>
 
 #include <fmt/format.h>
 
@@ -15,6 +16,7 @@
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/kinds/proto_imports.h"
 #include "orchestrator/engine/kinds/well_known_types.h"
+#include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
 #include "proxy/wire/base64.h"
@@ -96,14 +98,12 @@ squall::Result<std::string> compile_in(const std::filesystem::path& folder,
 }
 
 // protoc sees a folder of links, each under the name of its import.
-squall::Result<std::string> compile_sources(const ProtoSources& sources) {
+squall::Result<std::string> compile_sources(const ProtoSources& sources) try {
   const cluster::Interrupts interrupts;  // defers signals until the folder is removed
-  std::error_code ignored;
-  std::string folder = std::filesystem::temp_directory_path(ignored) / "squall-proto-XXXXXX";
-  if (::mkdtemp(folder.data()) == nullptr) return squall::Error{"cannot make " + folder};
-  squall::Result<std::string> compiled = compile_in(folder, sources);
-  std::filesystem::remove_all(folder, ignored);
-  return compiled;
+  const ScratchFolder folder("proto");
+  return compile_in(folder.path(), sources);
+} catch (const std::system_error& error) {
+  return squall::Error{error.what()};
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "node/hosts/binary/decoding/wire_tap.h"
 #include "node/hosts/binary/packets/capture.h"
 #include "orchestrator/cluster/interrupts.h"
+#include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/scenario/reader.h"
@@ -164,15 +165,11 @@ NetworkUses read_network_uses(const evidence::RunFolder& folder) {
 int run_and_read(const scenario::Scenario& scenario, bool simulate,
                  const std::function<void(const evidence::RunFolder&)>& read) {
   const cluster::Interrupts interrupts;  // defers signals until the folder is removed
-  std::string out = std::filesystem::temp_directory_path() / "squall-survey-XXXXXX";
-  if (::mkdtemp(out.data()) == nullptr)
-    throw std::system_error(errno, std::generic_category(), out);
+  const ScratchFolder out("survey");
   report::ConsoleLog silent({.prose = false});
   const FinishedRun finished =
-      run_scenario(scenario, {.simulate = simulate, .out = out, .run_again = ""}, silent);
+      run_scenario(scenario, {.simulate = simulate, .out = out.path(), .run_again = ""}, silent);
   if (finished.exit_code < kSignalled && !finished.folder.empty()) read({finished.folder});
-  std::error_code ignored;
-  std::filesystem::remove_all(out, ignored);
   return finished.exit_code;
 }
 

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/output/run_again.h"
+#include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/stored/run_comparison.h"
 #include "orchestrator/engine/verify/verify.h"
@@ -68,9 +69,7 @@ int verify_repetition(const scenario::NodeKind& kind, unsigned nodes, Page& page
     twice = scenario::fitted_to_time_scale(twice, kind.time_scale.value_or(1));
     twice.log_syscalls = true;
   }
-  std::string out = std::filesystem::temp_directory_path() / "squall-twice-XXXXXX";
-  if (::mkdtemp(out.data()) == nullptr)
-    throw std::system_error(errno, std::generic_category(), out);
+  const std::string out = make_temporary_folder("twice");
   ScenarioRunOptions options;
   options.simulate = true;
   options.out = out;

@@ -14,6 +14,7 @@
 #include "orchestrator/engine/kinds/quiet_run.h"
 #include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/output/run_again.h"
+#include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/verify/busy_threads.h"
 #include "orchestrator/engine/verify/verify.h"
@@ -580,9 +581,7 @@ std::string full_cause(const FinishedRun& run) {
 
 VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
                              Page& page) {
-  std::string out = std::filesystem::temp_directory_path() / "squall-verify-XXXXXX";
-  if (::mkdtemp(out.data()) == nullptr)
-    throw std::system_error(errno, std::generic_category(), out);
+  const std::string out = make_temporary_folder("verify");
   page.print(report::indented(kind.name + ':', 0));
   constexpr unsigned kSlowTimeScale = 5;
   if (!simulate && kind.time_scale > kSlowTimeScale && kind.server().has_client)

@@ -9,6 +9,7 @@
 
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/output/run_again.h"
+#include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/replay/wire/server.h"
 #include "orchestrator/report/wrap.h"
@@ -270,9 +271,7 @@ Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes, bool s
         0));
     return {kScaleWithoutDriver};
   }
-  std::string out = std::filesystem::temp_directory_path() / "squall-calibration-XXXXXX";
-  if (::mkdtemp(out.data()) == nullptr)
-    throw std::system_error(errno, std::generic_category(), out);
+  const std::string out = engine::make_temporary_folder("calibration");
   console.prose(report::indented(
       fmt::format("The kind {} states no time_scale; measuring it.", kind.name), 0));
 
