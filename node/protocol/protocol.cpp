@@ -9,7 +9,6 @@
 #include "node/encoding/digest.h"
 #include "node/protocol/command.h"
 #include "node/protocol/json_nodes.h"
-#include "node/protocol/requests.h"
 #include "proxy/wire/envelope.h"
 #include "proxy/wire/json.h"
 #include "proxy/wire/numbers.h"

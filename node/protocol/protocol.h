@@ -55,6 +55,7 @@
 #include <vector>
 
 #include "node/protocol/machine_faults.h"
+#include "node/protocol/op_kinds.h"
 #include "node/protocol/test_case.h"
 #include "node/protocol/unclear_reply.h"
 #include "proxy/wire/envelope.h"
@@ -64,34 +65,6 @@
 #include "raft/proposal.h"
 
 namespace node {
-
-// The key-value store's operations. Operations that change a key always go through the log; a get
-// does if the setting raft::Reads is `log`.
-enum class OpKind : std::uint8_t {
-  get,
-  put,
-  append,  // appends `value` to the key's string
-  cas,     // compare-and-set: stores `value` if the key holds `expected`
-  // Only the driver of a server answers these. requests.h has their fields.
-  add,
-  read_set,
-  txn,
-  acquire,
-  renew,
-  release,
-  fenced_write,
-  remove,  // "delete"
-  watch,
-  create_queue,
-  publish,
-  fetch,
-  ack,
-  administer,
-  inspect_queue,
-};
-constexpr bool is_of_register(OpKind kind) {
-  return kind <= OpKind::cas;
-}
 
 // An absent key holds the empty string.
 struct Operation {
