@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# One library per folder. Each may use the ones before it: encoding, disk and process; protocol
-# and storage; server; the hosts of other kinds; the event loop of squall-node.
+# One library per folder. Each may use the ones before it: encoding, disk, process and output;
+# protocol and storage; server; the hosts of other kinds; the event loop of squall-node.
 function(node_part name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "FOLDERS;PUBLIC;PRIVATE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
@@ -12,6 +12,7 @@ node_part(encoding PUBLIC raft proxy_wire PRIVATE cereal::cereal nlohmann_json::
 target_include_directories(node_encoding SYSTEM PUBLIC ${XXHASH_INCLUDE_DIR})
 node_part(disk PUBLIC raft_random proxy_wire PRIVATE raft_assert)
 node_part(process PUBLIC proxy_edge)
+node_part(output PUBLIC raft proxy_wire PRIVATE nlohmann_json::nlohmann_json)
 node_part(protocol PUBLIC node_encoding node_disk
   PRIVATE cereal::cereal nlohmann_json::nlohmann_json)
 node_part(storage PUBLIC node_encoding node_disk proxy_edge)
@@ -20,7 +21,7 @@ node_part(decoders PUBLIC node_protocol PRIVATE wire_parsers http_parsing)
 node_part(rpc PUBLIC node_decoders PRIVATE wire_parsers PkgConfig::NGHTTP2)
 node_part(client PUBLIC node_rpc node_process PRIVATE wire_parsers PkgConfig::NGHTTP2)
 node_part(hosts FOLDERS node/kind
-  PUBLIC node_server node_process node_rpc
+  PUBLIC node_server node_process node_output node_rpc
   PRIVATE Threads::Threads nlohmann_json::nlohmann_json PkgConfig::EXPAT PkgConfig::MNL)
 target_sources(node_hosts PRIVATE adapters/squall/squall_raft.cpp)
 

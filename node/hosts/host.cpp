@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "node/hosts/program/transcript.h"
-#include "node/protocol/log_record.h"
+#include "node/output/log_record.h"
 #include "node/protocol/message_codec.h"
 #include "node/server/settings_text.h"
 

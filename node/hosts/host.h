@@ -6,7 +6,7 @@
 #include <span>
 
 #include "node/kind/squall_kind.h"
-#include "node/protocol/line_facts.h"
+#include "node/output/line_facts.h"
 #include "node/server/server.h"
 
 namespace node {

@@ -4,7 +4,7 @@
 // scenario is at fault, not the system.
 #include <fmt/format.h>
 
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash_identity.h"
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/evidence/describe.h"
 

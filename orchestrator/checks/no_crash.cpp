@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash_identity.h"
 #include "node/protocol/exit_codes.h"
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/checks/liveness/obligations.h"

@@ -19,9 +19,9 @@ extern "C" {  // missing in the header of glibc 2.36
 
 #include <fmt/format.h>
 
+#include "node/output/crash.h"
 #include "node/process/debugging.h"
 #include "node/process/spawn.h"
-#include "node/protocol/crash_cause.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "proxy/edge/diagnostics.h"
 

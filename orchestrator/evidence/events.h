@@ -12,8 +12,8 @@
 #include <variant>
 #include <vector>
 
+#include "node/output/line_facts.h"
 #include "node/protocol/frequent_events.h"
-#include "node/protocol/line_facts.h"
 #include "node/protocol/notice.h"
 #include "node/protocol/protocol.h"
 #include "node/protocol/wire_message.h"

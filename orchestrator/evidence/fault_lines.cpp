@@ -9,8 +9,8 @@
 
 #include <fmt/format.h>
 
-#include "node/protocol/crash_cause.h"
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash.h"
+#include "node/output/crash_identity.h"
 #include "node/protocol/node_faults.h"
 #include "orchestrator/evidence/decode.h"
 #include "orchestrator/evidence/fields.h"

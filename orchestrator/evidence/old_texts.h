@@ -5,7 +5,7 @@
 
 #include <string_view>
 
-#include "node/protocol/line_facts.h"
+#include "node/output/line_facts.h"
 
 namespace evidence {
 

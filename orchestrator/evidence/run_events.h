@@ -103,7 +103,7 @@ struct NodeExited {
   // Its server or program ended by a fault of its own. The exit code and the signal are that
   // program's, so they do not tell who is to blame.
   bool crashed = false;
-  std::string identity{};    // of that program's end: see node/protocol/crash_identity.h
+  std::string identity{};    // of that program's end: see node/output/crash_identity.h
   bool in_livelock = false;  // its host has ended that program, and logged why
 };
 // An effect of a fault on the disk of a node.

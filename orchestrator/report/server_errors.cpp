@@ -11,8 +11,8 @@
 
 #include <fmt/format.h>
 
+#include "node/output/log_record.h"
 #include "node/protocol/exit_codes.h"
-#include "node/protocol/log_record.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"

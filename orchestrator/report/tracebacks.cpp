@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "node/protocol/crash_cause.h"
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash.h"
+#include "node/output/crash_identity.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"

@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "node/protocol/crash_cause.h"
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash.h"
+#include "node/output/crash_identity.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/conditions/resource_limits.h"
 #include "orchestrator/run/steps/describe.h"

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash_identity.h"
 #include "node/server/exit_codes.h"
 
 namespace node {

@@ -12,8 +12,8 @@
 #include <sys/epoll.h>
 #include <sys/wait.h>
 
+#include "node/output/crash.h"
 #include "node/process/spawn.h"
-#include "node/protocol/crash_cause.h"
 
 namespace node {
 namespace {

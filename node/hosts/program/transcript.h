@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "node/protocol/log_record.h"
+#include "node/output/log_record.h"
 
 namespace node {
 

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash_identity.h"
 #include "orchestrator/engine/explain/explanation.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/fields.h"

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash_identity.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/text/printable.h"

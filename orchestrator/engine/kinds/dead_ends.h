@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "node/protocol/line_facts.h"
+#include "node/output/line_facts.h"
 #include "orchestrator/scenario/kinds/kind.h"
 
 namespace engine {

@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash_identity.h"
 #include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/encodings.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "node/protocol/log_record.h"
+#include "node/output/log_record.h"
 #include "orchestrator/json/json_record.h"
 #include "orchestrator/report/logs/event.h"
 #include "proxy/wire/result.h"

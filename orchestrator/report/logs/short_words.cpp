@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "node/protocol/log_record.h"
+#include "node/output/log_record.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/text/printable.h"
 

@@ -8,7 +8,7 @@
 
 #include <sys/resource.h>
 
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash_identity.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/policy/ledger.h"

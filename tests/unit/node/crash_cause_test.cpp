@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/protocol/crash_cause.h"
-
 #include <gtest/gtest.h>
 
-#include "node/protocol/log_record.h"
+#include "node/output/crash.h"
+#include "node/output/log_record.h"
 
 namespace node {
 namespace {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash_identity.h"
 
 #include <csignal>
 
 #include <gtest/gtest.h>
 
-#include "node/protocol/crash_cause.h"
+#include "node/output/crash.h"
 
 namespace node {
 namespace {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/protocol/log_record.h"
+#include "node/output/log_record.h"
 
 #include <gtest/gtest.h>
 
 #include "node/hosts/program/transcript.h"
-#include "node/protocol/log_layouts.h"
+#include "node/output/log_layouts.h"
 
 namespace node {
 namespace {

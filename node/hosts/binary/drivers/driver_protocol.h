@@ -11,8 +11,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "node/output/line_facts.h"
 #include "node/protocol/address_book.h"
-#include "node/protocol/line_facts.h"
 #include "node/protocol/node_layout.h"
 #include "node/protocol/protocol.h"
 

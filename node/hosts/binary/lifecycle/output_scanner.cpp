@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "node/hosts/binary/user_tests/sdk_assertion.h"
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash_identity.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "node/protocol/crash_cause.h"
+#include "node/output/crash.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {

@@ -13,7 +13,7 @@
 #include "node/hosts/binary/lifecycle/output_scanner.h"
 #include "node/hosts/binary/lifecycle/server_commands.h"
 #include "node/hosts/program/own_exit.h"
-#include "node/protocol/line_facts.h"
+#include "node/output/line_facts.h"
 #include "node/protocol/notice.h"
 
 namespace node {

@@ -8,7 +8,7 @@
 
 #include "node/hosts/binary/lifecycle/listeners.h"
 #include "node/hosts/binary/packets/packet_socket.h"
-#include "node/protocol/line_facts.h"
+#include "node/output/line_facts.h"
 
 namespace node {
 

@@ -8,7 +8,7 @@
 #include <expat.h>
 #include <fmt/format.h>
 
-#include "node/protocol/log_record.h"
+#include "node/output/log_record.h"
 #include "proxy/wire/numbers.h"
 
 namespace node {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/user_tests/suite_output.h"
 
-#include "node/protocol/log_record.h"
+#include "node/output/log_record.h"
 
 namespace node {
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Facts tell squall what a line means. node/protocol/line_facts.h lists the types.
+// Facts tell squall what a line means. node/output/line_facts.h lists the types.
 type Facts struct {
 	Type      string `json:"squall"`
 	Operation string `json:"subject,omitempty"` // of a clerk, such as "c3/17"

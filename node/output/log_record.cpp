@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/protocol/log_record.h"
+#include "node/output/log_record.h"
 
 #include <algorithm>
 #include <cctype>
 
 #include <nlohmann/json.hpp>
 
-#include "node/protocol/log_layouts.h"
+#include "node/output/log_layouts.h"
 
 namespace node {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/protocol/crash_reports.h"
+#include "node/output/crash_reports.h"
 
 #include <algorithm>
 #include <regex>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/protocol/log_layouts.h"
+#include "node/output/log_layouts.h"
 
 #include <algorithm>
 #include <array>
@@ -10,7 +10,7 @@
 
 #include <regex.h>
 
-#include "node/protocol/crash_reports.h"
+#include "node/output/crash_reports.h"
 #include "raft/assert.h"
 
 namespace node {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/protocol/crash_identity.h"
+#include "node/output/crash_identity.h"
 
 #include <algorithm>
 #include <array>

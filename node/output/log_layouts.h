@@ -7,7 +7,7 @@
 #include <span>
 #include <string_view>
 
-#include "node/protocol/log_record.h"
+#include "node/output/log_record.h"
 
 namespace node {
 

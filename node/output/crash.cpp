@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/protocol/crash_cause.h"
+#include "node/output/crash.h"
 
 #include <algorithm>
 #include <cctype>
@@ -8,9 +8,9 @@
 
 #include <fmt/format.h>
 
-#include "node/protocol/crash_reports.h"
-#include "node/protocol/line_facts.h"
-#include "node/protocol/log_record.h"
+#include "node/output/crash_reports.h"
+#include "node/output/line_facts.h"
+#include "node/output/log_record.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
