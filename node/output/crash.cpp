@@ -94,8 +94,7 @@ void drop_exit_notice(Lines& lines) {
     lines.erase(last.base(), lines.end());
 }
 
-Lines lines_up_to_crash(std::string_view text) {
-  Lines lines = lines_with_text(text);
+Lines lines_up_to_crash(Lines lines) {
   if (!lines.empty()) drop_exit_notice(lines);
   if (!lines.empty()) drop_epilogue(lines);
   return lines;
@@ -153,6 +152,17 @@ std::string cause_above_stack(const Lines& lines) {
     cause.insert(0, std::string(lines[end - 2]) + ' ');
   if (!detail.empty()) (cause += "; ") += detail.substr(detail.find_first_not_of(' '));
   return cause;
+}
+
+std::string_view sanitizer_summary(const Lines& lines) {
+  const std::size_t at = line_before(lines, lines.size(), kMaxMemoryMapLines, {"SUMMARY: "});
+  return at < lines.size() && has_part(lines[at], "Sanitizer") ? lines[at] : std::string_view{};
+}
+
+std::string cause_in(const Lines& all, const Lines& to_crash) {
+  if (const std::string_view summary = sanitizer_summary(all); !summary.empty())
+    return std::string(summary);
+  return to_crash.empty() ? "" : cause_above_stack(to_crash);
 }
 
 // A server may write a long report after its failed assertion, as Redis does. Go prints its stacks
@@ -296,32 +306,25 @@ std::string place_of_go_crash(std::string_view tail) {
   return {};
 }
 
-std::string place_of_crash(std::string_view tail) {
-  const std::string plain = without_colours(tail);
-  const Lines lines = lines_up_to_crash(plain);
-  std::string place = place_of_go_crash(tail);
-  if (const auto report = crash_report_in(lines_with_text(plain))) place = report->place;
-  for (const auto find : {trimmed_go_place, python_place, java_or_node_place}) {
-    if (place.empty() && !lines.empty()) place = find(lines);
-  }
-  return std::string(squall::first_bytes(place, kMaxCauseBytes));
-}
-
-std::string cause_of_crash(std::string_view tail) {
+Crash read_crash(std::string_view tail) {
   const std::string plain = without_facts(without_colours(tail));
-  const Lines lines = lines_with_text(plain);
-  if (lines.empty()) return {};
-  if (lines.back().starts_with("======") && has_part(tail, kGoRace)) return "data race";
-  const std::size_t summary = line_before(lines, lines.size(), kMaxMemoryMapLines, {"SUMMARY: "});
-  const bool by_sanitizer = summary < lines.size() && has_part(lines[summary], "Sanitizer");
-  const Lines telling = by_sanitizer ? Lines{lines[summary]} : lines_up_to_crash(plain);
-  std::string cause = telling.empty() ? "" : cause_above_stack(telling);
-  if (const auto report = crash_report_in(lines)) cause = report->cause;
-  const bool is_panic = by_sanitizer || begins_with_any(cause, {"panic: ", "fatal error: "});
-  for (const std::string_view assertion : {assertion_before_dump(lines), last_assertion(lines)}) {
-    if (!is_panic && !assertion.empty()) cause = assertion;
+  const Lines all = lines_with_text(plain);
+  if (all.empty()) return {};
+  const Lines to_crash = lines_up_to_crash(all);
+  Crash crash = crash_report_in(all).value_or(Crash{});
+  if (crash.cause.empty()) crash = {cause_in(all, to_crash), place_of_go_crash(tail)};
+
+  const bool is_panic =
+      !sanitizer_summary(all).empty() || begins_with_any(crash.cause, {"panic: ", "fatal error: "});
+  for (const std::string_view assertion : {assertion_before_dump(all), last_assertion(all)}) {
+    if (!is_panic && !assertion.empty()) crash.cause = assertion;
   }
-  return std::string(squall::first_bytes(cause, kMaxCauseBytes));
+  if (all.back().starts_with("======") && has_part(tail, kGoRace)) crash.cause = "data race";
+  for (const auto find : {trimmed_go_place, python_place, java_or_node_place}) {
+    if (crash.place.empty() && !to_crash.empty()) crash.place = find(to_crash);
+  }
+  return {std::string(squall::first_bytes(crash.cause, kMaxCauseBytes)),
+          std::string(squall::first_bytes(crash.place, kMaxCauseBytes))};
 }
 
 }  // namespace node

@@ -15,16 +15,20 @@ inline constexpr std::size_t kCrashTailBytes = 1 << 20;
 // The expectation that a crash of a kind's own clerks does not meet.
 inline constexpr std::string_view kClerksWork = "the clerks work as the service promises";
 
-// One line: "panic: index out of range", "KeyError: 'term'". Without a stack at the end of `tail`,
-// this is its failed assertion, its last error or its last line. Empty if it has only routine
-// lines.
-std::string cause_of_crash(std::string_view tail);
+struct Crash {
+  // One line: "panic: index out of range", "KeyError: 'term'". Without a stack at the end of the
+  // output, this is its failed assertion, its last error or its last line. Empty if it has only
+  // routine lines.
+  std::string cause;
+  // The innermost line of the program's own source: "/home/a/raft.go:12". Empty if the stack has
+  // none, or if the runtime names the place in the cause.
+  std::string place{};
+};
 
-// The innermost line of the program's own source in the stack of the goroutine that crashed or ran:
-// "/home/a/raft.go:12". For a data race, the places of both accesses. Empty if there is none.
+Crash read_crash(std::string_view tail);
+
+// The place in the goroutine that crashed or ran, wherever its stack is in `tail`. For a data race,
+// the places of both accesses. Empty if there is none.
 std::string place_of_go_crash(std::string_view tail);
-
-// The same for Go, Python, Java and JavaScript. Other runtimes name the place in the cause.
-std::string place_of_crash(std::string_view tail);
 
 }  // namespace node

@@ -61,15 +61,15 @@ std::string first_capture(ReportLines lines, const char* pattern) {
   return {};
 }
 
-std::optional<CrashReport> report_of_shape(ReportLines lines, const ReportShape& shape) {
+std::optional<Crash> report_of_shape(ReportLines lines, const ReportShape& shape) {
   const std::regex heading(shape.heading);
   const std::regex body(shape.body);
   for (std::size_t at = lines.size(); at-- > 0;) {
     const ReportLines rest = lines.subspan(at + 1);
     if (const auto cause = captured(lines[at], heading); cause && !rest.empty()) {
       const std::string detail = first_capture(rest, shape.detail);
-      return CrashReport{detail.empty() ? *cause : *cause + " in " + detail,
-                         first_capture(rest, shape.place)};
+      return Crash{detail.empty() ? *cause : *cause + " in " + detail,
+                   first_capture(rest, shape.place)};
     }
     if (!captured(lines[at], body)) break;
   }
@@ -77,7 +77,7 @@ std::optional<CrashReport> report_of_shape(ReportLines lines, const ReportShape&
 }
 
 // The first exception that is no group itself, and its innermost frame.
-std::optional<CrashReport> exception_in_group(ReportLines lines) {
+std::optional<Crash> exception_in_group(ReportLines lines) {
   if (!lines.back().ends_with("+------------------------------------")) return std::nullopt;
   const std::regex exception(R"(^ {4,}\| (?!Traceback|Exception Group|\w*ExceptionGroup)(\S.*))");
   const std::regex frame(R"re(^ {4,}\|   File "(?!.*/lib/python)(.*", line \d+))re");
@@ -87,14 +87,14 @@ std::optional<CrashReport> exception_in_group(ReportLines lines) {
   for (const std::string_view line : ReportLines(start.base(), lines.end())) {
     place = captured(line, frame).value_or(place);
     if (const auto cause = captured(line, exception))
-      return CrashReport{*cause, std::regex_replace(place, std::regex("\", line "), ":")};
+      return Crash{*cause, std::regex_replace(place, std::regex("\", line "), ":")};
   }
   return std::nullopt;
 }
 
 }  // namespace
 
-std::optional<CrashReport> crash_report_in(ReportLines lines) {
+std::optional<Crash> crash_report_in(ReportLines lines) {
   constexpr std::size_t kMaxReportLines = 500;
   if (lines.empty()) return std::nullopt;
   lines = lines.last(std::min(lines.size(), kMaxReportLines));

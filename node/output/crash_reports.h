@@ -5,18 +5,14 @@
 
 #include <optional>
 #include <span>
-#include <string>
 #include <string_view>
+
+#include "node/output/crash.h"
 
 namespace node {
 
-struct CrashReport {
-  std::string cause;
-  std::string place{};  // in the program's own source; may be empty
-};
-
 // Nothing unless the output ends with such a report. No line is blank.
-std::optional<CrashReport> crash_report_in(std::span<const std::string_view> lines);
+std::optional<Crash> crash_report_in(std::span<const std::string_view> lines);
 
 // "replica.c:88: DB_ASSERT(a <= b) failed": a line of source, and the words of any project's macro.
 bool is_failed_assertion(std::string_view line);

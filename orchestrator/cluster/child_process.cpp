@@ -132,7 +132,7 @@ std::string ChildProcess::last_output_line() const {
   std::string tail(static_cast<std::size_t>(end - start), '\0');
   file.seekg(start);
   file.read(tail.data(), end - start);
-  std::string cause = node::cause_of_crash(tail);
+  std::string cause = node::read_crash(tail).cause;
   // squall-node only passes on how its server or program has ended.
   constexpr std::string_view kOwnName = "squall-node error: ";
   if (cause.starts_with(std::string(kOwnName) + "the ")) cause.erase(0, kOwnName.size());

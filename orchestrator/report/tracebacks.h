@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the stacks that a server printed without exiting, as when one of its threads dies. They are
-// only quoted: no verdict depends on them.
+// Quotes the stacks that the servers of a run printed without exiting. No verdict depends on them.
 #pragma once
 
 #include <chrono>

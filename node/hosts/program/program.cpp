@@ -147,8 +147,9 @@ void Program::collect_end() {
   if (errors_.get() < 0) return;
   const off_t tail = ::lseek(errors_.get(), 0, SEEK_END) - static_cast<off_t>(kCrashTailBytes);
   const std::string text = bytes_at(errors_.get(), std::max(errors_from_, tail), kCrashTailBytes);
-  end_->cause = cause_of_crash(text);
-  end_->place = place_of_crash(text);
+  Crash crash = read_crash(text);
+  end_->cause = std::move(crash.cause);
+  end_->place = std::move(crash.place);
 }
 
 std::string Program::End::text() const {

@@ -11,9 +11,8 @@ namespace node {
 namespace {
 
 std::string identity_of_output(const std::string& output, int signal = 0) {
-  const std::string place = place_of_crash(output);
-  return identity_of_crash(cause_of_crash(output) + (place.empty() ? "" : ", at " + place), 2,
-                           signal);
+  const auto [cause, place] = read_crash(output);
+  return identity_of_crash(cause + (place.empty() ? "" : ", at " + place), 2, signal);
 }
 
 TEST(CrashIdentity, of_go_has_the_first_frame_below_the_logger) {

@@ -63,11 +63,11 @@ bool OutputTail::has_shown(const std::string& text) const {
 }
 
 std::string OutputTail::cause() const {
-  return cause_of_crash(tail_);
+  return read_crash(tail_).cause;
 }
 
 OutputTail::Cause OutputTail::cause_in_context() const {
-  std::string whole = cause();
+  auto [whole, place] = read_crash(tail_);
   if (whole.empty()) return {};
   // A cause can be made of two lines, which "; " joins.
   const std::size_t at =
@@ -75,7 +75,7 @@ OutputTail::Cause OutputTail::cause_in_context() const {
   const std::string_view above = std::string_view(tail_).substr(0, at);
   const std::string before = last_lines_of(above.substr(0, above.find_last_of("\r\n") + 1));
   if (!before.empty()) whole.resize(squall::first_bytes(whole, kBytesOfCause).size());
-  if (const std::string place = place_of_crash(tail_); !place.empty()) whole += ", at " + place;
+  if (!place.empty()) whole += ", at " + place;
   return {whole, before.empty() ? "" : "; before that: " + before};
 }
 

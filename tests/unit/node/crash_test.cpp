@@ -1,11 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "node/output/crash.h"
+
 #include <gtest/gtest.h>
 
-#include "node/output/crash.h"
 #include "node/output/log_record.h"
 
 namespace node {
 namespace {
+
+std::string cause_of_crash(std::string_view tail) {
+  return read_crash(tail).cause;
+}
+
+std::string place_of_crash(std::string_view tail) {
+  return read_crash(tail).place;
+}
 
 TEST(CrashCause, is_the_last_line_if_there_is_no_stack) {
   EXPECT_EQ(cause_of_crash("starting\nout of luck\r\n\n"), "out of luck");
