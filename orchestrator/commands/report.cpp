@@ -7,9 +7,9 @@
 #include <unistd.h>
 
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/engine/explain/report_pages.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/page.h"
+#include "orchestrator/engine/output/report_pages.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/html/page.h"
 #include "orchestrator/text/printable.h"

@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 #include <httplib.h>
 
-#include "orchestrator/engine/explain/report_pages.h"
+#include "orchestrator/engine/output/report_pages.h"
 #include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/report/html/page.h"
 #include "orchestrator/web/limited_server.h"

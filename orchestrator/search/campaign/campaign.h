@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "node/protocol/test_case.h"
-#include "orchestrator/engine/explain/stuck_nodes.h"
 #include "orchestrator/engine/suite/groups.h"
+#include "orchestrator/report/why/stuck_nodes.h"
 #include "orchestrator/search/campaign/coverage.h"
 #include "orchestrator/search/campaign/recoveries.h"
 #include "orchestrator/search/campaign/server_events.h"
@@ -49,7 +49,7 @@ struct Trial {
   std::vector<std::string> signatures;
   engine::BrokenRules broken;        // by a failure, in the same order
   bool is_known = false;             // the user has listed all of them
-  std::vector<engine::Waits> stuck;  // of each node that was stuck at the end of a failure
+  std::vector<report::Waits> stuck;  // of each node that was stuck at the end of a failure
   std::uint64_t nodes = 0;
   double seconds = 0;  // by the run's clock
   Activity activity;

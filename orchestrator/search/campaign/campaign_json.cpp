@@ -133,7 +133,7 @@ struct FieldWriter {
         T record = value;
         list_fields(*this, record);
         line.end_object();
-      } else if constexpr (std::is_same_v<T, engine::Waits>) {
+      } else if constexpr (std::is_same_v<T, report::Waits>) {
         line.begin_object();
         (*this)("waits", value);
         line.end_object();
@@ -202,7 +202,7 @@ struct FieldReader {
     }
     return in.is_array();
   }
-  static bool get(json::JsonValue in, std::vector<engine::Waits>& nodes) {
+  static bool get(json::JsonValue in, std::vector<report::Waits>& nodes) {
     for (json::JsonValue item = in.first(); item; item = item.next()) {
       if (!get(item.field("waits"), nodes.emplace_back())) return false;
     }

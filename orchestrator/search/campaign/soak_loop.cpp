@@ -351,7 +351,7 @@ class Soak {
     trial.check = group.check;
     trial.broken = group.broken;
     trial.folder = group.folder;
-    engine::StuckNodes stuck;
+    report::StuckNodes stuck;
     evidence::RunReader(group.folder).read(stuck);
     trial.stuck = stuck.waits();
     plan_to_shrink(*scenario, trial);

@@ -74,7 +74,7 @@ class TrialObservers final : public evidence::Observer {
   void on_caught_up() override {
     if (coverage_) coverage_->on_caught_up();
   }
-  const engine::StuckNodes& stuck() const { return stuck_; }
+  const report::StuckNodes& stuck() const { return stuck_; }
   const ServerEvents& events() const { return events_; }
   const std::vector<Sometimes>& sometimes() const { return sometimes_; }
 
@@ -86,7 +86,7 @@ class TrialObservers final : public evidence::Observer {
   }
 
   evidence::Observer* coverage_;
-  engine::StuckNodes stuck_;
+  report::StuckNodes stuck_;
   ServerEvents events_;
   std::vector<Sometimes> sometimes_;
 };

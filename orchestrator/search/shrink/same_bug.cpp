@@ -9,7 +9,7 @@
 namespace search {
 namespace {
 
-using engine::Waits;
+using report::Waits;
 
 // Which other threads queue up behind the one that is stuck depends on the scenario. So the places
 // of one node need only include those of the other.

@@ -11,7 +11,7 @@ Trial failed(const checks::BrokenRule& broken, const std::string& stuck = "") {
   trial.verdict = TrialVerdict::fail;
   trial.check = broken.rule.substr(0, broken.rule.find('.'));
   trial.broken = {broken};
-  if (!stuck.empty()) trial.stuck = {engine::waits_in(stuck)};
+  if (!stuck.empty()) trial.stuck = {report::waits_in(stuck)};
   return trial;
 }
 

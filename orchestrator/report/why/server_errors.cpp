@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/report/server_errors.h"
+#include "orchestrator/report/why/server_errors.h"
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/report/tracebacks.h"
+#include "orchestrator/report/why/tracebacks.h"
 
 #include <algorithm>
 #include <iterator>

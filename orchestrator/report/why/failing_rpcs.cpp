@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/report/failing_rpcs.h"
+#include "orchestrator/report/why/failing_rpcs.h"
 
 #include <algorithm>
 #include <functional>

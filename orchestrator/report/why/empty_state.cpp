@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/report/why/empty_state.h"
+
 // Explains the failure of a kind that keeps nothing in its state folder, but does not say so.
 #include <algorithm>
 #include <system_error>
 
 #include "node/protocol/way_in.h"
-#include "orchestrator/engine/explain/explanation.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/wrap.h"
 
-namespace engine {
+namespace report {
 namespace {
 
 // A power loss or a wipe also leaves an empty folder, so a run with one proves nothing.
@@ -48,11 +49,11 @@ std::string empty_state_text(const std::filesystem::path& folder) {
   };
   if (std::ranges::any_of(run.logged_nodes(), has_data) || !restarts_from_whole_disks(folder))
     return {};
-  return report::indented(
+  return indented(
       "Note: the run restarted a node, and no node has data in {state}. Keep the data there. "
       "If the kind has it only in memory, add 'persists: false' to its file: squall then ends no "
       "node.",
       2);
 }
 
-}  // namespace engine
+}  // namespace report

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/report/why/service_failure_report.h"
+
 #include <algorithm>
 #include <array>
 #include <fstream>
@@ -8,7 +10,6 @@
 #include <fmt/format.h>
 
 #include "node/output/crash_identity.h"
-#include "orchestrator/engine/explain/explanation.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/fields.h"
 #include "orchestrator/evidence/printed_lines.h"
@@ -18,7 +19,7 @@
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/seconds.h"
 
-namespace engine {
+namespace report {
 namespace {
 
 constexpr std::size_t kMaxOperationsShown = 3;
@@ -195,11 +196,11 @@ std::vector<bool> worth_showing(const std::vector<TraceEntry>& moments) {
 }
 
 std::string trace_of_operation(const std::string& name, const ServiceEvidence& seen) {
-  constexpr std::size_t kIndent = 12;
+  constexpr std::size_t kTraceIndent = 12;
   const std::vector<TraceEntry> moments = moments_of(name, seen);
   const std::vector<bool> shown = worth_showing(moments);
-  std::string text = fmt::format("  {}, {}:\n", report::printable(name),
-                                 report::printable(seen.calls.at(name).summary));
+  std::string text =
+      fmt::format("  {}, {}:\n", printable(name), printable(seen.calls.at(name).summary));
   std::size_t left_out = 0;
   for (std::size_t place = 0; place < moments.size(); ++place) {
     if (!shown[place]) {
@@ -207,15 +208,16 @@ std::string trace_of_operation(const std::string& name, const ServiceEvidence& s
       continue;
     }
     if (left_out > 0) {
-      text += report::indented(
-          fmt::format("({})", evidence::count(std::exchange(left_out, 0), "more line")), kIndent);
+      text +=
+          indented(fmt::format("({})", evidence::count(std::exchange(left_out, 0), "more line")),
+                   kTraceIndent);
     }
-    const std::string wrapped = report::indented(report::printable(moments[place].text()), kIndent);
-    text += fmt::format("{:>{}}  {}", seconds_text(moments[place].at, seen), kIndent - 2,
-                        wrapped.substr(std::min(kIndent, wrapped.size())));
+    const std::string wrapped = indented(printable(moments[place].text()), kTraceIndent);
+    text += fmt::format("{:>{}}  {}", seconds_text(moments[place].at, seen), kTraceIndent - 2,
+                        wrapped.substr(std::min(kTraceIndent, wrapped.size())));
   }
   if (std::ranges::none_of(moments, &TraceEntry::is_of_node))
-    text += report::indented("squall saw no call of Start for it", kIndent);
+    text += indented("squall saw no call of Start for it", kTraceIndent);
   return text;
 }
 
@@ -297,7 +299,7 @@ std::string blame_for_waiting(const std::string& name, const ServiceEvidence& se
 std::string service_failure_report(const std::filesystem::path& folder,
                                    const checks::Result& result) {
   if (const auto* check = first_with(checks::Verdict::fail, kChecksOfRaft, result)) {
-    return report::indented(
+    return indented(
         fmt::format("Raft broke its promise ({}), so the service could not keep its own.",
                     check->name),
         2);
@@ -321,12 +323,12 @@ std::string service_failure_report(const std::filesystem::path& folder,
       names = {name};
     }
   }
-  std::string text = blame.empty() ? "" : report::indented(report::printable(blame), 2);
+  std::string text = blame.empty() ? "" : indented(printable(blame), 2);
   for (const std::string& name : names)
     text += trace_of_operation(name, seen);
   for (const std::string& note : seen.notes_of_clerks)
-    text += report::indented("Note on the clerk: " + report::printable(note), 2);
+    text += indented("Note on the clerk: " + printable(note), 2);
   return text;
 }
 
-}  // namespace engine
+}  // namespace report

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/explain/report_pages.h"
+#include "orchestrator/engine/output/report_pages.h"
 
 #include <fstream>
 
@@ -12,8 +12,8 @@
 #include "orchestrator/report/html/page_data.h"
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/report/result.h"
-#include "orchestrator/report/server_errors.h"
-#include "orchestrator/report/tracebacks.h"
+#include "orchestrator/report/why/server_errors.h"
+#include "orchestrator/report/why/tracebacks.h"
 
 namespace engine {
 namespace {

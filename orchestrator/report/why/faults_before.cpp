@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/report/why/faults_before.h"
+
 #include <algorithm>
 #include <optional>
 #include <set>
 
 #include "node/protocol/process_faults.h"
-#include "orchestrator/engine/explain/explanation.h"
 #include "orchestrator/evidence/look_up.h"
 
-namespace engine {
+namespace report {
 namespace {
 
 std::string name_of_effect(node::ProcessEnd end) {
@@ -44,4 +45,4 @@ BegunFaults faults_before(const std::filesystem::path& folder,
   return begun;
 }
 
-}  // namespace engine
+}  // namespace report

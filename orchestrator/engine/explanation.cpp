@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/explain/explanation.h"
+#include "orchestrator/engine/explanation.h"
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/explain/stuck_nodes.h"
 #include "orchestrator/engine/monitor/stack_saver.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/reader.h"
-#include "orchestrator/report/failing_rpcs.h"
-#include "orchestrator/report/server_errors.h"
-#include "orchestrator/report/tracebacks.h"
+#include "orchestrator/report/why/empty_state.h"
+#include "orchestrator/report/why/failing_rpcs.h"
+#include "orchestrator/report/why/faults_before.h"
+#include "orchestrator/report/why/server_errors.h"
+#include "orchestrator/report/why/service_failure_report.h"
+#include "orchestrator/report/why/stuck_nodes.h"
+#include "orchestrator/report/why/tracebacks.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
@@ -30,10 +33,10 @@ void find_faults_before_failure(const scenario::Scenario& scenario, FinishedRun&
   if (!lines.empty() && lines.front().file > evidence::Where::kNodes &&
       run.result.operations.wire.messages > 0)
     lines.resize(1);
-  const BegunFaults begun = faults_before(run.folder, lines);
+  const report::BegunFaults begun = report::faults_before(run.folder, lines);
   run.faults.emplace(begun.names.begin(), begun.names.end());
   for (const std::string& caveat :
-       scenario::caveats_for(scenario, std::bind_front(&BegunFaults::has, begun)))
+       scenario::caveats_for(scenario, std::bind_front(&report::BegunFaults::has, begun)))
     run.caveats += report::indented(caveat, 2);
 }
 
@@ -89,11 +92,11 @@ void explain_verdict(const scenario::Scenario& scenario, bool simulate, Finished
     run.caveats += report::indented(unchecked, 2);
   if (run.exit_code == kFail) {
     const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
-    if (kind.has_clerks()) run.stuck = service_failure_report(run.folder, run.result);
+    if (kind.has_clerks()) run.stuck = report::service_failure_report(run.folder, run.result);
     if (kind.speaks.is_program())
-      run.stuck += stuck_nodes_text(run.folder) + failing_rpcs_text(run.folder);
+      run.stuck += report::stuck_nodes_text(run.folder) + failing_rpcs_text(run.folder);
     if (kind.speaks.has_own_files && kind.program().has_disk)
-      run.stuck += empty_state_text(run.folder);
+      run.stuck += report::empty_state_text(run.folder);
     for (const checks::CheckResult& check : run.result.checks) {
       const auto caveat = kind.caveats.find(check.name);
       if (check.verdict != checks::Verdict::fail || caveat == kind.caveats.end()) continue;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/explain/stuck_nodes.h"
+#include "orchestrator/report/why/stuck_nodes.h"
 
 #include <sstream>
 
@@ -10,7 +10,7 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/text/printable.h"
 
-namespace engine {
+namespace report {
 namespace {
 
 constexpr std::size_t kMaxNotes = 10;
@@ -60,11 +60,11 @@ std::string stuck_nodes_text(const std::filesystem::path& folder) {
   for (const auto& [id, said] : stuck.reports) {
     std::istringstream lines(fmt::format("{} is stuck: {}", node::node_name(id), said));
     for (std::string line; std::getline(lines, line);)
-      text += fmt::format("  {}\n", report::printable(line));
+      text += fmt::format("  {}\n", printable(line));
   }
   for (const std::string& note : stuck.notes)
-    text += report::indented("Note: " + report::printable(note), 2);
+    text += indented("Note: " + printable(note), 2);
   return text;
 }
 
-}  // namespace engine
+}  // namespace report

@@ -10,7 +10,7 @@
 
 #include "orchestrator/evidence/events.h"
 
-namespace engine {
+namespace report {
 
 // Lines of source, such as "raft.go:158", or the lines of a report that names none. Sorted.
 using Waits = std::vector<std::string>;
@@ -28,4 +28,4 @@ struct StuckNodes final : evidence::Observer {
 // as lines for the terminal.
 std::string stuck_nodes_text(const std::filesystem::path& folder);
 
-}  // namespace engine
+}  // namespace report
