@@ -46,8 +46,9 @@ int fit_to_time_scales(std::vector<engine::ScenarioFile>& files, const engine::R
     unsigned largest = 0;
     for (const scenario::NodeKind* kind : scenario::kinds_of_unknown_time_scale(file.scenario)) {
       if (!scales.contains(kind->source)) {
-        const search::Calibration measured =
-            search::calibrate({kind}, nodes, options.simulate, console);
+        const search::Calibration measured = search::calibrate(
+            {kind}, nodes,
+            {.simulate = options.simulate, .run_again = "", .surveys = options.surveys}, console);
         if (measured.exit_code != 0) return measured.exit_code;
         scales[kind->source] = measured;
         if (!measured.doubt.empty()) doubts.push_back(measured.doubt);
@@ -120,7 +121,8 @@ search::Baseline try_tests(const std::vector<engine::ScenarioFile>& files,
                                                                  {.simulate = options.simulate,
                                                                   .out = options.out,
                                                                   .run_again = "",
-                                                                  .commit = options.commit},
+                                                                  .commit = options.commit,
+                                                                  .surveys = options.surveys},
                                                                  console);
     baseline.record.path = path;
     if (baseline.exit_code == engine::kPass) continue;

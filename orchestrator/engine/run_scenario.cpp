@@ -322,7 +322,7 @@ void update_latest(const fs::path& out, const fs::path& folder, report::ConsoleL
 FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
                          report::ConsoleLog& console) {
   cluster::Interrupts interrupts;
-  const ResolvedScenario resolved = resolve_kinds(scenario, options.simulate);
+  const ResolvedScenario resolved = resolve_kinds(scenario, options.simulate, *options.surveys);
   const Logs logs = begins_in_memory(scenario, options) && can_hold_runs(options.out)
                         ? Logs::in_memory
                         : Logs::in_files;

@@ -100,7 +100,7 @@ std::string setting_text(const std::string& system, bool simulate) {
                      system);
 }
 
-ResolvedScenario resolve_kinds(scenario::Scenario scenario, bool simulate) {
+ResolvedScenario resolve_kinds(scenario::Scenario scenario, bool simulate, KindSurveys& surveys) {
   if (const auto date = simulate ? date_for_now(scenario) : std::nullopt)
     scenario.start_date = *date;
   scenario::Scenario scaled = scenario::in_real_time(scenario);
@@ -110,7 +110,7 @@ ResolvedScenario resolve_kinds(scenario::Scenario scenario, bool simulate) {
   if (!resolved.why_not_here.empty()) return resolved;
   prepare_kinds(written);
   squall::Result<scenario::Scenario> surveyed =
-      with_surveyed_kinds(std::move(resolved.scaled), simulate);
+      surveys.complete(std::move(resolved.scaled), simulate);
   if (!surveyed) resolved.why_not_here = surveyed.error();
   resolved.scaled = surveyed ? *std::move(surveyed) : written;
   resolved.system = system_of(written);

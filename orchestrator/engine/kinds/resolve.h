@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "node/hosts/binary/lifecycle/moved_paths.h"
+#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/evidence/provenance.h"
 #include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/scenario/scenario.h"
@@ -27,7 +28,7 @@ struct ResolvedScenario {
   bool has_scheduled_kind = false;
 };
 
-ResolvedScenario resolve_kinds(scenario::Scenario scenario, bool simulate);
+ResolvedScenario resolve_kinds(scenario::Scenario scenario, bool simulate, KindSurveys& surveys);
 
 // Why the kinds of the scenario cannot run on this machine, or in the simulator; empty if they can.
 std::string why_not_here(const scenario::Scenario& scenario, bool simulate);

@@ -20,14 +20,15 @@ namespace {
 
 using scenario::NodeKind;
 
-int interrupted_with = 0;
-
 // The run has taken the signal. Raised again, it ends a process that serves none itself.
 bool passes_on_signal(const QuietRun& run) {
   if (run.exit_code <= kSignalled) return false;
-  interrupted_with = run.exit_code;
   ::raise(run.exit_code - kSignalled);
   return true;
+}
+
+WireSurvey interrupted_survey(const QuietRun& run) {
+  return {.questions = {"The survey was interrupted."}, .interrupted_with = run.exit_code};
 }
 
 // The timers of a kind without a time scale may be far longer than the run.
@@ -69,7 +70,7 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
   bool has_watched_dials = false;
   for (const unsigned scale : scales_to_try(kind)) {
     const QuietRun run = run_quietly(kind, nodes, scale, simulate);
-    if (passes_on_signal(run)) return {.questions = {"The survey was interrupted."}};
+    if (passes_on_signal(run)) return interrupted_survey(run);
     const bool has_broken_off = run.exit_code == kFail || run.exit_code == kHarnessError;
     if (!has_confirmed_write(found.samples)) found.samples = run.samples;
     const bool lacks_cluster = run.traffic.empty() && run.problems.empty() && !has_broken_off &&
@@ -77,7 +78,7 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
     if (lacks_cluster && !std::exchange(has_watched_dials, true)) {
       QuietRun watched;
       const DeadEnds dead_ends = find_dead_ends(kind, nodes, watched.exit_code);
-      if (passes_on_signal(watched)) return {.questions = {"The survey was interrupted."}};
+      if (passes_on_signal(watched)) return interrupted_survey(watched);
       if (!dead_ends.lines.empty())
         return {.questions = {"The nodes do not meet. " + dead_ends.text}};
     }
@@ -118,51 +119,6 @@ NodeKind::Words identity_of(const NodeKind& kind) {
   return {kind.file, kind.command.front(), kind.server().has_client ? driver.at(1) : "",
           node::encode_server_spec(
               {.wire = kind.server().spec.wire, .layout = kind.server().spec.layout})};
-}
-
-std::map<NodeKind::Words, WireSurvey>& surveys() {
-  static std::map<NodeKind::Words, WireSurvey> known;
-  return known;
-}
-
-const WireSurvey& survey_of(const NodeKind& kind, unsigned nodes, bool simulate) {
-  constexpr unsigned kFewestForFailover = 3;
-  if (const WireSurvey* known = known_survey_of(kind)) return *known;
-  WireSurvey survey = survey_anew(
-      kind, scenario::size_for(kind, std::clamp(nodes, kFewestForFailover, 5U)), simulate);
-  return surveys()[identity_of(kind)] = std::move(survey);
-}
-
-squall::Result<void> complete(scenario::NodeSettings& settings, unsigned nodes, bool simulate) {
-  if (!settings.kind) return {};
-  const scenario::ServerKind& server = settings.kind->server();
-  if (!server.has_client && !server.spec.wire.uses_rpc()) return {};
-  NodeKind kind = *settings.kind;
-  const auto refuse = [&kind](const std::string& why) {
-    return squall::Error{fmt::format("{}: {}", kind.file, why)};
-  };
-  if (server.has_client && server.spec.driver.size() > 1) {
-    static std::map<NodeKind::Words, squall::Result<NodeKind::Words>> clients;
-    const NodeKind::Words key{kind.file, server.spec.driver[1]};
-    if (!clients.contains(key)) clients.emplace(key, client_of(kind));
-    if (!clients.at(key)) return refuse(clients.at(key).error());
-    kind.as_server().spec.driver = *clients.at(key);
-  }
-  node::ServerSpec& spec = kind.as_server().spec;
-  const bool is_quiet_run =
-      server.has_client && server.spec.driver.back() == node::client::kSurveyArgument;
-  if (is_quiet_run) {
-    spec.driver.emplace_back(node::client::kSurveyArgument);
-    settings.kind = std::move(kind);
-    return {};
-  }
-  const WireSurvey& survey = survey_of(kind, nodes, simulate);
-  if (!survey.questions.empty()) return refuse(fmt::format("{}", fmt::join(survey.questions, " ")));
-  spec.wire = survey.wire;
-  if (server.has_client)
-    spec.driver.insert(spec.driver.end(), survey.samples.begin(), survey.samples.end());
-  settings.kind = std::move(kind);
-  return {};
 }
 
 void collect_settings(std::vector<scenario::Step>& steps,
@@ -208,19 +164,10 @@ squall::Result<NodeKind::Words> client_of(const NodeKind& kind) try {
                   kind.server().client_proto.empty() ? ". Name them under `proto`" : "")};
 }
 
-int exit_code_of_interrupted_survey() {
-  return interrupted_with;
-}
-
-const WireSurvey* known_survey_of(const NodeKind& kind) {
-  const auto found = surveys().find(identity_of(kind));
-  return found == surveys().end() ? nullptr : &found->second;
-}
-
 WireSurvey propose_wire(const NodeKind& kind, unsigned nodes, bool simulate) {
   const QuietRun run = run_quietly(kind, nodes, kind.time_scale.value_or(5), simulate);
+  if (passes_on_signal(run)) return {.interrupted_with = run.exit_code};
   WireSurvey best;
-  if (passes_on_signal(run)) return best;
   const auto merit = [](const WireSurvey& one) {
     return std::tuple(one.wire.port.is_set(), one.questions.empty(), one.wire.rpc.mapping.size());
   };
@@ -232,7 +179,8 @@ WireSurvey propose_wire(const NodeKind& kind, unsigned nodes, bool simulate) {
   return best;
 }
 
-squall::Result<scenario::Scenario> with_surveyed_kinds(scenario::Scenario scenario, bool simulate) {
+squall::Result<scenario::Scenario> KindSurveys::complete(scenario::Scenario scenario,
+                                                         bool simulate) {
   const auto is_open = [](const NodeKind* kind) {
     return kind->server().has_client || kind->server().spec.wire.uses_rpc();
   };
@@ -244,9 +192,60 @@ squall::Result<scenario::Scenario> with_surveyed_kinds(scenario::Scenario scenar
     all.push_back(&settings);
   collect_settings(scenario.steps, all);
   for (scenario::NodeSettings* settings : all)
-    if (const auto done = complete(*settings, scenario.cluster.nodes, simulate); !done)
+    if (const auto done = complete_kind(*settings, scenario.cluster.nodes, simulate); !done)
       return squall::Error{done.error()};
   return scenario;
+}
+
+const WireSurvey* KindSurveys::find(const NodeKind& kind) const {
+  const auto found = surveys_.find(identity_of(kind));
+  return found == surveys_.end() ? nullptr : &found->second;
+}
+
+int KindSurveys::interrupted_with() const {
+  for (const auto& [kind, survey] : surveys_)
+    if (survey.interrupted_with != 0) return survey.interrupted_with;
+  return 0;
+}
+
+const WireSurvey& KindSurveys::survey_of(const NodeKind& kind, unsigned nodes, bool simulate) {
+  constexpr unsigned kFewestForFailover = 3;
+  if (const WireSurvey* known = find(kind)) return *known;
+  WireSurvey survey = survey_anew(
+      kind, scenario::size_for(kind, std::clamp(nodes, kFewestForFailover, 5U)), simulate);
+  return surveys_[identity_of(kind)] = std::move(survey);
+}
+
+squall::Result<void> KindSurveys::complete_kind(scenario::NodeSettings& settings, unsigned nodes,
+                                                bool simulate) {
+  if (!settings.kind) return {};
+  const scenario::ServerKind& server = settings.kind->server();
+  if (!server.has_client && !server.spec.wire.uses_rpc()) return {};
+  NodeKind kind = *settings.kind;
+  const auto refuse = [&kind](const std::string& why) {
+    return squall::Error{fmt::format("{}: {}", kind.file, why)};
+  };
+  if (server.has_client && server.spec.driver.size() > 1) {
+    const NodeKind::Words key{kind.file, server.spec.driver[1]};
+    if (!clients_.contains(key)) clients_.emplace(key, client_of(kind));
+    if (!clients_.at(key)) return refuse(clients_.at(key).error());
+    kind.as_server().spec.driver = *clients_.at(key);
+  }
+  node::ServerSpec& spec = kind.as_server().spec;
+  const bool is_quiet_run =
+      server.has_client && server.spec.driver.back() == node::client::kSurveyArgument;
+  if (is_quiet_run) {
+    spec.driver.emplace_back(node::client::kSurveyArgument);
+    settings.kind = std::move(kind);
+    return {};
+  }
+  const WireSurvey& survey = survey_of(kind, nodes, simulate);
+  if (!survey.questions.empty()) return refuse(fmt::format("{}", fmt::join(survey.questions, " ")));
+  spec.wire = survey.wire;
+  if (server.has_client)
+    spec.driver.insert(spec.driver.end(), survey.samples.begin(), survey.samples.end());
+  settings.kind = std::move(kind);
+  return {};
 }
 
 }  // namespace engine

@@ -4,6 +4,8 @@
 // run. A command does that once for each kind, and forked workers keep the result of their parent.
 #pragma once
 
+#include <map>
+
 #include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/scenario/scenario.h"
 #include "proxy/wire/result.h"
@@ -15,21 +17,36 @@ struct WireSurvey {
   std::vector<std::string> questions{};
   std::vector<std::string> notes{};
   std::vector<std::string> samples{};  // of the replies to its `client`
+  int interrupted_with = 0;            // the exit code for a signal that has ended it
 };
 
 // The driver of a kind with `client`, with its schema, after a test of each request.
 squall::Result<scenario::NodeKind::Words> client_of(const scenario::NodeKind& kind);
 
-// Null unless with_surveyed_kinds() has surveyed it.
-const WireSurvey* known_survey_of(const scenario::NodeKind& kind);
+// What the surveys of one command have found.
+class KindSurveys {
+ public:
+  // The scenario as the nodes run it. The error is a mistake in a kind's files, or a question on
+  // its wire: a run would be meaningless, or could accuse a correct server.
+  squall::Result<scenario::Scenario> complete(scenario::Scenario scenario, bool simulate);
+  // Null unless complete() has surveyed it.
+  const WireSurvey* find(const scenario::NodeKind& kind) const;
+  // The exit code for a signal that has ended a survey, or 0. A caller that serves signals must
+  // ask.
+  int interrupted_with() const;
+
+ private:
+  using Words = scenario::NodeKind::Words;
+
+  squall::Result<void> complete_kind(scenario::NodeSettings& settings, unsigned nodes,
+                                     bool simulate);
+  const WireSurvey& survey_of(const scenario::NodeKind& kind, unsigned nodes, bool simulate);
+
+  std::map<Words, WireSurvey> surveys_;
+  std::map<Words, squall::Result<Words>> clients_;
+};
+
 // For a kind without `wire`.
 WireSurvey propose_wire(const scenario::NodeKind& kind, unsigned nodes, bool simulate);
-
-// The scenario as the nodes run it. The error is a mistake in a kind's files, or a question on its
-// wire: a run would be meaningless, or could accuse a correct server.
-squall::Result<scenario::Scenario> with_surveyed_kinds(scenario::Scenario scenario, bool simulate);
-
-// The exit code for a signal that has ended a survey, or 0. A caller that serves signals must ask.
-int exit_code_of_interrupted_survey();
 
 }  // namespace engine

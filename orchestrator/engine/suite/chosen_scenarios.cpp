@@ -174,7 +174,7 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
     prepare_kinds(file.scenario);
     compare_with_kept_run(file.path, file.scenario, options.simulate, options.commit,
                           files.size() == 1 ? Replayed::alone : Replayed::among_others);
-    if (const auto surveyed = with_surveyed_kinds(file.scenario, options.simulate); !surveyed)
+    if (const auto surveyed = options.surveys->complete(file.scenario, options.simulate); !surveyed)
       return squall::Error{report::indented(surveyed.error(), 0)};
   }
   return files;

@@ -225,6 +225,7 @@ class Rounds {
     ScenarioRunOptions how{options_.simulate, options_.encoded, options_.out,
                            options_.keep,     record.run_again, options_.commit};
     how.progress = progress;
+    how.surveys = options_.surveys;
     report::ConsoleLog console(style_);
     const auto began = proxy::monotonic_now();
     const FinishedRun run = run_scenario(scenario, how, console);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -39,6 +40,7 @@ struct RunOptions {
   std::filesystem::path markdown{};  // the file for the summary; empty: none
   bool is_brief = false;             // a run gets one character, and the first failure a few lines
   bool fail_fast = false;            // start no run after a failure
+  std::shared_ptr<KindSurveys> surveys = std::make_shared<KindSurveys>();
 };
 
 // The runs are numbered from 0.

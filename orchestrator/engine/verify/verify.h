@@ -3,6 +3,8 @@
 // server gets the steps of verify_server.h instead.
 #pragma once
 
+#include <memory>
+
 #include "orchestrator/engine/output/page.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/kinds/kind.h"
@@ -21,7 +23,7 @@ struct VerifiedServer {
 
 // Keeps the run of each step that does not pass, and skips the steps that depend on it.
 VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
-                             Page& page);
+                             const std::shared_ptr<KindSurveys>& surveys, Page& page);
 
 // Why the run did not pass, untruncated.
 std::string full_cause(const FinishedRun& run);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
+#include <memory>
 #include <set>
 
 #include <fmt/format.h>
@@ -59,7 +60,8 @@ std::string suspects_of(const scenario::NodeKind& kind) {
   return "Look for a file outside its state folder, or random numbers from the CPU (rdrand).";
 }
 
-int verify_repetition(const scenario::NodeKind& kind, unsigned nodes, Page& page) {
+int verify_repetition(const scenario::NodeKind& kind, unsigned nodes,
+                      const std::shared_ptr<KindSurveys>& surveys, Page& page) {
   auto twice = std::get<scenario::Scenario>(scenario::read_scenario(kTwinScenario, "twice"));
   twice.cluster.settings.kind = kind;
   twice.cluster.nodes = nodes;
@@ -73,6 +75,7 @@ int verify_repetition(const scenario::NodeKind& kind, unsigned nodes, Page& page
   ScenarioRunOptions options;
   options.simulate = true;
   options.out = out;
+  options.surveys = surveys;
   report::ConsoleLog silent({.prose = false});
   std::vector<std::filesystem::path> folders;
   while (folders.size() < 2) {
@@ -114,11 +117,12 @@ int verify_repetition(const scenario::NodeKind& kind, unsigned nodes, Page& page
 
 int verify_kind(const scenario::NodeKind& kind, unsigned nodes, bool simulate, Page& page) {
   nodes = scenario::size_for(kind, nodes);
-  if (!kind.speaks.has_driver) return verify_repetition(kind, nodes, page);
-  const auto [exit_code, serves] = verify_server(kind, nodes, simulate, page);
+  const auto surveys = std::make_shared<KindSurveys>();
+  if (!kind.speaks.has_driver) return verify_repetition(kind, nodes, surveys, page);
+  const auto [exit_code, serves] = verify_server(kind, nodes, simulate, surveys, page);
   if (exit_code > kSignalled || !serves) return exit_code;
   // Real time is the default for a server, so the simulator does not affect the exit code.
-  const int simulated = verify_repetition(kind, nodes, page);
+  const int simulated = verify_repetition(kind, nodes, surveys, page);
   return simulated > kSignalled ? simulated : exit_code;
 }
 

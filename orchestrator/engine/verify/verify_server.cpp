@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <map>
+#include <memory>
 #include <sstream>
 #include <system_error>
 
@@ -171,17 +172,16 @@ bool can_read(const scenario::NodeKind& kind) {
 }
 
 // The reply to a write that a read has returned in the survey, as a condition.
-std::optional<std::string> confirmed_write_of(const scenario::NodeKind& kind) {
-  const WireSurvey* survey = known_survey_of(kind);
+std::optional<std::string> confirmed_write_of(const WireSurvey* survey) {
   if (survey == nullptr) return std::nullopt;
   const node::client::ReplyShapes shapes(survey->samples);
   const auto* done = shapes.first("write", node::client::Meaning::done);
   return done == nullptr ? std::nullopt : std::optional(done->condition);
 }
 
-std::string_view client_advice_for(const VerifyStep& step, const scenario::NodeKind& kind,
+std::string_view client_advice_for(const VerifyStep& step, const WireSurvey* survey,
                                    const FinishedRun& run) {
-  const bool has_misread = run.exit_code == kFail && confirmed_write_of(kind);
+  const bool has_misread = run.exit_code == kFail && confirmed_write_of(survey);
   if (step.shows == kServes && has_misread)
     return "The server is at fault: reads do return its writes, but only after a while. It may "
            "reply before the write is committed and applied, or serve stale reads. If it does that "
@@ -321,7 +321,7 @@ std::string fault_of_server(const scenario::NodeKind& kind, const FinishedRun& r
 
 // Each step first starts a cluster, and may fail there.
 std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& scenario,
-                       const FinishedRun& run, const Witness& witness) {
+                       const FinishedRun& run, const Witness& witness, const WireSurvey* survey) {
   const scenario::NodeKind& kind = *scenario.cluster.settings.kind;
   const bool may_have_come_early = !witness.has_begun_steps() && run.reason.check == "no_crash" &&
                                    kind.server().spec.starts == node::Starts::together;
@@ -342,7 +342,7 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
   if (run.reason.check == "faults_took_effect")
     return "The nodes sent each other nothing during the fault. Do they form one cluster?";
   const std::string_view on_client =
-      kind.server().has_client ? client_advice_for(verify_step, kind, run) : "";
+      kind.server().has_client ? client_advice_for(verify_step, survey, run) : "";
   const bool may_be_stale = kind.server().has_client && kind.server().promises.fresh_reads &&
                             verify_step.shows != kServes && !verify_step.wipes_all &&
                             verify_step.steps.find("- get: ") != std::string::npos;
@@ -409,11 +409,13 @@ void print_survey(const WireSurvey& survey, std::string_view heading, Page& page
 // Runs the steps of one kind, and prints each.
 class Verification {
  public:
-  Verification(scenario::NodeKind kind, unsigned nodes, bool simulate, std::string out, Page& page)
+  Verification(scenario::NodeKind kind, unsigned nodes, bool simulate, std::string out,
+               std::shared_ptr<KindSurveys> surveys, Page& page)
       : kind_(std::move(kind)),
         nodes_(nodes),
         simulates_(simulate),
         out_(std::move(out)),
+        surveys_(std::move(surveys)),
         page_(page) {}
 
   VerifiedServer run() {
@@ -454,7 +456,7 @@ class Verification {
     auto result = work();
     std::error_code is_not_empty;
     if (cluster::Interrupts::has_come()) std::filesystem::remove(out_, is_not_empty);
-    if (const int exit_code = exit_code_of_interrupted_survey()) verified_.exit_code = exit_code;
+    if (const int exit_code = surveys_->interrupted_with()) verified_.exit_code = exit_code;
     return result;
   }
 
@@ -463,10 +465,9 @@ class Verification {
     page_.flush();
     scenario::Scenario plain = scenario_for(steps_without_driver().front(), kind_);
     plain.cluster.nodes = nodes_;
-    const auto surveyed = quietly([&] { return with_surveyed_kinds(plain, simulates_); });
+    const auto surveyed = quietly([&] { return surveys_->complete(plain, simulates_); });
     if (verified_.exit_code > kSignalled) return;
-    const WireSurvey* found =
-        kind_.server().spec.wire.uses_rpc() ? known_survey_of(kind_) : nullptr;
+    const WireSurvey* found = kind_.server().spec.wire.uses_rpc() ? surveys_->find(kind_) : nullptr;
     const bool is_mapped = found != nullptr && !found->wire.rpc.mapping.empty();
     if (surveyed && !is_mapped) return;  // the next step says why the nodes did not talk
     announce(surveyed ? "ok" : "FAILED", found != nullptr
@@ -485,6 +486,7 @@ class Verification {
   void propose() {
     page_.flush();
     const WireSurvey proposal = quietly([&] { return propose_wire(kind_, nodes_, simulates_); });
+    if (proposal.interrupted_with != 0) verified_.exit_code = proposal.interrupted_with;
     if (!proposal.wire.port.is_set() && proposal.questions.empty()) return;
     page_.print(report::indented(
         fmt::format("The kind has no `wire`, so no rule of Raft is checked on its messages.{}",
@@ -519,7 +521,8 @@ class Verification {
                                     .keep = Keep::failed,
                                     .run_again = "",
                                     .observer = &witness,
-                                    .on_step = watch_threads},
+                                    .on_step = watch_threads,
+                                    .surveys = surveys_},
                                    silent);
     if (run.exit_code > kSignalled) {
       verified_.exit_code = run.exit_code;
@@ -535,7 +538,7 @@ class Verification {
     if (!busy_thread.empty()) page_.print(report::indented(busy_thread, kIndent));
     if (is_ok && (verify_step.shows & (can_read(kind_) ? kServes : kForms)) != 0)
       verified_.serves = true;
-    if (const auto write = confirmed_write_of(kind_);
+    if (const auto write = confirmed_write_of(surveys_->find(kind_));
         write && is_ok && verify_step.shows == kServes)
       page_.print(report::indented("The reply to such a write is " + *write + '.', kIndent));
     if (is_ok && verify_step.word == "wire") list_unjudged(run, page_);
@@ -544,7 +547,8 @@ class Verification {
     const bool may_be_setup = fault_of_server(kind_, run).empty() || !witness.has_begun_steps();
     const DeadEnds found = may_be_setup ? dead_ends() : DeadEnds{};
     const std::string usual =
-        found.lines.empty() ? advice_for(verify_step, scenario, run, witness) : "";
+        found.lines.empty() ? advice_for(verify_step, scenario, run, witness, surveys_->find(kind_))
+                            : "";
     explain_failure(usual + (usual.empty() || found.text.empty() ? "" : " ") + found.text, run,
                     witness, page_);
   }
@@ -563,6 +567,7 @@ class Verification {
   const unsigned nodes_;
   const bool simulates_;
   const std::string out_;
+  const std::shared_ptr<KindSurveys> surveys_;
   Page& page_;
   VerifiedServer verified_;
   std::map<unsigned, unsigned> failed_;
@@ -580,14 +585,14 @@ std::string full_cause(const FinishedRun& run) {
 }
 
 VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
-                             Page& page) {
+                             const std::shared_ptr<KindSurveys>& surveys, Page& page) {
   const std::string out = make_temporary_folder("verify");
   page.print(report::indented(kind.name + ':', 0));
   constexpr unsigned kSlowTimeScale = 5;
   if (!simulate && kind.time_scale > kSlowTimeScale && kind.server().has_client)
     page.print(report::indented(
         "With these timers each step takes a while. --simulate skips the waits.", 2));
-  return Verification(kind, nodes, simulate, out, page).run();
+  return Verification(kind, nodes, simulate, out, surveys, page).run();
 }
 
 }  // namespace engine

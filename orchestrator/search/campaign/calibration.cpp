@@ -174,12 +174,12 @@ void read_timers(Measurement& run, raft::NodeId node) {
 }
 
 // A trial has a process of its own, which a simulated library may end.
-Measurement measure(const scenario::Scenario& scenario, bool simulate, const std::string& out) {
+Measurement measure(const scenario::Scenario& scenario, const engine::ScenarioRunOptions& options) {
   Measurement run;
   TrialSeries series;
   series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
     if (place > 0) return std::nullopt;
-    return TrialRequest{scenario, {.simulate = simulate, .out = out, .run_again = ""}};
+    return TrialRequest{scenario, options};
   };
   series.report = [&](std::uint64_t, Trial trial) {
     run.trial = std::move(trial);
@@ -261,8 +261,8 @@ Calibration announce_scale(const Measurement& run, const Timing& timing,
   return measured;
 }
 
-Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
-                          report::ConsoleLog& console) {
+Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes,
+                          engine::ScenarioRunOptions options, report::ConsoleLog& console) {
   if (!kind.takes_requests()) {
     console.prose(report::indented(
         fmt::format("The kind {} states no time_scale, and only a driver lets squall measure it. "
@@ -272,15 +272,16 @@ Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes, bool s
     return {kScaleWithoutDriver};
   }
   const std::string out = engine::make_temporary_folder("calibration");
+  options.out = out;
   console.prose(report::indented(
       fmt::format("The kind {} states no time_scale; measuring it.", kind.name), 0));
 
   const scenario::Scenario usual = calibration_run(kind, nodes);
-  Measurement run = measure(usual, simulate, out);
+  Measurement run = measure(usual, options);
   Timing timing = timing_of(run.successes, run.cuts);
   if (run.signal == 0 && run.answered_late && !timing.answer &&
       run.trial.verdict != TrialVerdict::fail) {
-    run = measure(scenario::stretched(usual, kStretchForSlowAnswers), simulate, out);
+    run = measure(scenario::stretched(usual, kStretchForSlowAnswers), options);
     timing = timing_of(run.successes, run.cuts);
   }
   const std::string why = run.signal == 0 ? why_no_scale(run, timing, nodes) : "";
@@ -294,10 +295,10 @@ Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes, bool s
 }  // namespace
 
 Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsigned nodes,
-                      bool simulate, report::ConsoleLog& console) {
+                      const engine::ScenarioRunOptions& options, report::ConsoleLog& console) {
   Calibration slowest{.fails_over = true};
   for (const scenario::NodeKind* kind : kinds) {
-    Calibration one = calibrate_one(*kind, nodes, simulate, console);
+    Calibration one = calibrate_one(*kind, nodes, options, console);
     if (one.exit_code != 0) return one;
     slowest.time_scale = std::max(slowest.time_scale, one.time_scale);
     slowest.fails_over = slowest.fails_over && one.fails_over;

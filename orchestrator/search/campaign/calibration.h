@@ -21,6 +21,6 @@ struct Calibration {
 // the scale. Only a kind without a driver, whose service is not judged, gets a default. `nodes` is
 // the size of the largest cluster that will run.
 Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsigned nodes,
-                      bool simulate, report::ConsoleLog& console);
+                      const engine::ScenarioRunOptions& options, report::ConsoleLog& console);
 
 }  // namespace search

@@ -57,7 +57,8 @@ engine::ScenarioRunOptions run_options(const SearchOptions& options, std::string
           .out = options.out,
           .keep = options.keep,
           .run_again = std::move(run_again),
-          .commit = options.commit};
+          .commit = options.commit,
+          .surveys = options.surveys};
 }
 
 std::string run_command(const SearchOptions& options, const std::filesystem::path& file,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <optional>
 
 #include "orchestrator/engine/run_scenario.h"
@@ -25,6 +26,7 @@ struct SearchOptions {
   bool no_color = false;
   bool json = false;
   scenario::Overrides overrides{};  // of the file that `shrink` or `confirm` reads
+  std::shared_ptr<engine::KindSurveys> surveys = std::make_shared<engine::KindSurveys>();
 };
 
 engine::ScenarioRunOptions run_options(const SearchOptions& options, std::string run_again);

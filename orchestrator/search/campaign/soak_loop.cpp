@@ -277,16 +277,17 @@ class Soak {
     const scenario::Scenario sample = scenario_of({options_.seed});
     for (const scenario::Error& warning : engine::ignored_keys_of(sample))
       console_.warn(warning.text());
-    if (const auto surveyed = engine::with_surveyed_kinds(sample, options_.simulate); !surveyed) {
-      if (const int exit_code = engine::exit_code_of_interrupted_survey()) return exit_code;
+    if (const auto surveyed = options_.surveys->complete(sample, options_.simulate); !surveyed) {
+      if (const int exit_code = options_.surveys->interrupted_with()) return exit_code;
       console_.warn(surveyed.error());
-
       return engine::kUsage;
     }
     if (const auto kinds = scenario::kinds_of_unknown_time_scale(sample); !kinds.empty()) {
       const std::vector<unsigned>& sizes = options_.limits.nodes;
       const unsigned nodes = sizes.empty() ? sample.cluster.nodes : std::ranges::max(sizes);
-      const Calibration measured = calibrate(kinds, nodes, options_.simulate, console_);
+      const Calibration measured = calibrate(
+          kinds, nodes,
+          {.simulate = options_.simulate, .run_again = "", .surveys = options_.surveys}, console_);
       if (measured.exit_code != 0) return measured.exit_code;
       options_.limits.time_scale = measured.time_scale;
       options_.limits.fails_over = measured.fails_over;

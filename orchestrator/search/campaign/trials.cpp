@@ -178,7 +178,7 @@ class SeriesRun {
     has_more_ = request.has_value();
     if (!request) return std::nullopt;
     engine::prepare_kinds(request->scenario);
-    std::ignore = engine::with_surveyed_kinds(request->scenario, request->options.simulate);
+    std::ignore = request->options.surveys->complete(request->scenario, request->options.simulate);
     if (series_.jobs == kJobsByLoad && !pace_) {
       pace_.emplace(jobs_for({}, true), warm_up_of(request->scenario));
       meter_.emplace();
