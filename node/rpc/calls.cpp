@@ -130,7 +130,7 @@ bool may_answer(Family reply, Family request) {
 
 Selector success_in(const RpcSpec& spec, WireType reply) {
   const auto roles = spec.mapping.find(std::string(name_of(reply)));
-  return roles == spec.mapping.end() ? Selector() : Rule(reply, roles->second).success;
+  return roles == spec.mapping.end() ? Selector() : CallRule(reply, roles->second).success;
 }
 
 }  // namespace

@@ -60,7 +60,7 @@ std::vector<RpcSpec> with_each_framing(const RpcSpec& given, const std::string& 
 
 struct Reading {
   RpcSpec spec;
-  std::vector<Sighting> sightings{};
+  std::vector<ObservedCall> calls{};
   std::size_t with_fields = 0;  // calls
   std::size_t with_term = 0;
   std::size_t compressed = 0;
@@ -70,7 +70,7 @@ struct Reading {
 };
 
 Reading read_as(RpcSpec spec, const Traffic& traffic) {
-  constexpr std::size_t kMaxSightings = 30'000;
+  constexpr std::size_t kMaxObserved = 30'000;
   constexpr std::size_t kMaxProblems = 200;
   Reading reading{std::move(spec)};
   std::map<raft::NodeId, CallReader> readers;
@@ -78,7 +78,7 @@ Reading read_as(RpcSpec spec, const Traffic& traffic) {
   std::size_t problems = 0;
   try {
     for (const Piece& piece : traffic) {
-      if (reading.sightings.size() > kMaxSightings || problems > kMaxProblems) break;
+      if (reading.calls.size() > kMaxObserved || problems > kMaxProblems) break;
       auto& connection = connections[piece.connection];
       if (!connection)
         connection = readers.try_emplace(piece.node, reading.spec).first->second.open(piece.link);
@@ -89,7 +89,7 @@ Reading read_as(RpcSpec spec, const Traffic& traffic) {
         reading.compressed += call.is_compressed ? 1U : 0U;
         if (hides_a_message(call) && !is_ignored(reading.spec, call) && ++problems == 1)
           reading.problem = call.problem;
-        reading.sightings.push_back(
+        reading.calls.push_back(
             {piece.node, piece.link.peer, piece.from == piece.link.own_side, std::move(call)});
       }
     }
@@ -111,16 +111,16 @@ auto merit_of(const Reading& reading) {
   // A magic number of compression shows as well as fields do that a body begins there.
   const std::size_t recognized = reading.with_fields + reading.compressed;
   return std::tuple(has_terms, has_terms ? reading.with_term : recognized, is_readable(reading),
-                    !reading.sightings.empty());
+                    !reading.calls.empty());
 }
 
 // A number in the prefix says which message of protobuf follows, but not by its name. It is the one
 // of Raft's messages that all those bodies fit. Returns a question if several do.
-std::string name_numbered_messages(RpcSpec& spec, const std::vector<Sighting>& sightings) {
+std::string name_numbered_messages(RpcSpec& spec, const std::vector<ObservedCall>& calls) {
   const Schema schema(squall::from_base64(spec.schema).value_or(""));
   std::map<std::string, Words> candidates;  // by number
-  for (const Sighting& sighting : sightings) {
-    const Call& call = sighting.call;
+  for (const ObservedCall& observed : calls) {
+    const Call& call = observed.call;
     if (call.problem.empty() || !Tree::of_text(call.name).integer()) continue;
     const auto [entry, is_new] = candidates.try_emplace(call.name);
     for (const auto& [name, fields] : schema.messages()) {
@@ -153,10 +153,10 @@ std::string name_numbered_messages(RpcSpec& spec, const std::vector<Sighting>& s
 }
 
 // A type of frame whose bodies are never in the encoding is no call, but a greeting or a ping.
-void ignore_foreign_frames(RpcSpec& spec, const std::vector<Sighting>& sightings) {
+void ignore_foreign_frames(RpcSpec& spec, const std::vector<ObservedCall>& calls) {
   std::map<std::string, bool> is_foreign;
-  for (const Sighting& sighting : sightings) {
-    const Call& call = sighting.call;
+  for (const ObservedCall& observed : calls) {
+    const Call& call = observed.call;
     const std::string type = call.name.substr(0, call.name.find(' '));
     bool& so_far =
         is_foreign.try_emplace(type, Tree::of_text(type).integer().has_value()).first->second;
@@ -172,10 +172,10 @@ Reading with_numbered_frames(Reading reading, const Traffic& traffic) {
   RpcSpec known = reading.spec;
   std::string question;
   if (known.encoding == "protobuf") {
-    question = name_numbered_messages(known, reading.sightings);
+    question = name_numbered_messages(known, reading.calls);
     if (known.messages == reading.spec.messages) return reading;
   } else {
-    ignore_foreign_frames(known, reading.sightings);
+    ignore_foreign_frames(known, reading.calls);
     if (known.ignore == reading.spec.ignore || reading.with_fields == 0) return reading;
   }
   reading = read_as(std::move(known), traffic);
@@ -186,7 +186,7 @@ Reading with_numbered_frames(Reading reading, const Traffic& traffic) {
 Reading with_id_field(Reading reading, const Traffic& traffic) {
   const bool framing_pairs = reading.spec.framing == "http" || reading.spec.framing == "net_rpc";
   if (framing_pairs || !reading.spec.id_field.empty()) return reading;
-  reading.spec.id_field = id_field_in(reading.sightings);
+  reading.spec.id_field = id_field_in(reading.calls);
   return reading.spec.id_field.empty() ? reading : read_as(std::move(reading.spec), traffic);
 }
 
@@ -205,7 +205,7 @@ std::string list_line(std::string_view key, Words words) {
   return fmt::format("  {}: [{}]\n", key, fmt::join(words, ", "));
 }
 
-std::string flow_map(const Rule::Roles& roles, const Words& order) {
+std::string flow_map(const CallRule::Roles& roles, const Words& order) {
   Words parts;
   for (const std::string& key : order)
     if (roles.contains(key))
@@ -233,14 +233,14 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
   if (!reading.question.empty()) return {given, {reading.question}};
   if (is_readable(reading)) {
     reading = with_id_field(std::move(reading), traffic);
-    Trial trial = try_mapping(std::move(reading.spec), reading.sightings);
+    Trial trial = try_mapping(std::move(reading.spec), reading.calls);
     if (trial.questions.empty() && !trial.has_seen_raft)
       trial.questions.push_back(question_on_call(
           WireType::request_vote,
           fmt::format("No call on this port looks like one of Raft. The first is {}.",
                       Shape(std::ranges::find_if(
-                                reading.sightings,
-                                [](const Sighting& one) { return !one.call.body.is_scalar(); })
+                                reading.calls,
+                                [](const ObservedCall& one) { return !one.call.body.is_scalar(); })
                                 ->call)
                           .text()),
           "NAME, term: FIELD"));

@@ -308,11 +308,11 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     text.end_line();
   }
 
-  void on_forbidden(const Sighting& sighting) override {
+  void on_forbidden(const ForbiddenLine& forbidden) override {
     auto text = line("forbidden", "produces output that its kind forbids");
-    text.field("assertion", sighting.rule->is_assertion).field("name", sighting.name);
-    text.field("text", sighting.text).begin_array("explained_by");
-    for (const std::string& fault : sighting.rule->explained_by)
+    text.field("assertion", forbidden.rule->is_assertion).field("name", forbidden.name);
+    text.field("text", forbidden.text).begin_array("explained_by");
+    for (const std::string& fault : forbidden.rule->explained_by)
       text.element(fault);
     text.end_array().end_line();
   }

@@ -9,11 +9,11 @@ namespace node::rpc {
 namespace {
 
 // Requests come first, since the type of a reply may follow from its request's.
-std::vector<Shape> shapes_in(const RpcSpec& given, const std::vector<Sighting>& sightings) {
+std::vector<Shape> shapes_in(const RpcSpec& given, const std::vector<ObservedCall>& calls) {
   constexpr std::size_t kMaxShapes = 256;
   std::vector<Shape> shapes;
-  for (const Sighting& sighting : sightings) {
-    const Call& call = sighting.call;
+  for (const ObservedCall& observed : calls) {
+    const Call& call = observed.call;
     if (is_ignored(given, call) || !call.has_content()) continue;
     const auto known = std::ranges::find(shapes, call.name, &Shape::name);
     if (known != shapes.end()) {
@@ -45,10 +45,10 @@ bool has_call_for(const RpcSpec& given, WireType type) {
 
 }  // namespace
 
-CallTypes assign_types(const RpcSpec& given, const std::vector<Sighting>& sightings) {
+CallTypes assign_types(const RpcSpec& given, const std::vector<ObservedCall>& calls) {
   CallTypes found;
   std::map<std::string, WireType> requests;
-  for (const Shape& shape : shapes_in(given, sightings)) {
+  for (const Shape& shape : shapes_in(given, calls)) {
     const auto request = requests.find(shape.request_name);
     const std::optional<WireType> named = type_given_to(given, shape);
     const std::optional<WireType> type =
@@ -67,7 +67,7 @@ CallTypes assign_types(const RpcSpec& given, const std::vector<Sighting>& sighti
     }
     if (!is_reply(*type)) requests.emplace(shape.name, *type);
     // The mapper reads a call that only rejects without a rule.
-    if (!named && is_reply(*type) && polarity_of(shape.name) == Polarity::no) continue;
+    if (!named && is_reply(*type) && yes_or_no_in(shape.name) == YesOrNo::no) continue;
     const bool is_taken = found.shapes.contains(*type) || (!named && has_call_for(given, *type));
     if (!is_taken) {
       found.shapes.emplace(*type, shape);

@@ -14,6 +14,6 @@ struct CallTypes {
   std::vector<std::string> questions;
 };
 
-CallTypes assign_types(const RpcSpec& given, const std::vector<Sighting>& sightings);
+CallTypes assign_types(const RpcSpec& given, const std::vector<ObservedCall>& calls);
 
 }  // namespace node::rpc

@@ -41,13 +41,13 @@ std::string outcome_in(const ShapeField& field) {
   const bool is_bit = sample.kind == Tree::Kind::number && !raft_name_of(field.path) &&
                       std::ranges::all_of(field.values, is_zero_or_one);
   if (is_flag || is_bit) {
-    if (polarity_of(key) == Polarity::no) return is_flag ? field.path + " == false" : "";
+    if (yes_or_no_in(key) == YesOrNo::no) return is_flag ? field.path + " == false" : "";
     const bool is_the_answer = is_flag && (family_of(key) == Family::vote || names_a_reply(key));
-    return polarity_of(key) == Polarity::yes || is_the_answer ? field.path : "";
+    return yes_or_no_in(key) == YesOrNo::yes || is_the_answer ? field.path : "";
   }
   for (const Tree& value : field.values) {
     const bool is_enumerator = !value.text.empty() && value.text.find(' ') == std::string::npos;
-    if (is_enumerator && polarity_of(value.text) == Polarity::yes)
+    if (is_enumerator && yes_or_no_in(value.text) == YesOrNo::yes)
       return fmt::format("{} == {}", field.path, value.text);
   }
   return {};
@@ -61,8 +61,8 @@ std::string question_on_key(WireType type, std::string_view key, std::string_vie
 
 class Guesser {
  public:
-  Guesser(WireType type, const Shape& shape, const Rule::Roles& given)
-      : guess_{Rule(type, given)}, shape_(shape), given_(given) {}
+  Guesser(WireType type, const Shape& shape, const CallRule::Roles& given)
+      : guess_{CallRule(type, given)}, shape_(shape), given_(given) {}
 
   Guess run() {
     using enum WireType;
@@ -188,7 +188,7 @@ class Guesser {
     const auto parent_of = [](std::string_view path) {
       return path.substr(0, path.size() - leaf_of(path).size());
     };
-    const Rule& rule = guess_.rule;
+    const CallRule& rule = guess_.rule;
     return raft_name_of(field.path) == field::kTerm && field.path != rule.term.path &&
            rule.log_index.is_mapped() && parent_of(field.path) == parent_of(rule.log_index.path);
   }
@@ -263,9 +263,10 @@ class Guesser {
         Role::success, [&](const ShapeField& one) { return is_its_own(one) && is_ever_set(one); });
     if (outcome == nullptr) outcome = pick(Role::success, is_outcome);
     if (outcome != nullptr) guess_.rule.success = Selector(outcome_in(*outcome));
-    const Polarity by_name = shape_.is_named_by_request ? Polarity::none : polarity_of(shape_.name);
-    if (is_open(Role::success) && by_name != Polarity::none)
-      guess_.rule.success = Selector(by_name == Polarity::yes ? "true" : "false");
+    const YesOrNo by_name =
+        shape_.is_named_by_request ? YesOrNo::neither : yes_or_no_in(shape_.name);
+    if (is_open(Role::success) && by_name != YesOrNo::neither)
+      guess_.rule.success = Selector(by_name == YesOrNo::yes ? "true" : "false");
     if (is_vote) demand(Role::success, "Which field says that the vote is granted?");
     if (type != append_entries_reply) return;
     demand(Role::success, "Which field says that the entries were accepted?");
@@ -278,7 +279,7 @@ class Guesser {
 
   Guess guess_;
   const Shape& shape_;
-  const Rule::Roles& given_;
+  const CallRule::Roles& given_;
 };
 
 }  // namespace
@@ -338,7 +339,7 @@ std::optional<WireType> Shape::type(std::optional<WireType> request) const {
     named.push_back({field.path, &field.values.front()});
   Family family = family_of(name);
   if (is_reply) {
-    // A receipt of the transport is empty, and so is the reply to a failed call.
+    // The transport's own acknowledgement is empty, and so is the reply to a failed call.
     const auto is_outcome = [](const Field& one) { return !outcome_in(one).empty(); };
     if (!has_term() && std::ranges::none_of(fields, is_outcome)) return std::nullopt;
     if (request && (rpc::is_reply(*request) || request == WireType::timeout_now))
@@ -366,7 +367,7 @@ std::string Shape::text() const {
   return fmt::format("{} ({})", name.empty() ? "a message" : name, fmt::join(paths, ", "));
 }
 
-Guess guess_rule(WireType type, const Shape& shape, const Rule::Roles& given) {
+Guess guess_rule(WireType type, const Shape& shape, const CallRule::Roles& given) {
   return Guesser(type, shape, given).run();
 }
 

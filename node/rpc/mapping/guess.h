@@ -39,12 +39,12 @@ class Shape {
 };
 
 struct Guess {
-  Rule rule;
+  CallRule rule;
   std::vector<std::string> questions{};
 };
 
 // Fills the roles that `given` leaves open. Indexes get no offset yet.
-Guess guess_rule(WireType type, const Shape& shape, const Rule::Roles& given);
+Guess guess_rule(WireType type, const Shape& shape, const CallRule::Roles& given);
 
 // "Which field ...? Say it under `wire`, as in `mapping: {TYPE: {ROLE: EXAMPLE}}`."
 std::string question_on(WireType type, Role role, std::string_view doubt, std::string_view example);

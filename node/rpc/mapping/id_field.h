@@ -12,6 +12,6 @@
 namespace node::rpc {
 
 // Empty if there is none. It is of use only if the framing does not pair the replies.
-std::string id_field_in(const std::vector<Sighting>& sightings);
+std::string id_field_in(const std::vector<ObservedCall>& calls);
 
 }  // namespace node::rpc

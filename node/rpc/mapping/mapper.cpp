@@ -19,7 +19,7 @@ std::uint64_t at_least_zero(std::int64_t number) {
 }
 
 // An empty log ends at index 0 of term 0, whatever a server sends for it.
-void read_position(const Rule& rule, const Tree& body, WireMessage& message) {
+void read_position(const CallRule& rule, const Tree& body, WireMessage& message) {
   if (!rule.log_index.is_mapped()) return;
   const bool has_no_index = rule.log_index.raw(body) <= 0;
   const bool has_no_term = rule.log_term.is_mapped() && rule.log_term.number(body) <= 0;
@@ -35,7 +35,7 @@ void read_position(const Rule& rule, const Tree& body, WireMessage& message) {
 }
 
 // "Vote {term: 3, last_idx: -1}": the values as they were sent, without offsets or omitted zeros.
-std::string in_own_words(const Rule& rule, const Call& call) {
+std::string in_own_words(const CallRule& rule, const Call& call) {
   constexpr std::size_t kMaxValue = 40;
   std::vector<std::string> fields;
   for (const Role role :
@@ -48,7 +48,7 @@ std::string in_own_words(const Rule& rule, const Call& call) {
 }
 
 // Shows the reply, and the line that says what it means.
-std::string question_on_reply(const Rule& rule, const Call& reply) {
+std::string question_on_reply(const CallRule& rule, const Call& reply) {
   constexpr std::size_t kMaxReply = 200;
   const Tree* word = rule.success.compared_with ? reply.body.find(rule.success.path) : nullptr;
   std::string example = "FIELD == VALUE";
@@ -67,7 +67,7 @@ bool is_later_chunk(const Tree& request) {
 }
 
 // Without the entries. Nothing for the later chunks of a snapshot, which may leave the term out.
-std::optional<WireMessage> read_request(const Rule& rule, const Tree& body) {
+std::optional<WireMessage> read_request(const CallRule& rule, const Tree& body) {
   WireMessage message{rule.type, at_least_zero(rule.term.number(body))};
   if (message.term == 0 && rule.type != WireType::timeout_now) return std::nullopt;
   if (rule.type == WireType::request_vote && rule.pre_vote.holds(body))
@@ -92,26 +92,26 @@ Mapper::Mapper(const RpcSpec& spec) : spec_(spec) {
     if (roles.contains("call")) rules_.emplace_back(type_named(type), roles);
 }
 
-const Rule* Mapper::rule_for(const Call& call) const {
-  const auto found = std::ranges::find_if(rules_, [&call](const Rule& one) {
+const CallRule* Mapper::rule_for(const Call& call) const {
+  const auto found = std::ranges::find_if(rules_, [&call](const CallRule& one) {
     const bool is_echo = call.is_named_by_request && !is_reply(one.type);
     return !is_echo && matches(one.call, call.name);
   });
   return found == rules_.end() ? nullptr : &*found;
 }
 
-const Rule* Mapper::rule_of(WireType type) const {
-  const auto found = std::ranges::find(rules_, type, &Rule::type);
+const CallRule* Mapper::rule_of(WireType type) const {
+  const auto found = std::ranges::find(rules_, type, &CallRule::type);
   return found == rules_.end() ? nullptr : &*found;
 }
 
 // A run without faults shows no snapshot, and no reply that only rejects. Such a call has had no
 // trial, so it counts only if its name and its fields both say what it is.
-const Rule* Mapper::learn(const Call& call, decoders::Decoded& out) {
+const CallRule* Mapper::learn(const Call& call, decoders::Decoded& out) {
   using enum WireType;
   constexpr std::size_t kMaxRules = 64;
   const Shape shape(call);
-  const Rule* asked = call.request ? rule_for(*call.request) : nullptr;
+  const CallRule* asked = call.request ? rule_for(*call.request) : nullptr;
   const bool is_receipt = call.is_named_by_request && asked == nullptr;
   const std::optional<WireType> type =
       shape.type(asked ? std::optional(asked->type) : std::nullopt);
@@ -121,9 +121,9 @@ const Rule* Mapper::learn(const Call& call, decoders::Decoded& out) {
 
   const auto given = type ? spec_.mapping.find(std::string(name_of(*type))) : spec_.mapping.end();
   const bool has_overrides = given != spec_.mapping.end() && !given->second.contains("call");
-  Guess guess =
-      guess_rule(type.value_or(heartbeat), shape, has_overrides ? given->second : Rule::Roles{});
-  Rule& rule = guess.rule;
+  Guess guess = guess_rule(type.value_or(heartbeat), shape,
+                           has_overrides ? given->second : CallRule::Roles{});
+  CallRule& rule = guess.rule;
   const bool is_snapshot =
       type == install_snapshot && rule.log_index.is_mapped() && rule.log_term.is_mapped();
   const bool binds_nobody = type == timeout_now || type == pre_vote || type == pre_vote_reply ||
@@ -139,8 +139,8 @@ const Rule* Mapper::learn(const Call& call, decoders::Decoded& out) {
     return nullptr;
   }
   // Any index is counted as the two that were tested are, if those agree.
-  const Rule* vote = rule_of(request_vote);
-  const Rule* append = rule_of(append_entries);
+  const CallRule* vote = rule_of(request_vote);
+  const CallRule* append = rule_of(append_entries);
   if (!rule.log_index.has_offset) {
     const bool is_known = vote != nullptr && append != nullptr && vote->log_index.is_mapped() &&
                           vote->log_index.offset == append->log_index.offset &&
@@ -170,7 +170,7 @@ void Mapper::pass_over(const Call& call, decoders::Decoded& out) {
 
 void Mapper::read(const Call& call, decoders::Decoded& out) {
   if (is_ignored(spec_, call)) return pass_over(call, out);
-  const Rule* rule = rule_for(call);
+  const CallRule* rule = rule_for(call);
   if (hides_a_message(call) || (rule != nullptr && !call.problem.empty())) out.doubt = call.problem;
   const bool has_body = call.body.kind != Tree::Kind::null;
   if (rule == nullptr && call.has_content()) rule = learn(call, out);
@@ -191,13 +191,13 @@ void Mapper::read(const Call& call, decoders::Decoded& out) {
   out.messages.push_back(*std::move(message));
 }
 
-std::string Mapper::quote_of(const Rule& rule, const Call& call) const {
-  const Rule* asked = call.request ? rule_for(*call.request) : nullptr;
+std::string Mapper::quote_of(const CallRule& rule, const Call& call) const {
+  const CallRule* asked = call.request ? rule_for(*call.request) : nullptr;
   return in_own_words(rule, call) +
          (asked != nullptr ? ", to " + in_own_words(*asked, *call.request) : "");
 }
 
-std::optional<WireMessage> Mapper::read_reply(const Rule& rule, const Call& call) const {
+std::optional<WireMessage> Mapper::read_reply(const CallRule& rule, const Call& call) const {
   using enum WireType;
   RAFT_ASSERT(is_reply(rule.type));
   const ReplyOutcome outcome = outcome_of(rule, call, spec_.confirmed);
@@ -210,7 +210,7 @@ std::optional<WireMessage> Mapper::read_reply(const Rule& rule, const Call& call
     reply.log_index = at_least_zero(rule.log_index.number(call.body));
   if (rule.pre_vote.holds(call.body)) reply.type = pre_vote_reply;
 
-  const Rule* asked = call.request ? rule_for(*call.request) : nullptr;
+  const CallRule* asked = call.request ? rule_for(*call.request) : nullptr;
   const bool is_request = asked != nullptr && !is_reply(asked->type) && asked->type != timeout_now;
   const auto request = is_request ? read_request(*asked, call.request->body) : std::nullopt;
   // It says more than the order of the requests does, if a request may go unanswered.

@@ -21,15 +21,15 @@ class Mapper {
   void read(const Call& call, decoders::Decoded& out);
 
  private:
-  const Rule* rule_for(const Call& call) const;
-  const Rule* rule_of(WireType type) const;
-  const Rule* learn(const Call& call, decoders::Decoded& out);
+  const CallRule* rule_for(const Call& call) const;
+  const CallRule* rule_of(WireType type) const;
+  const CallRule* learn(const Call& call, decoders::Decoded& out);
   void pass_over(const Call& call, decoders::Decoded& out);
-  std::optional<WireMessage> read_reply(const Rule& rule, const Call& call) const;
-  std::string quote_of(const Rule& rule, const Call& call) const;
+  std::optional<WireMessage> read_reply(const CallRule& rule, const Call& call) const;
+  std::string quote_of(const CallRule& rule, const Call& call) const;
 
   const RpcSpec& spec_;
-  std::deque<Rule> rules_;
+  std::deque<CallRule> rules_;
   bool has_passed_over_entries_ = false;
 };
 

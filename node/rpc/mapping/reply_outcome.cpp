@@ -26,7 +26,7 @@ bool is_unknown_word(const Selector& success, const Tree& body) {
   const auto is_reason = [&letters](std::string_view reason) {
     return letters.find(reason) != std::string::npos;
   };
-  return polarity_of(field->text) != Polarity::no && std::ranges::none_of(kReasons, is_reason);
+  return yes_or_no_in(field->text) != YesOrNo::no && std::ranges::none_of(kReasons, is_reason);
 }
 
 }  // namespace
@@ -40,7 +40,8 @@ std::set<std::string> remarks_in(const Tree& body) {
   return paths;
 }
 
-ReplyOutcome outcome_of(const Rule& rule, const Call& reply, const ConfirmedReplies& confirmed) {
+ReplyOutcome outcome_of(const CallRule& rule, const Call& reply,
+                        const ConfirmedReplies& confirmed) {
   RAFT_ASSERT(is_reply(rule.type) && reply.body.kind != Tree::Kind::null);
   const Selector& success = rule.success;
   const Tree& body = reply.body;

@@ -22,7 +22,7 @@ namespace node::rpc {
 enum class ReplyOutcome : std::uint8_t { yes, no, unclear, nothing };
 
 // Precondition: the rule is that of a reply, and the call has a body.
-ReplyOutcome outcome_of(const Rule& rule, const Call& reply, const ConfirmedReplies& confirmed);
+ReplyOutcome outcome_of(const CallRule& rule, const Call& reply, const ConfirmedReplies& confirmed);
 
 // The paths of the flags and texts that are set. These can qualify an outcome, unlike a number.
 std::set<std::string> remarks_in(const Tree& body);

@@ -14,18 +14,18 @@ namespace node::rpc {
 namespace {
 
 // In the order of Role.
-constexpr std::array<std::pair<std::string_view, Selector Rule::*>, 11> kRoles{
-    {{"term", &Rule::term},
-     {"log_index", &Rule::log_index},
-     {"log_term", &Rule::log_term},
-     {"commit_index", &Rule::commit_index},
-     {"success", &Rule::success},
-     {"pre_vote", &Rule::pre_vote},
-     {"done", &Rule::done},
-     {"group", &Rule::group},
-     {"entries", &Rule::entries},
-     {"entry_term", &Rule::entry_term},
-     {"entry_content", &Rule::entry_content}}};
+constexpr std::array<std::pair<std::string_view, Selector CallRule::*>, 11> kRoles{
+    {{"term", &CallRule::term},
+     {"log_index", &CallRule::log_index},
+     {"log_term", &CallRule::log_term},
+     {"commit_index", &CallRule::commit_index},
+     {"success", &CallRule::success},
+     {"pre_vote", &CallRule::pre_vote},
+     {"done", &CallRule::done},
+     {"group", &CallRule::group},
+     {"entries", &CallRule::entries},
+     {"entry_term", &CallRule::entry_term},
+     {"entry_content", &CallRule::entry_content}}};
 
 // Equal for equal content, whatever the order of the keys and whichever zeros were omitted.
 std::string canonical_digest(const Tree& tree) {
@@ -92,7 +92,7 @@ bool Selector::holds(const Tree& body) const {
   return (is_zero ? is_listed("0") || is_listed("false") : is_listed(field->shown())) != is_negated;
 }
 
-Rule::Rule(WireType its_type, const Roles& roles) : type(its_type) {
+CallRule::CallRule(WireType its_type, const Roles& roles) : type(its_type) {
   for (const auto& [key, text] : roles) {
     const auto* role = std::ranges::find(kRoles, key, [](const auto& one) { return one.first; });
     RAFT_ASSERT(role != kRoles.end() || key == "call");  // the kind's reader has checked the keys
@@ -104,11 +104,11 @@ Rule::Rule(WireType its_type, const Roles& roles) : type(its_type) {
   }
 }
 
-Selector& Rule::operator[](Role role) {
+Selector& CallRule::operator[](Role role) {
   return this->*kRoles.at(static_cast<std::size_t>(role)).second;
 }
 
-const Selector& Rule::operator[](Role role) const {
+const Selector& CallRule::operator[](Role role) const {
   return this->*kRoles.at(static_cast<std::size_t>(role)).second;
 }
 
@@ -116,21 +116,21 @@ std::string_view name_of(Role role) {
   return kRoles.at(static_cast<std::size_t>(role)).first;
 }
 
-Rule::Roles Rule::roles() const {
+CallRule::Roles CallRule::roles() const {
   Roles all{{"call", call}};
   for (const auto& [role, selector] : kRoles)
     if ((this->*selector).is_mapped()) all.emplace(role, (this->*selector).text());
   return all;
 }
 
-std::size_t Rule::count_entries(const Tree& body) const {
+std::size_t CallRule::count_entries(const Tree& body) const {
   const Tree* all = entries.is_mapped() ? body.find(entries.path) : nullptr;
   if (all == nullptr) return 0;
   if (all->kind != Tree::Kind::list) return all->is_zero() ? 0 : 1;
   return std::max(all->children.size(), static_cast<std::size_t>(all->number));
 }
 
-std::vector<WireEntry> Rule::entries_in(const Tree& body) const {
+std::vector<WireEntry> CallRule::entries_in(const Tree& body) const {
   if (count_entries(body) == 0) return {};
   const Tree* all = body.find(entries.path);
   std::vector<WireEntry> found;

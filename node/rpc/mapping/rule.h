@@ -50,10 +50,10 @@ enum class Role : std::uint8_t {
 };
 std::string_view name_of(Role role);  // its key in the kind file
 
-struct Rule {
+struct CallRule {
   using Roles = std::map<std::string, std::string>;  // as in the kind file
 
-  Rule(WireType its_type, const Roles& roles);
+  CallRule(WireType its_type, const Roles& roles);
 
   // All that are mapped.
   Roles roles() const;

@@ -18,11 +18,11 @@ using enum WireType;
 
 class Examiner {
  public:
-  Examiner(RpcSpec given, const std::vector<Sighting>& sightings)
-      : trial_{std::move(given)}, given_(trial_.spec.mapping), sightings_(sightings) {}
+  Examiner(RpcSpec given, const std::vector<ObservedCall>& calls)
+      : trial_{std::move(given)}, given_(trial_.spec.mapping), calls_(calls) {}
 
   Trial run() {
-    const CallTypes types = assign_types(trial_.spec, sightings_);
+    const CallTypes types = assign_types(trial_.spec, calls_);
     trial_.questions = types.questions;
     trial_.spec.ignore.insert(trial_.spec.ignore.end(), types.receipts.begin(),
                               types.receipts.end());
@@ -37,7 +37,7 @@ class Examiner {
     if (trial_.questions.empty()) test_rules();
     confirm_replies();
     for (const auto& [type, rule] : rules_) {
-      Rule::Roles& roles = trial_.spec.mapping[std::string(name_of(type))];
+      CallRule::Roles& roles = trial_.spec.mapping[std::string(name_of(type))];
       for (const auto& [role, text] : rule.roles())
         roles[role] = text;
     }
@@ -46,8 +46,8 @@ class Examiner {
 
  private:
   struct Seen {
-    const Sighting& sighting;
-    const Rule& rule;
+    const ObservedCall& observed;
+    const CallRule& rule;
     const Tree& body;
     std::int64_t term;
   };
@@ -55,7 +55,7 @@ class Examiner {
   // Of one group, since each has a log of its own.
   std::vector<Seen> seen(std::initializer_list<WireType> types) {
     std::vector<Seen> found;
-    for (const Sighting& one : sightings_) {
+    for (const ObservedCall& one : calls_) {
       for (const WireType type : types) {
         const auto rule = rules_.find(type);
         if (rule == rules_.end() || !matches(rule->second.call, one.call.name) ||
@@ -143,11 +143,11 @@ class Examiner {
   void test_terms() {
     std::set<std::pair<std::int64_t, raft::NodeId>> campaigns;
     for (const Seen& vote : seen({request_vote}))
-      if (vote.sighting.is_sent) campaigns.emplace(vote.term, vote.sighting.node);
+      if (vote.observed.is_sent) campaigns.emplace(vote.term, vote.observed.node);
     for (const WireType type : {append_entries, heartbeat}) {
       std::map<std::int64_t, std::set<raft::NodeId>> senders;
       for (const Seen& one : seen({type}))
-        if (one.sighting.is_sent) senders[one.term].insert(one.sighting.node);
+        if (one.observed.is_sent) senders[one.term].insert(one.observed.node);
       if (senders.empty()) continue;
       const auto& [first_term, first] = *senders.begin();
       trial_.has_seen_second_election |=
@@ -172,10 +172,10 @@ class Examiner {
     if (is_given(request_vote, Role::pre_vote)) return;
     std::map<std::tuple<raft::NodeId, raft::NodeId, std::int64_t>, const Tree*> firsts;
     for (const Seen& vote : seen({request_vote})) {
-      if (!vote.sighting.is_sent || vote.rule.pre_vote.is_mapped()) continue;
+      if (!vote.observed.is_sent || vote.rule.pre_vote.is_mapped()) continue;
       // The real vote has the term of its pre-vote, or the next one.
       for (const std::int64_t term : {vote.term, vote.term - 1}) {
-        const auto first = firsts.find({vote.sighting.node, vote.sighting.peer, term});
+        const auto first = firsts.find({vote.observed.node, vote.observed.peer, term});
         const std::string flag = first == firsts.end() ? "" : difference(*first->second, vote.body);
         if (flag.empty()) continue;
         return trial_.questions.push_back(question_on(
@@ -185,7 +185,7 @@ class Examiner {
                         flag, vote.rule.call),
             flag));
       }
-      firsts.try_emplace({vote.sighting.node, vote.sighting.peer, vote.term}, &vote.body);
+      firsts.try_emplace({vote.observed.node, vote.observed.peer, vote.term}, &vote.body);
     }
   }
 
@@ -229,7 +229,7 @@ class Examiner {
   void test_acknowledgements() {
     const std::vector<Seen> replies = seen({append_entries_reply});
     const auto answers_entries = [this](const Seen& reply) {
-      const auto& request = reply.sighting.call.request;
+      const auto& request = reply.observed.call.request;
       return request && rules_.at(append_entries).count_entries(request->body) > 0;
     };
     const auto acknowledges = [&](const Seen& reply) {
@@ -253,7 +253,7 @@ class Examiner {
       return false;
     }
     RAFT_ASSERT(rules_.contains(append_entries));
-    Rule& rule = rules_.at(append_entries);
+    CallRule& rule = rules_.at(append_entries);
     if (!rule.log_index.is_mapped()) {
       if (!is_given(append_entries, Role::log_index))
         trial_.questions.push_back(question_on(
@@ -328,10 +328,10 @@ class Examiner {
     std::optional<std::int64_t> when_empty;
     bool has_unset = false;
     for (const Seen& one : seen({append_entries, request_vote, pre_vote})) {
-      std::int64_t& own = last[one.sighting.node];
+      std::int64_t& own = last[one.observed.node];
       if (one.rule.type == append_entries) {
         if (one.rule.count_entries(one.body) > 0) own = std::max(own, end_of(one));
-      } else if (one.sighting.is_sent && one.rule.log_index.is_mapped()) {
+      } else if (one.observed.is_sent && one.rule.log_index.is_mapped()) {
         const std::int64_t index = one.rule.log_index.raw(one.body);
         if (own == 0) when_empty = std::min(when_empty.value_or(index), index);
         // Fields that a server never sets would pass for an empty log.
@@ -382,8 +382,8 @@ class Examiner {
 
   Trial trial_;
   RpcSpec::Mapping given_;
-  const std::vector<Sighting>& sightings_;
-  std::map<WireType, Rule> rules_;
+  const std::vector<ObservedCall>& calls_;
+  std::map<WireType, CallRule> rules_;
   std::optional<std::string> group_;
   std::int64_t base_ = 0;     // added to the server's index of an entry, it gives squall's
   std::int64_t highest_ = 0;  // index that was sent
@@ -391,8 +391,8 @@ class Examiner {
 
 }  // namespace
 
-Trial try_mapping(RpcSpec given, const std::vector<Sighting>& sightings) {
-  return Examiner(std::move(given), sightings).run();
+Trial try_mapping(RpcSpec given, const std::vector<ObservedCall>& calls) {
+  return Examiner(std::move(given), calls).run();
 }
 
 }  // namespace node::rpc

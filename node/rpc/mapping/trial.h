@@ -12,7 +12,7 @@
 
 namespace node::rpc {
 
-struct Sighting {
+struct ObservedCall {
   raft::NodeId node;
   raft::NodeId peer;
   bool is_sent = false;
@@ -28,7 +28,7 @@ struct Trial {
   bool has_seen_second_election = false;
 };
 
-// The sightings of each node are in order. What `given` maps is kept, and is not doubted.
-Trial try_mapping(RpcSpec given, const std::vector<Sighting>& sightings);
+// The calls of each node are in order. What `given` maps is kept, and is not doubted.
+Trial try_mapping(RpcSpec given, const std::vector<ObservedCall>& calls);
 
 }  // namespace node::rpc

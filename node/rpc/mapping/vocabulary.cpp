@@ -81,7 +81,7 @@ Family family_of(std::string_view name) {
 bool names_a_reply(std::string_view name) {
   return has_part(letters_of(name), {"reply", "resp", "result", "answer"}) ||
          has_part(spaced_words(name), {" res ", " rsp ", " ret "}) ||
-         polarity_of(name) != Polarity::none;
+         yes_or_no_in(name) != YesOrNo::neither;
 }
 
 bool names_a_log(std::string_view name) {
@@ -151,15 +151,15 @@ bool names_a_quantity(std::string_view path) {
   return (is_of_raft || is_other) && !names_a_status(path);
 }
 
-Polarity polarity_of(std::string_view name) {
+YesOrNo yes_or_no_in(std::string_view name) {
   const std::string letters = letters_of(name);
   const std::string words = spaced_words(name);
   if (has_part(letters, {"reject", "denied", "deny", "fail", "refuse", "unsuccess"}) ||
       has_part(words, {" nack ", " not ", " no "}))
-    return Polarity::no;
+    return YesOrNo::no;
   const bool says_yes = has_part(letters, {"succ", "grant", "accept", "approve", "agree"}) ||
                         has_part(words, {" ok ", " ack ", " yes ", " voted "});
-  return says_yes ? Polarity::yes : Polarity::none;
+  return says_yes ? YesOrNo::yes : YesOrNo::neither;
 }
 
 std::vector<NamedValue> fields_of(const Tree& body) {
@@ -189,7 +189,7 @@ std::vector<NamedValue> fields_of(const Tree& body) {
 Family family_of_request(const std::vector<NamedValue>& fields) {
   const auto is_outcome = [](const NamedValue& field) {
     return field.value->kind == Tree::Kind::flag &&
-           polarity_of(leaf_of(field.path)) == Polarity::yes;
+           yes_or_no_in(leaf_of(field.path)) == YesOrNo::yes;
   };
   std::set<Family> signs = signs_of_request(fields, true);
   if (signs.size() > 1 || std::ranges::any_of(fields, is_outcome))
@@ -203,7 +203,8 @@ Family family_of_request(const std::vector<NamedValue>& fields) {
 Family family_of_reply(const std::vector<NamedValue>& fields) {
   std::set<Family> present;
   for (const auto& [path, value] : fields) {
-    if (value->kind != Tree::Kind::flag || polarity_of(leaf_of(path)) == Polarity::none) continue;
+    if (value->kind != Tree::Kind::flag || yes_or_no_in(leaf_of(path)) == YesOrNo::neither)
+      continue;
     const bool is_of_vote = has_part(letters_of(leaf_of(path)), {"vote", "grant"});
     const Family family = is_of_vote ? Family::vote : Family::append;
     if (!value->is_zero()) return family;

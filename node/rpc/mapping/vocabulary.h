@@ -42,8 +42,8 @@ bool names_a_status(std::string_view path);
 bool names_a_quantity(std::string_view path);
 
 // Whether a field, an enumerator or a call says yes, as `voteGranted` or `OK` do, or says no.
-enum class Polarity : std::uint8_t { none, yes, no };
-Polarity polarity_of(std::string_view name);
+enum class YesOrNo : std::uint8_t { neither, yes, no };
+YesOrNo yes_or_no_in(std::string_view name);
 
 struct NamedValue {
   std::string path;

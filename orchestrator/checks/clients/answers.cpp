@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/clients/from_clients.h"
-#include "orchestrator/checks/liveness/asked_in_vain.h"
+#include "orchestrator/checks/liveness/judged_requests.h"
 #include "orchestrator/checks/liveness/obligations.h"
 #include "orchestrator/checks/servers/resignations.h"
 #include "orchestrator/evidence/describe.h"
@@ -165,10 +165,11 @@ class AnswersCome final : public Check {
 
   Outages outages_by_clients(const Obligation& owed, const replay::RequestClass& of) {
     const replay::Service& service = run().service();
-    const Asking asking{owed, run().incidents().nodes(), patience() / 4, service.has_probes()};
+    const RequestCriteria asking{owed, run().incidents().nodes(), patience() / 4,
+                                 service.has_probes()};
     const std::vector<replay::Interval> rests = service.rests(of, patience());
     const auto outages_among = [&](const std::vector<replay::Service::Sent>& requests) {
-      return replay::outages_of(asked_in_vain(requests, asking), rests);
+      return replay::outages_of(judged_requests(requests, asking), rests);
     };
     const auto has_long_one = [this](const Outages& outages) {
       return std::ranges::any_of(outages,

@@ -46,7 +46,7 @@ class KeyReducer {
   bool can_judge() const { return places_.empty() || !needs_names() || !values_.is_ambiguous(); }
 
   void reduce_into(std::vector<Operation>& reduced) {
-    if (needs_names()) note_sightings();
+    if (needs_names()) note_observations();
     for (const Place place : places_)
       if (const std::optional<Operation> operation = reduce(place)) reduced.push_back(*operation);
   }
@@ -72,7 +72,7 @@ class KeyReducer {
     return operation.kind == Kind::read ? std::optional(operation.output) : std::nullopt;
   }
 
-  void note_sightings() {
+  void note_observations() {
     for (const Place place : places_) {
       const std::optional<Value> seen = seen_by(place);
       if (!seen) continue;

@@ -96,7 +96,7 @@ std::string run_failures_line(const SuiteSummary& summary);
 std::string summary_text(const SuiteSummary& summary, bool is_brief);
 std::string summary_markdown(const SuiteSummary& summary);
 // Plain text in HTML and in Markdown.
-std::string inert(std::string_view raw);
+std::string markup_escaped(std::string_view raw);
 
 struct SuiteOccasion {
   std::string setting;  // "simulated" or "on processes"

@@ -85,7 +85,7 @@ bool has_page(const std::string& folder) {
 
 // Plain text unless the run has a page.
 std::string link(const std::string& folder, const fs::path& out, const std::string& text) {
-  if (!has_page(folder)) return inert(text);
+  if (!has_page(folder)) return markup_escaped(text);
   std::error_code none;
   std::string url = "./";
   for (const char c : (fs::proximate(folder, out, none) / "report.html").string()) {
@@ -94,7 +94,7 @@ std::string link(const std::string& folder, const fs::path& out, const std::stri
         std::isalnum(byte) != 0 || std::string_view("/._-").find(c) != std::string_view::npos;
     url += is_plain ? std::string(1, c) : fmt::format("%{:02X}", byte);
   }
-  return fmt::format(R"(<a href="{}">{}</a>)", url, inert(text));
+  return fmt::format(R"(<a href="{}">{}</a>)", url, markup_escaped(text));
 }
 
 std::string length_part(double seconds) {
@@ -110,13 +110,14 @@ std::string verdict_part(const SuiteSummary& summary, const std::string& title,
   const std::string_view style = summary.exit_code == kPass   ? "pass"
                                  : summary.exit_code == kFail ? "fail"
                                                               : "unknown";
-  std::string html = fmt::format(
-      R"(<div class="title">{}<h2>{}</h2><span class="soft">{}, by squall {}, )"
-      R"(on <time>{:%Y-%m-%d at %H:%M} UTC</time>, in {}</span></div>)"
-      R"(<p class="finding">{}</p><div class="bar">)",
-      badge(style, word_for(summary.exit_code)), title, occasion.setting, inert(occasion.commit),
-      fmt::gmtime(std::chrono::system_clock::to_time_t(occasion.began)),
-      length_part(occasion.seconds), summary.score());
+  std::string html =
+      fmt::format(R"(<div class="title">{}<h2>{}</h2><span class="soft">{}, by squall {}, )"
+                  R"(on <time>{:%Y-%m-%d at %H:%M} UTC</time>, in {}</span></div>)"
+                  R"(<p class="finding">{}</p><div class="bar">)",
+                  badge(style, word_for(summary.exit_code)), title, occasion.setting,
+                  markup_escaped(occasion.commit),
+                  fmt::gmtime(std::chrono::system_clock::to_time_t(occasion.began)),
+                  length_part(occasion.seconds), summary.score());
   for (std::size_t i = 0; i < kColours.size(); ++i) {
     if (summary.totals.at(i) > 0)
       html += fmt::format(R"html(<i style="flex: {}; background: var(--{})"></i>)html",
@@ -124,7 +125,7 @@ std::string verdict_part(const SuiteSummary& summary, const std::string& title,
   }
   html += "</div>\n";
   for (const std::string& note : summary.notes)
-    html += fmt::format("<p class=\"note\">{}</p>\n", inert(note));
+    html += fmt::format("<p class=\"note\">{}</p>\n", markup_escaped(note));
   return html;
 }
 
@@ -145,7 +146,8 @@ std::string companions_part(std::string_view title,
                             const std::vector<FailureCause::Companion>& all) {
   std::string html;
   for (const FailureCause::Companion& one : all)
-    html += fmt::format("<li><span class=\"soft\">{}:</span> {} ", title, inert(text_of(one)));
+    html +=
+        fmt::format("<li><span class=\"soft\">{}:</span> {} ", title, markup_escaped(text_of(one)));
   return html;
 }
 
@@ -155,12 +157,12 @@ std::string cause_part(const FailureCause& cause, const fs::path& out, std::size
   // Further lines are a diagram.
   const std::string& message = run.proof.message;
   const std::size_t end = std::min(message.find('\n'), message.size());
-  const std::string diagram = inert(message.substr(end));
+  const std::string diagram = markup_escaped(message.substr(end));
   const std::string on_the_wire =
       run.proof.on_the_wire.empty() ? "" : " On the wire: " + run.proof.on_the_wire;
   std::vector<std::string> others;
   for (const std::string& path : cause.paths)
-    if (path != run.path) others.push_back(inert(path.substr(shared)));
+    if (path != run.path) others.push_back(markup_escaped(path.substr(shared)));
   const std::string companions = companions_part(kAfterException, cause.exceptions) +
                                  companions_part(kConsequence, cause.consequences);
   return fmt::format(
@@ -169,13 +171,13 @@ std::string cause_part(const FailureCause& cause, const fs::path& out, std::size
       R"(<p>{}</p> {}<details><summary class="soft">The command{}{}</summary> )"
       R"(<pre>{}</pre> {}<p>{}</p>)"
       "</details></section>\n",
-      inert(cause.signature), evidence::count(cause.count, "run"),
+      markup_escaped(cause.signature), evidence::count(cause.count, "run"),
       cause.is_known() ? ", known" : "", link(run.folder, out, run.path.substr(shared)),
-      inert(run.proof.where), inert(message.substr(0, end) + on_the_wire),
+      markup_escaped(run.proof.where), markup_escaped(message.substr(0, end) + on_the_wire),
       companions.empty() ? "" : "<ul>" + companions + "</ul>",
       diagram.empty() ? "" : ", the operations",
       others.empty() ? "" : ", " + evidence::count(others.size(), "other scenario"),
-      inert(run.run_again), diagram.empty() ? "" : "<pre>" + diagram + "</pre>",
+      markup_escaped(run.run_again), diagram.empty() ? "" : "<pre>" + diagram + "</pre>",
       fmt::join(others, ", "));
 }
 
@@ -184,8 +186,8 @@ std::string causes_part(const SuiteSummary& summary, const fs::path& out, std::s
   for (const FailureCause& cause : summary.causes)
     html += cause_part(cause, out, shared);
   if (!summary.run_failures.empty())
-    html +=
-        fmt::format("<p>Run the failures again: <code>{}</code></p>", inert(summary.run_failures));
+    html += fmt::format("<p>Run the failures again: <code>{}</code></p>",
+                        markup_escaped(summary.run_failures));
   return "<div id=\"failures\">" + html + "</div>\n";
 }
 
@@ -200,11 +202,12 @@ std::string rules_part(const SuiteSummary& summary) {
                                                        : "";
     html += fmt::format(
         R"(<tr><td><b>{}</b> <span class="soft">{}</span><blockquote>{}</blockquote><td>{}<td>)",
-        row.rule->title, row.rule->source, inert(row.rule->statement), badge(style, row.status()));
+        row.rule->title, row.rule->source, markup_escaped(row.rule->statement),
+        badge(style, row.status()));
     for (const checks::Situation& situation : row.rule->situations) {
       const std::uint64_t times = summary.reached[situation.point];
       html += fmt::format(R"(<span class="point{}" title="{}"><code>{}</code> {}</span>)",
-                          times > 0 ? " reached" : "", inert(situation.text), situation.id,
+                          times > 0 ? " reached" : "", markup_escaped(situation.text), situation.id,
                           times > 0 ? evidence::grouped(times) : "never");
     }
     html += '\n';
@@ -219,16 +222,16 @@ std::string scenario_row(const SuiteSummary::Case& one, const fs::path& out, std
   std::string reason =
       one.rules.empty() ? one.reason : fmt::format("{}", fmt::join(one.rules, ", "));
   std::ranges::replace(reason, '\n', ' ');
-  reason = inert(reason);
+  reason = markup_escaped(reason);
   // Only a failed run gets its page at once, because each takes time and room.
   if (!one.folder.empty() && !has_page(one.folder))
-    reason += fmt::format("<code>{} report {}</code>", inert(program()),
-                          inert(shell_quoted_path(one.folder)));
+    reason += fmt::format("<code>{} report {}</code>", markup_escaped(program()),
+                          markup_escaped(shell_quoted_path(one.folder)));
   return fmt::format("<tr data-status=\"{}\"><td>{} <td>{} <code>{}</code> <td>{} <td>{} <td>{}\n",
                      SuiteSummary::kOutcomeNames.at(one.outcome),
                      badge(kBadges.at(one.outcome), SuiteSummary::kOutcomeNames.at(one.outcome)),
-                     link(one.folder, out, one.name), inert(one.path.substr(shared)), one.topic,
-                     one.seconds ? length_part(*one.seconds) : "", reason);
+                     link(one.folder, out, one.name), markup_escaped(one.path.substr(shared)),
+                     one.topic, one.seconds ? length_part(*one.seconds) : "", reason);
 }
 
 std::string scenarios_part(const SuiteSummary& summary, const fs::path& out, std::size_t shared) {
@@ -248,7 +251,7 @@ std::string skips_part(const SuiteSummary& summary) {
     std::erase(keys, '`');
     html += fmt::format(
         "<tr><td>{}<td>{}\n", count,
-        keys.empty() ? "no key of the kind's file" : "<code>" + inert(keys) + "</code>");
+        keys.empty() ? "no key of the kind's file" : "<code>" + markup_escaped(keys) + "</code>");
   }
   return html + "</table></div>\n";
 }
@@ -257,7 +260,8 @@ std::string skips_part(const SuiteSummary& summary) {
 
 std::string summary_page(const SuiteSummary& summary, const fs::path& out,
                          const SuiteOccasion& occasion) {
-  const std::string title = summary.system.empty() ? "squall's own Raft" : inert(summary.system);
+  const std::string title =
+      summary.system.empty() ? "squall's own Raft" : markup_escaped(summary.system);
   std::vector<std::string> paths;
   paths.reserve(summary.cases.size());
   for (const SuiteSummary::Case& one : summary.cases)

@@ -53,13 +53,13 @@ std::string companion_lines(std::string_view title,
 std::string causes_in_markdown(const std::vector<FailureCause>& causes) {
   std::string text = causes.empty() ? "" : "\n";
   for (const FailureCause& cause : causes) {
-    text += fmt::format("- **{}** in {}{}: {}\n", inert(cause.signature),
+    text += fmt::format("- **{}** in {}{}: {}\n", markup_escaped(cause.signature),
                         evidence::count(cause.count, "run"), cause.is_known() ? ", known" : "",
-                        inert(on_one_line(what_happened(cause.example))));
+                        markup_escaped(on_one_line(what_happened(cause.example))));
     for (const FailureCause::Companion& one : cause.exceptions)
-      text += fmt::format("  - {}: {}\n", kAfterException, inert(text_of(one)));
+      text += fmt::format("  - {}: {}\n", kAfterException, markup_escaped(text_of(one)));
     for (const FailureCause::Companion& one : cause.consequences)
-      text += fmt::format("  - {}: {}\n", kConsequence, inert(text_of(one)));
+      text += fmt::format("  - {}: {}\n", kConsequence, markup_escaped(text_of(one)));
   }
   return text;
 }
@@ -140,7 +140,7 @@ std::string skip_lines(const std::vector<SuiteSummary::Skips>& skips) {
 }  // namespace
 
 // A numeric reference is plain text in HTML and in Markdown.
-std::string inert(std::string_view raw) {
+std::string markup_escaped(std::string_view raw) {
   std::string text;
   for (const char c : report::printable(raw)) {
     const bool is_markup = std::string_view("&<>\"\\`*[]|~!@$").find(c) != std::string_view::npos;
@@ -194,13 +194,14 @@ std::string summary_text(const SuiteSummary& summary, bool is_brief) {
 }
 
 std::string summary_markdown(const SuiteSummary& summary) {
-  std::string out =
-      fmt::format("**{}** {}{}\n", word_for(summary.exit_code),
-                  summary.system.empty() ? "" : inert(summary.system) + ": ", summary.score());
+  std::string out = fmt::format("**{}** {}{}\n", word_for(summary.exit_code),
+                                summary.system.empty() ? "" : markup_escaped(summary.system) + ": ",
+                                summary.score());
   for (const std::string& note : summary.notes)
-    out += '\n' + inert(note) + '\n';
+    out += '\n' + markup_escaped(note) + '\n';
   out += causes_in_markdown(summary.causes);
-  if (!summary.run_failures.empty()) out += "\n<pre>" + inert(summary.run_failures) + "</pre>\n";
+  if (!summary.run_failures.empty())
+    out += "\n<pre>" + markup_escaped(summary.run_failures) + "</pre>\n";
   if (!summary.rules.empty()) out += "\n| rule | source | result |\n|---|---|---|\n";
   for (const SuiteSummary::RuleRow& row : summary.rules)
     out += fmt::format("| {} | {} | {} |\n", row.rule->title, row.rule->source, row.status());
@@ -212,8 +213,9 @@ std::string summary_markdown(const SuiteSummary& summary) {
     out += "\n| scenario | outcome | reason |\n|---|---|---|\n";
   for (const SuiteSummary::Case& one : summary.cases) {
     if (one.outcome == SuiteSummary::kPassed) continue;
-    out += fmt::format("| {} | {} | {} |\n", inert(one.path),
-                       SuiteSummary::kOutcomeNames.at(one.outcome), inert(on_one_line(one.reason)));
+    out += fmt::format("| {} | {} | {} |\n", markup_escaped(one.path),
+                       SuiteSummary::kOutcomeNames.at(one.outcome),
+                       markup_escaped(on_one_line(one.reason)));
   }
   return out;
 }

@@ -21,7 +21,7 @@ void keep_first_return(const SetOperation*& kept, const SetOperation& other) {
   if (kept == nullptr || other.ret < kept->ret) kept = &other;
 }
 
-void note_sightings(OneSet& set) {
+void note_observations(OneSet& set) {
   for (auto& [read, latest_add] : set.reads) {
     for (const std::uint32_t element : read->found) {
       ElementFate& fate = set.fates[element];
@@ -77,7 +77,7 @@ std::vector<ElementFate> fates_of(const SetHistory& history) {
   }
   std::vector<ElementFate> fates;
   for (std::uint32_t key = 0; key < sets.size(); ++key) {
-    note_sightings(sets[key]);
+    note_observations(sets[key]);
     for (auto& [element, fate] : sets[key].fates) {
       fate.key = key;
       fate.element = element;

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/run/steps/member_patience.h"
+#include "orchestrator/run/steps/member_timeout.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
@@ -59,7 +59,7 @@ class FinalInspection final : public RunningStep {
     }
     const raft::Duration waited = context.now() - progress_at_;
     const auto has_time_left = [&](const auto& one) {
-      return !patience_.is_exhausted(one.first, waited, grace_, context);
+      return !timeout_.has_expired(one.first, waited, grace_, context);
     };
     if (std::ranges::count_if(behind_, has_time_left) > 0 || waited < grace_) return false;
     for (const auto& [node, position] : behind_) {
@@ -116,7 +116,7 @@ class FinalInspection final : public RunningStep {
   raft::Duration grace_;
   raft::Time poll_at_;
   raft::Time progress_at_;
-  MemberPatience patience_;
+  MemberTimeout timeout_;
   std::map<raft::NodeId, std::uint64_t> behind_;  // with their positions
   std::optional<std::uint64_t> check_;
 };

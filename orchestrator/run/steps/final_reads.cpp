@@ -101,8 +101,8 @@ FinalReads::FinalReads(Caller& reader, RunContext& context)
 std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
   reader_.wake(context);
   const bool is_overdue =
-      insists_ && patience_.is_exhausted(node_, unanswered_ + (context.now() - read_at_),
-                                         context.finish_timeout(), context);
+      insists_ && timeout_.has_expired(node_, unanswered_ + (context.now() - read_at_),
+                                       context.finish_timeout(), context);
   if (!reader_.idle()) return std::nullopt;
   if (again_at_) {
     if (context.now() < *again_at_) return std::nullopt;
@@ -148,8 +148,8 @@ bool FinalReads::waits_for_the_probe(RunContext& context) {
     return false;
   stale_since_ = stale_since_.value_or(context.now());
   const raft::NodeId node = reader_.ok().value().node;
-  if (patience_.is_exhausted(node, context.now() - *stale_since_, context.finish_timeout(),
-                             context)) {
+  if (timeout_.has_expired(node, context.now() - *stale_since_, context.finish_timeout(),
+                           context)) {
     behind_.insert(node);
     return false;
   }

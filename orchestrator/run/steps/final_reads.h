@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "orchestrator/run/steps/caller.h"
-#include "orchestrator/run/steps/member_patience.h"
+#include "orchestrator/run/steps/member_timeout.h"
 
 namespace run {
 
@@ -43,7 +43,7 @@ class FinalReads {
   void record_gaps(RunContext& context) const;
 
   Caller& reader_;
-  MemberPatience patience_;
+  MemberTimeout timeout_;
   bool sees_store_;
   // The first read is then of the probe, and is repeated until the node has caught up with it.
   bool may_be_stale_;

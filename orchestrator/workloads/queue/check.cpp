@@ -136,9 +136,9 @@ class QueueDecision {
                            : name_of(call.op),
                        call.name(), node::node_name(call.node), record_.clock(call.ended.at));
   }
-  std::string shown(const Sighting& sighting) const {
-    return shown(*sighting.call) +
-           (sighting.position == 0 ? "" : fmt::format(", at position {}", sighting.position));
+  std::string shown(const Observation& observation) const {
+    return shown(*observation.call) +
+           (observation.position == 0 ? "" : fmt::format(", at position {}", observation.position));
   }
 
   // The loss of `forgotten` would explain it.
@@ -170,7 +170,7 @@ class QueueDecision {
     }
     const std::int64_t padding =
         std::max<std::int64_t>(message.publish->asked.size - std::ssize(message.id), 0);
-    for (const Sighting& delivery : message.deliveries) {
+    for (const Observation& delivery : message.deliveries) {
       if (delivery.padding == padding) continue;
       add(kNeverWritten, message,
           fmt::format("was in {}, with {} bytes of padding in place of {}", shown(delivery),
@@ -200,7 +200,7 @@ class QueueDecision {
     RAFT_ASSERT(empty_since_ != nullptr);  // which takes a shorter silence
     const Rule& rule = was_delivered ? kNeverRedelivered : kLostMessage;
     judged_[&rule] += message.deliveries.size() > 1 ? 0U : 1U;
-    const Sighting& latest = was_delivered ? message.deliveries.back() : message.known;
+    const Observation& latest = was_delivered ? message.deliveries.back() : message.known;
     const Call* last = queue_->final_fetches.back();
     add(rule, message,
         fmt::format("was last seen in {}, and got no ack. The queue was empty from {} until {}",
@@ -216,7 +216,7 @@ class QueueDecision {
       if (!ack->reply.confirmed) continue;
       ++judged_[&kForgottenAck];
       const auto again = std::ranges::find_if(
-          message.deliveries, [ack](const Sighting& one) { return ack->precedes(*one.call); });
+          message.deliveries, [ack](const Observation& one) { return ack->precedes(*one.call); });
       if (again == message.deliveries.end()) continue;
       add(kForgottenAck, message, fmt::format("was in {}, after {}", shown(*again), shown(*ack)),
           {again->call, ack}, ack)
@@ -226,7 +226,7 @@ class QueueDecision {
 
   void judge_removal(const Message& message) {
     bool was_removed = empty_since_ != nullptr && queue_->removal_before(message, *empty_since_);
-    for (const Sighting& delivery : message.deliveries) {
+    for (const Observation& delivery : message.deliveries) {
       const Call* removal = queue_->removal_before(message, *delivery.call);
       if (removal == nullptr) continue;
       was_removed = true;
@@ -285,11 +285,11 @@ class QueueDecision {
                         evidence::in_quotes(other->id), shown(*other->known.call)),
             {message->known.call, other->known.call}, other->publish);
       }
-      for (const Sighting& sighting : message->sightings()) {
-        if (sighting.position == 0 || sighting.position == message->position) continue;
+      for (const Observation& observation : message->observations()) {
+        if (observation.position == 0 || observation.position == message->position) continue;
         add(kDuplicated, *message,
-            fmt::format("was in {}, and in {}", shown(message->known), shown(sighting)),
-            {sighting.call, message->known.call});
+            fmt::format("was in {}, and in {}", shown(message->known), shown(observation)),
+            {observation.call, message->known.call});
         break;
       }
     }
@@ -302,10 +302,10 @@ class QueueDecision {
   }
 
   // Compares each message with the last, in either order, of all that were stored before it.
-  void judge_order(const Messages& by_sighting) {
-    Messages by_publish = by_sighting;
+  void judge_order(const Messages& by_observation) {
+    Messages by_publish = by_observation;
     std::ranges::sort(by_publish, {}, [](const Message* one) { return one->publish->began.line; });
-    auto stored = by_sighting.begin();
+    auto stored = by_observation.begin();
     const Message* highest = nullptr;
     const Message* latest = nullptr;
     for (const Message* message : by_publish) {
@@ -327,8 +327,8 @@ class QueueDecision {
     }
   }
 
-  void add_overtaking(const Message& newer, const Sighting& ahead, const Message& older,
-                      const Sighting& behind) {
+  void add_overtaking(const Message& newer, const Observation& ahead, const Message& older,
+                      const Observation& behind) {
     const Call* last = ahead.call->ended.line > behind.call->ended.line ? ahead.call : behind.call;
     add(kOutOfOrder, newer,
         fmt::format("was in {}. {} was published before it, but was in {}", shown(ahead),

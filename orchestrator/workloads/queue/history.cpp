@@ -15,24 +15,25 @@ void add_ack(QueueHistory& queue, const Call& ack, const Call& fetch) {
   }
 }
 
-std::uint32_t end_of(const Sighting& sighting) {
-  return sighting.call->ended.line;
+std::uint32_t end_of(const Observation& observation) {
+  return observation.call->ended.line;
 }
 
 // AMQP's purge spares the messages that await an ack.
 bool may_be_spared(const Message& message, const Call& change, const Call* unanswered_fetch) {
   if (change.asked.change != node::QueueChange::purge) return false;
-  const bool may_be_held = unanswered_fetch != nullptr && !change.precedes(*unanswered_fetch) &&
-                           std::ranges::none_of(message.deliveries, &Sighting::is_first_delivery);
-  return may_be_held || std::ranges::any_of(message.deliveries, [&change](const Sighting& one) {
+  const bool may_be_held =
+      unanswered_fetch != nullptr && !change.precedes(*unanswered_fetch) &&
+      std::ranges::none_of(message.deliveries, &Observation::is_first_delivery);
+  return may_be_held || std::ranges::any_of(message.deliveries, [&change](const Observation& one) {
            return !change.precedes(*one.call);
          });
 }
 
 }  // namespace
 
-std::vector<Sighting> Message::sightings() const {
-  std::vector<Sighting> all = deliveries;
+std::vector<Observation> Message::observations() const {
+  std::vector<Observation> all = deliveries;
   if (publish != nullptr && publish->ok()) all.push_back({publish, publish->reply.position});
   std::ranges::stable_sort(all, {}, end_of);
   return all;
@@ -116,9 +117,9 @@ std::map<std::string, QueueHistory> queues_in(const Record& record) {
     for (auto& [id, message] : queue.messages) {
       message.id = id;
       std::ranges::stable_sort(message.deliveries, {}, end_of);
-      for (const Sighting& sighting : message.sightings()) {
-        if (message.known.call == nullptr) message.known = sighting;
-        if (message.position == 0) message.position = sighting.position;
+      for (const Observation& observation : message.observations()) {
+        if (message.known.call == nullptr) message.known = observation;
+        if (message.position == 0) message.position = observation.position;
       }
     }
   }

@@ -7,7 +7,7 @@
 namespace workloads::queue {
 
 // A call that has shown a message: a successful publish, or a fetch.
-struct Sighting {
+struct Observation {
   const Call* call = nullptr;
   std::int64_t position = 0;  // 0: unknown
   bool is_first_delivery = false;
@@ -17,12 +17,12 @@ struct Sighting {
 struct Message {
   std::string id;
   const Call* publish = nullptr;
-  std::vector<Sighting> deliveries;  // in the order of their ends
-  std::vector<const Call*> acks;     // that have not failed
-  Sighting known;                    // the first sighting, if any
-  std::int64_t position = 0;         // the first that was told
+  std::vector<Observation> deliveries;  // in the order of their ends
+  std::vector<const Call*> acks;        // that have not failed
+  Observation known;                    // the first observation, if any
+  std::int64_t position = 0;            // the first that was told
 
-  std::vector<Sighting> sightings() const;
+  std::vector<Observation> observations() const;
 };
 
 struct QueueHistory {

@@ -180,7 +180,8 @@ TEST(Mapping, an_outcome_that_may_be_another_is_asked) {
               ElementsAre(AllOf(HasSubstr("`ok`"), HasSubstr("`result.success`"))));
   const Dialect tuples{.accepted = R"({"result":[T,true]})"};
   EXPECT_THAT(questions_on(tuples), ElementsAre(HasSubstr("append_entries_reply")));
-  const Rule::Roles answer{{"call", "append reply"}, {"term", "result.0"}, {"success", "result.1"}};
+  const CallRule::Roles answer{
+      {"call", "append reply"}, {"term", "result.0"}, {"success", "result.1"}};
   EXPECT_EQ(guessed_messages(tuples, {.mapping = {{"append_entries_reply", answer}}}),
             guessed_messages({}));
 }

@@ -11,7 +11,7 @@ namespace node {
 namespace {
 
 constexpr std::size_t kMaxScannedLine = 1 << 20;
-constexpr std::size_t kMaxSightingBytes = 500;
+constexpr std::size_t kMaxQuotedBytes = 500;
 constexpr std::size_t kBytesBeforeMatch = 200;
 constexpr std::string_view kUndefinedBehaviour = ": runtime error: ";
 
@@ -67,51 +67,52 @@ bool OutputScanner::wants_assertions() const {
   return std::ranges::any_of(forbidden_, &ForbiddenOutput::is_assertion);
 }
 
-std::vector<Sighting> OutputScanner::on_output(std::string_view bytes) {
-  std::vector<Sighting> found;
+std::vector<ForbiddenLine> OutputScanner::on_output(std::string_view bytes) {
+  std::vector<ForbiddenLine> found;
   while (!bytes.empty()) {
     const std::size_t end = bytes.find('\n');
     unfinished_ += bytes.substr(0, end);
     bytes.remove_prefix(end == std::string_view::npos ? bytes.size() : end + 1);
     if (end == std::string_view::npos && unfinished_.size() < kMaxScannedLine) break;
-    if (auto sighting = on_line(unfinished_)) found.push_back(*std::move(sighting));
+    if (auto forbidden = on_line(unfinished_)) found.push_back(*std::move(forbidden));
     unfinished_.clear();
   }
   return found;
 }
 
-std::optional<Sighting> OutputScanner::on_line(std::string_view line) {
+std::optional<ForbiddenLine> OutputScanner::on_line(std::string_view line) {
   // The kind's own rules come first, so that it can name faults that explain a report.
   for (const ForbiddenOutput& rule : forbidden_) {
     if (rule.is_assertion) continue;
     std::size_t at = line.find(rule.text);
     if (filled_.contains(&rule)) at = std::min(at, line.find(filled_.at(&rule)));
-    if (at != std::string_view::npos) return sight(rule, rule.text, line, at);
+    if (at != std::string_view::npos) return excerpt(rule, rule.text, line, at);
   }
   for (const ForbiddenOutput& report : sanitizer_reports()) {
     const std::size_t at = find_report(line, report);
-    if (at != std::string_view::npos) return sight(report, name_of_report(line, at), line, at);
+    if (at != std::string_view::npos) return excerpt(report, name_of_report(line, at), line, at);
   }
   // Only the summary of a report names its place.
   const std::size_t summary = line.find("SUMMARY: ");
   if (open_report_ != nullptr && summary != std::string_view::npos &&
       line.find("Sanitizer: ", summary) != std::string_view::npos)
-    return sight(*open_report_, without_values(line.substr(summary)), line, summary);
+    return excerpt(*open_report_, without_values(line.substr(summary)), line, summary);
   return std::nullopt;
 }
 
-std::optional<Sighting> OutputScanner::sight(const ForbiddenOutput& rule, const std::string& name,
-                                             std::string_view line, std::size_t at) {
+std::optional<ForbiddenLine> OutputScanner::excerpt(const ForbiddenOutput& rule,
+                                                    const std::string& name, std::string_view line,
+                                                    std::size_t at) {
   const bool is_headline =
       rule.text.ends_with("Sanitizer") && name != rule.text && name.starts_with(rule.text);
   open_report_ = is_headline ? &rule : nullptr;
   if (!is_news(rule, name)) return std::nullopt;
   const std::string_view before = squall::last_bytes(line.substr(0, at), kBytesBeforeMatch);
   line.remove_prefix(at - before.size());
-  return Sighting{&rule, name, std::string(squall::first_bytes(line, kMaxSightingBytes))};
+  return ForbiddenLine{&rule, name, std::string(squall::first_bytes(line, kMaxQuotedBytes))};
 }
 
-std::optional<Sighting> OutputScanner::on_sdk_line(std::string_view line) {
+std::optional<ForbiddenLine> OutputScanner::on_sdk_line(std::string_view line) {
   const std::optional<SdkAssertion> assertion = read_sdk_assertion(line);
   if (!assertion) return std::nullopt;
   ++assertions_read_;
@@ -122,8 +123,8 @@ std::optional<Sighting> OutputScanner::on_sdk_line(std::string_view line) {
                                 message.find(one.text) != std::string::npos);
   });
   if (rule == forbidden_.end() || !is_news(*rule, message)) return std::nullopt;
-  return Sighting{&*rule, std::string(squall::first_bytes(message, kMaxSightingBytes)),
-                  assertion->place_and_details};
+  return ForbiddenLine{&*rule, std::string(squall::first_bytes(message, kMaxQuotedBytes)),
+                       assertion->place_and_details};
 }
 
 // An excused line must not hide a later one, which may have no excuse.

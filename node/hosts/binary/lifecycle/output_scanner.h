@@ -14,7 +14,7 @@
 
 namespace node {
 
-struct Sighting {
+struct ForbiddenLine {
   const ForbiddenOutput* rule = nullptr;
   std::string name;  // the forbidden text, or the assertion's message
   std::string text;  // the line, or the assertion's place and details
@@ -30,16 +30,16 @@ class OutputScanner {
   void fill_with(const OutputTail::Fill& fill);
   bool wants_assertions() const;
   // A line is scanned when it is complete, or too long to wait for.
-  std::vector<Sighting> on_output(std::string_view bytes);
+  std::vector<ForbiddenLine> on_output(std::string_view bytes);
   // Ignores a line that is not a failed assertion.
-  std::optional<Sighting> on_sdk_line(std::string_view line);
+  std::optional<ForbiddenLine> on_sdk_line(std::string_view line);
   std::uint64_t assertions_read() const { return assertions_read_; }
 
  private:
-  std::optional<Sighting> on_line(std::string_view line);
+  std::optional<ForbiddenLine> on_line(std::string_view line);
   bool is_news(const ForbiddenOutput& rule, const std::string& name);
-  std::optional<Sighting> sight(const ForbiddenOutput& rule, const std::string& name,
-                                std::string_view line, std::size_t at);
+  std::optional<ForbiddenLine> excerpt(const ForbiddenOutput& rule, const std::string& name,
+                                       std::string_view line, std::size_t at);
 
   const std::vector<ForbiddenOutput>& forbidden_;
   std::map<const ForbiddenOutput*, std::string> filled_;

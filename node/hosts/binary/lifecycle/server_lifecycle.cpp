@@ -309,15 +309,15 @@ void ServerLifecycle::log(const WatchedProcess::News& news) {
 }
 
 void ServerLifecycle::scan(std::string_view output) {
-  for (const Sighting& sighting : scanner_.on_output(output))
-    owner_.on_forbidden(sighting);
+  for (const ForbiddenLine& forbidden : scanner_.on_output(output))
+    owner_.on_forbidden(forbidden);
 }
 
 void ServerLifecycle::read_assertions() {
   for (auto& [process, file] : assertions_) {
     for (const std::string& line : file.new_lines()) {
       const std::uint64_t before = scanner_.assertions_read();
-      if (const auto sighting = scanner_.on_sdk_line(line)) owner_.on_forbidden(*sighting);
+      if (const auto forbidden = scanner_.on_sdk_line(line)) owner_.on_forbidden(*forbidden);
       if (before == 0 && scanner_.assertions_read() == 1) owner_.on_notice(Notice::first_assertion);
       if (before == scanner_.assertions_read() && looks_like_sdk_assertion(line))
         owner_.on_notice(Notice::unreadable_assertion);

@@ -41,7 +41,7 @@ class ServerLifecycle {
     virtual void on_maintained(Maintained end) = 0;
     virtual void on_notice(Notice notice) = 0;
     virtual void on_stuck_starting(const std::string& process) = 0;
-    virtual void on_forbidden(const Sighting& sighting) = 0;
+    virtual void on_forbidden(const ForbiddenLine& forbidden) = 0;
   };
 
   // `bit` is in poller.readable() when read() has something to do.

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "orchestrator/checks/liveness/asked_in_vain.h"
+#include "orchestrator/checks/liveness/judged_requests.h"
 #include "orchestrator/workloads/workload.h"
 #include "raft/random.h"
 
@@ -144,11 +144,11 @@ class ServiceIntervals : public testing::Test {
   Seconds outages(const replay::RequestClass& of) const {
     return in_seconds(service_.outages(of, {at(0), at(100)}, 8s));
   }
-  Seconds writes_in_vain(const std::vector<raft::NodeId>& nodes) const {
+  Seconds failed_writes(const std::vector<raft::NodeId>& nodes) const {
     const checks::Obligation owed{{at(0), at(100)}, nodes, nodes.size() == 3};
     return in_seconds(
-        replay::outages_of(checks::asked_in_vain(service_.requests(kWrites, {owed.from, owed.to}),
-                                                 {owed, 3, 2s, true}),
+        replay::outages_of(checks::judged_requests(service_.requests(kWrites, {owed.from, owed.to}),
+                                                   {owed, 3, 2s, true}),
                            {}));
   }
 
@@ -222,8 +222,8 @@ TEST_F(ServiceIntervals, blame_nodes_only_for_what_was_sent_to_them) {
   refuse_each_second(1, 9);
   ask(10, 30, OpKind::put, ClientError::not_leader);
   EXPECT_EQ(outages(kWrites), (Seconds{{1, 30}}));
-  EXPECT_EQ(writes_in_vain({{1}, {2}}), (Seconds{{1, 10}}));
-  EXPECT_EQ(writes_in_vain({{2}, {3}}), Seconds{});
+  EXPECT_EQ(failed_writes({{1}, {2}}), (Seconds{{1, 10}}));
+  EXPECT_EQ(failed_writes({{2}, {3}}), Seconds{});
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/run/steps/member_patience.h"
+#include "orchestrator/run/steps/member_timeout.h"
 
 #include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/run/conditions/watched.h"
@@ -7,8 +7,8 @@
 
 namespace run {
 
-bool MemberPatience::is_exhausted(raft::NodeId node, raft::Duration waited, raft::Duration limit,
-                                  RunContext& context) {
+bool MemberTimeout::has_expired(raft::NodeId node, raft::Duration waited, raft::Duration limit,
+                                RunContext& context) {
   constexpr int kLimitsPerTransfer = 5;
   // The node first reports its earlier messages. At the limit, those are too old to count.
   if (waited >= limit / 2 && context.view().at(node).ready && reporting_.insert(node).second &&

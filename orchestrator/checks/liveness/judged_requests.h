@@ -3,7 +3,7 @@
 // longer: it may wait for a request that was lost, or that it sent to an absent node.
 //
 //   the client   |--- at n1, which is cut off ---||- at n2 -||- at n3 -||ok|
-//   in vain                                       |          |
+//   judged                                        |          |
 //
 // A failed request counts at the time when it was sent. So the verdict does not depend on timeouts.
 #pragma once
@@ -14,14 +14,14 @@
 
 namespace checks {
 
-struct Asking {
+struct RequestCriteria {
   Obligation owed;
   std::size_t nodes = 0;        // of the cluster
   raft::Duration short_wait{};  // for which any healthy node may keep a client
   bool has_probes = false;      // the run has
 };
 
-std::vector<replay::TimedRequest> asked_in_vain(const std::vector<replay::Service::Sent>& requests,
-                                                const Asking& asking);
+std::vector<replay::TimedRequest> judged_requests(
+    const std::vector<replay::Service::Sent>& requests, const RequestCriteria& criteria);
 
 }  // namespace checks

@@ -10,11 +10,11 @@
 
 namespace run {
 
-class MemberPatience {
+class MemberTimeout {
  public:
   // Call it throughout the wait, since a node reports its messages only after it was asked to.
-  bool is_exhausted(raft::NodeId node, raft::Duration waited, raft::Duration limit,
-                    RunContext& context);
+  bool has_expired(raft::NodeId node, raft::Duration waited, raft::Duration limit,
+                   RunContext& context);
 
  private:
   std::set<raft::NodeId> reporting_;
