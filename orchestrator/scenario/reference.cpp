@@ -80,6 +80,15 @@ Reference reference_of(std::string_view page, const Listing& listing) {
   return reference;
 }
 
+// Without the limits that no file is likely to meet. `squall explain` and the schema have them.
+static std::string_view short_form_of(std::string_view expected) {
+  for (const std::string_view limit : {" to 1000000000000", " to 1000000000"})
+    if (expected.ends_with(limit)) expected.remove_suffix(limit.size());
+  if (expected.starts_with("a text of at most ") && expected.ends_with(" characters"))
+    return "a text";
+  return expected == "a percentage from 0 to 100" ? "a percentage" : expected;
+}
+
 std::string page_of(const Reference& reference) {
   std::string page;
   for (const Section& section : reference) {
@@ -90,8 +99,8 @@ std::string page_of(const Reference& reference) {
                                    : word.fallback == "required"
                                        ? word.fallback
                                        : fmt::format("`{}`", word.fallback);
-      page += fmt::format("| `{}` | {} | {} | {}{}|\n", word.key, word.expected, fallback, meaning,
-                          meaning.empty() ? "" : " ");
+      page += fmt::format("| `{}` | {} | {} | {}{}|\n", word.key, short_form_of(word.expected),
+                          fallback, meaning, meaning.empty() ? "" : " ");
     }
     page += section.after;
   }

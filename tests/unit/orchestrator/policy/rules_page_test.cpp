@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Generates the table of docs/reference/rules.md. SQUALL_REWRITE=1 writes it.
-#include <array>
 #include <cstdlib>
 #include <fstream>
 #include <sstream>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
 #include "orchestrator/policy/rule.h"
@@ -13,9 +13,8 @@
 namespace checks {
 namespace {
 
-std::string excuses_of(const Rule& rule) {
-  const std::vector<std::pair<unsigned, std::string>> all{{by::kWipe, "wipe"},
-                                                          {by::kLostWrite, "lost write"},
+std::string notes_on(const Rule& rule) {
+  const std::vector<std::pair<unsigned, std::string>> all{{by::kLostWrite, "lost write"},
                                                           {by::kRecovery, "recovery"},
                                                           {by::kDeposedLeader, "deposed leader"},
                                                           {by::kStaleReads, "stale reads"},
@@ -32,14 +31,17 @@ std::string excuses_of(const Rule& rule) {
                                                           {by::kDeparture, "`departs_from`"},
                                                           {by::kDiskFault, "disk fault"},
                                                           {by::kListedFault, "`explained_by`"}};
-  std::string names;
-  unsigned unnamed = rule.excuses;
+  std::vector<std::string> notes;
+  if (rule.rule_class != Rule::safety)
+    notes.emplace_back(rule.rule_class == Rule::timing ? "**timing**" : "**resource**");
+  if (!rule.permits(by::kWipe)) notes.emplace_back("**no wipe**");
+  unsigned unnamed = rule.excuses & ~by::kWipe;
   for (const auto& [excuse, name] : all) {
-    if (rule.permits(excuse)) names += (names.empty() ? "" : ", ") + name;
+    if (rule.permits(excuse)) notes.push_back(name);
     unnamed &= ~excuse;
   }
   EXPECT_EQ(unnamed, 0U) << rule.id;
-  return names;
+  return fmt::format("{}", fmt::join(notes, ", "));
 }
 
 TEST(RulesPage, has_the_constants_of_the_checks) {
@@ -47,11 +49,10 @@ TEST(RulesPage, has_the_constants_of_the_checks) {
   std::ostringstream page;
   page << std::ifstream(path).rdbuf();
   std::string expected = page.str().substr(0, page.str().find("| id |"));
-  expected += "| id | statement | source | class | excuses |\n|---|---|---|---|---|\n";
+  expected += "| id | statement | source | class and excuses |\n|---|---|---|---|\n";
   for (const Rule* rule : all_rules()) {
-    expected += fmt::format(
-        "| `{}` | {} | {} | {} | {} |\n", rule->id, rule->statement, rule->source,
-        std::array{"safety", "timing", "resource"}.at(rule->rule_class), excuses_of(*rule));
+    expected += fmt::format("| `{}` | {} | {} | {} |\n", rule->id, rule->statement, rule->source,
+                            notes_on(*rule));
   }
   if (std::getenv("SQUALL_REWRITE") != nullptr) {
     std::ofstream(path) << expected;
