@@ -183,7 +183,7 @@ squall_pch(standard_pch)
 # Adds the library of one folder:
 #   squall_library(NAME FOLDERS folder... SOURCES file... [PUBLIC target...] [PRIVATE target...]
 #     [PCH name])
-# The compiler enforces docs/reference/folders.md: each folder has an include directory
+# The compiler enforces the table in CONTRIBUTING.md: each folder has an include directory
 # that holds nothing but a link to it, so a target sees only the headers of the folders that it
 # links. A library can link only libraries added before it, so no two folders include each other.
 function(squall_library name)
