@@ -5,10 +5,13 @@
 
 import {item} from "./model.js";
 
+// A page has these events only if its failure cites them.
+const kOnlyIfCited = ["wire_message", "log_synced", "wire_totals"];
+
 // An item of each run, or null for a run that has ended before. Null if the runs do not differ.
 export function firstDifference(runs) {
   const exact = runs.every(({result, data}) => result.cluster === "simulated" && result.seed === runs[0].result.seed && data.details[0] === 0);
-  const rows = runs.map((run) => exact ? Array.from(run.events.at.keys())
+  const rows = runs.map((run) => exact ? Array.from(run.events.at.keys()).filter((row) => !kOnlyIfCited.includes(run.kindOf(row)))
     : run.notable.filter((row) => run.events.term[row] > 0 && !run.kindOf(row).startsWith("vote") && run.kindOf(row) !== "term_advanced"));
   const keyOf = (run, row) => exact ? run.sentenceOf(item("events", row))
     : [run.events.node[row], run.kindOf(row), run.events.role[row], run.events.term[row]].join();

@@ -99,6 +99,13 @@ test("runs of one seed differ in any event, other runs only in elections", () =>
   other.result.seed = 2;
   assert.equal(firstDifference([run, new Run(other)]), null);
 });
+test("a message that only a failure cites is no difference", () => {
+  const failed = data();
+  for (const column of Object.values(failed.events).filter(Array.isArray)) column.unshift(column[0]);
+  failed.events.count += 1;
+  failed.events.kind[0] = failed.kinds.push("wire_message") - 1;
+  assert.equal(firstDifference([run, new Run(failed)]), null);
+});
 test("diagrams escape the signs of their languages", () => {
   assert.match(mermaid(run, story(run, timeout)), /cut#59; n1 #60;-#62; n2\n {2}n1-xn2/);
   assert.match(svg(run, story(run, timeout)), /n1 &#60;-&#62; n2/);
