@@ -367,7 +367,8 @@ ConsoleLog::Line ConsoleLog::line_for(const run::Expectation& expectation) {
     if (!name.empty() && expectation.observed == last_leader_) {
       return {name.substr(0, name.size() - 2), Colour::good};
     }
-    return {(name.empty() ? expectation.text + ": " : name) + expectation.observed, Colour::good};
+    if (name.empty() && expectation.text != expectation.observed) name = expectation.text + ": ";
+    return {name + expectation.observed, Colour::good};
   }
   std::string where = expectation.number > 0 ? fmt::format("step {}", expectation.number) : "end";
   if (expectation.line > 0) where += fmt::format(", line {}", expectation.line);
