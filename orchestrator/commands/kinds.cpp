@@ -57,6 +57,8 @@ std::string kind_text(const scenario::NodeKind& kind) {
                         report::hanging(fmt::format("{}", fmt::join(words, ", ")), 14));
   };
   row("runs", {where_it_runs(kind)});
+  if (std::error_code none; std::filesystem::exists(kind.file, none))  // unwrapped, to be copied
+    text += fmt::format("  {:12}{}\n", "file", report::printable(kind.file));
   row("package", kind.packages);
   row("speaks", {std::string(kind.speaks.name)});
   row("settings", kind.settings);

@@ -8,7 +8,8 @@ class Files(Case):
         return self.kind(speaks="maelstrom", command=["true"], **keys)
 
     def test_the_shipped_kinds_are_listed(self):
-        self.squall(PASS, "kinds", says="libraft: .* pysyncobj: .* squall-node: .* squall-raft: ")
+        self.squall(PASS, "kinds", says="file /.*example.yaml .*libraft: .* pysyncobj: .* "
+                                        "squall-node: .* squall-raft: ")
 
     def test_a_misspelled_kind_gets_a_suggestion(self):
         self.squall(USAGE, "validate", self.scenario("libraf"), says="s.yaml:3:17: .*'libraft'")
