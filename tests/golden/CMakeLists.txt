@@ -12,7 +12,7 @@ squall_command_test(golden.commands ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
 
 squall_python_tests()
 
-foreach(page reading-a-run scenarios tutorial)
+foreach(page reading-a-run scenarios)
   squall_command_test(golden.${page} ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
     $<TARGET_FILE:squall> ${CMAKE_SOURCE_DIR}/docs/${page}.md)
 endforeach()

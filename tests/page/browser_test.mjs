@@ -5,7 +5,7 @@ import {readdirSync, readFileSync, rmSync, statSync, writeFileSync} from "node:f
 
 import {browser, execute, folder, latest, pageTest, pictures, program, report, root, simulate} from "./browser.mjs";
 
-const kTutorial = "docs/tutorial.yaml";
+const kTutorial = "tests/page/isolated_leader.yaml";
 const mutant = execute(`${root}tests/mutants/gallery`, ["build", "up_to_date_by_length"]);
 const failing = simulate(kTutorial, {by: mutant, exitCode: 1});
 const passing = simulate(kTutorial);

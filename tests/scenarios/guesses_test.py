@@ -99,7 +99,7 @@ class Servers(Case):
     def test_a_tool_comes_from_the_users_path_or_its_scenario_is_skipped(self):
         steps = "run: {command: [my-tool]}, run: {command: [sh, -c, 'exec my-tool']}"
         scenario = self.scenario(self.toy("inherits: []"), steps, "")
-        self.squall(PASS, "run", "--simulate", scenario, ROOT / "docs/tutorial.yaml",
+        self.squall(PASS, "run", "--simulate", scenario, ROOT / "scenarios/first_light.yaml",
                     says="skipped s.yaml it needs the program my-tool")
         (self.folder / self.write("my-tool", "#!/bin/sh\n")).chmod(0o755)
         with mock.patch.dict(os.environ, PATH=f"{os.environ['PATH']}:{self.folder}"):

@@ -1,4 +1,4 @@
-# The scenario of tutorial.md. Fixed election timeouts make n1 lead first and n2 second.
+# The scenario of the manual's pictures. Fixed election timeouts make n1 lead first and n2 second.
 version: 1
 name: tutorial
 cluster:
