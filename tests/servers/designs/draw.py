@@ -144,6 +144,7 @@ def main() -> int:
     parser.add_argument("--out", type=pathlib.Path, default="runs/draws",
                         help="keeps the kind files and runs of bad draws")
     parser.add_argument("--setup", help="as setups.py describes it")
+    parser.add_argument("--fail-fast", action="store_true", help="with --setup")
     options = parser.parse_args()
     options.squall, options.out = os.path.abspath(options.squall), options.out.resolve()
     options.scenarios = [os.path.abspath(one) if os.path.exists(one) else one
@@ -153,6 +154,7 @@ def main() -> int:
     kind = setups.write_kind(options.setup, options.out / "kind.yaml")
     return subprocess.call([options.squall, "run", "--simulate", "--kind", kind, "--out",
                             options.out, "--seed", str(options.seed), "--jobs", str(options.jobs),
+                            *(["--fail-fast"] if options.fail_fast else []),
                             *(options.scenarios or SUITE)])
 
 
