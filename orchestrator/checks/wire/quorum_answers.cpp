@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/checks/wire/quorum_answers.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
@@ -10,6 +12,8 @@ namespace checks::from_wire {
 namespace {
 
 constexpr std::size_t kKeptNoticesOfNode = 1000;
+// A request that is never answered stays open for the rest of the run.
+constexpr std::size_t kMaxRevocableWrites = 1000;
 
 }  // namespace
 
@@ -38,6 +42,26 @@ void QuorumAnswers::on_node(const evidence::NodeEvent& event) {
     keep_latest(machine.notices, kKeptNoticesOfNode);
   }
   on_entries(*step);
+  follow_requests(*step);
+}
+
+// Replies may come in any order, so a rejection voids a copy only if all open requests get one.
+void QuorumAnswers::follow_requests(const Step& step) {
+  const node::WireMessage& message = step.message;
+  OpenRequests& open = machines_[step.event.node].open[step.wire.peer];
+  if (!step.wire.is_sent && message.replicates()) {
+    ++open.unanswered;
+    open.term = std::max(open.term, message.term);
+  }
+  if (!step.wire.is_sent || !message.answers_leader() || open.unanswered == 0) return;
+  const bool rejects_as_stale = message.success == false && message.term > open.term;
+  open.may_be_accepted = open.may_be_accepted || !rejects_as_stale;
+  if (--open.unanswered > 0) return;
+  for (const std::string& name : open.new_writes) {
+    if (const auto write = writes_.find(name); write != writes_.end() && !open.may_be_accepted)
+      write->second.copies.erase({step.event.node, step.wire.peer});
+  }
+  open = {};
 }
 
 void QuorumAnswers::on_entries(const Step& step) {
@@ -52,8 +76,14 @@ void QuorumAnswers::on_entries(const Step& step) {
       write.sent = Cited(step);
       write.entry = at;
     }
-    if (is_own) write.copies[node] = since;
-    write.copies.try_emplace(node, since);
+    const auto is_of_node = [node](const auto& copy) { return copy.first.first == node; };
+    const bool is_passed_on = step.wire.is_sent && !is_own;
+    if (is_passed_on && std::ranges::any_of(write.copies, is_of_node)) return;
+    const raft::NodeId sender = step.wire.is_sent ? node : step.wire.peer;
+    const bool is_new = write.copies.try_emplace({node, sender}, since).second;
+    std::vector<std::string>& revocable = machines_[node].open[sender].new_writes;
+    if (is_new && !step.wire.is_sent && revocable.size() < kMaxRevocableWrites)
+      revocable.push_back(entry.write);
   });
 }
 
@@ -122,8 +152,8 @@ void QuorumAnswers::judge(const NamedWrite& write) {
     const Rule& rule = is_read ? kUncommittedRead : kEarlyReply;
     if (!answer || !judges(rule, answer->at, obstacle)) continue;
     NodeSet holders;
-    for (const auto& [node, since] : write.copies) {
-      if (since <= answer->at) holders.insert(node);
+    for (const auto& [nodes, since] : write.copies) {
+      if (since <= answer->at) holders.insert(nodes.first);
     }
     RAFT_ASSERT(holders.contains(write.sent->node));
     const Share share = replay::wire::share_of(holders, {wire.first_voters()});

@@ -7,10 +7,11 @@
 //   the entry reaches n2, and then n1 answers its client             pass
 //   n1 answers, and then the entry reaches n2                        early_reply
 //   it reaches n2, n1 answers, and only then n1 syncs its own copy   early_reply
+//   n2 rejects it in a later term, and n1 answers                    early_reply
 //   it reaches nobody, and a read returns "c1.7"                     uncommitted_read
 //
-// A copy counts from the time when it has reached a node. A write that no entry shows is not
-// judged.
+// A copy counts from the time when it has reached a node, unless that node surely rejected it as
+// stale. A write that no entry shows is not judged.
 #pragma once
 
 #include <deque>
@@ -45,7 +46,7 @@ class QuorumAnswers : public WireCheck {
     std::string value;          // as its client wrote it, without the padding
     std::optional<Cited> sent;  // by the leader that has made the entry
     Position entry;
-    std::map<raft::NodeId, raft::Time> copies;
+    std::map<std::pair<raft::NodeId, raft::NodeId>, raft::Time> copies;  // by holder and sender
     std::optional<Answer> acknowledged;
     std::optional<Answer> read;  // first
   };
@@ -54,7 +55,15 @@ class QuorumAnswers : public WireCheck {
     Position end;  // the last entry that the append carries or names
     bool is_empty = false;
   };
+  // The requests of one leader since the node last had answered them all.
+  struct OpenRequests {
+    unsigned unanswered = 0;
+    std::uint64_t term = 0;  // the highest among them
+    bool may_be_accepted = false;
+    std::vector<std::string> new_writes;
+  };
   struct Machine {
+    std::map<raft::NodeId, OpenRequests> open;            // by their sender
     std::deque<std::pair<raft::Time, raft::Time>> syncs;  // each period had at least one
     raft::Time heard_at{};                                // up to then, all syncs are known
     bool sees_syncs = false;
@@ -64,6 +73,7 @@ class QuorumAnswers : public WireCheck {
 
   NamedWrite& write_named(const std::string& name);
   void on_entries(const Step& step);
+  void follow_requests(const Step& step);
   void judge(const NamedWrite& write);
   void judge_own_copy(const NamedWrite& write, const NodeSet& holders);
   std::string successor_text(const NamedWrite& write, const Answer& answer);

@@ -189,6 +189,19 @@ TEST(WireMistakes, a_write_is_acknowledged_after_it_has_reached_a_quorum) {
   });
 }
 
+TEST(WireMistakes, an_append_that_is_rejected_as_stale_leaves_no_copy) {
+  names("commit_safety.early_reply", [](Story& s, bool is_wrong) {
+    s.operate(Phase::invoke, OpKind::put, 1, "c1.7 ");
+    s.sync(1);
+    s.pass(2, 1, ack(1, 1));  // answers the story's heartbeat
+    // The rejection may be that of a later heartbeat.
+    s.pass(1, 2, with_write());
+    if (!is_wrong) s.pass(1, 2, append(1, 1, 1, 1));
+    s.pass(2, 1, {.type = append_entries_reply, .term = 2, .success = false});
+    s.operate(Phase::ok, OpKind::put, 1);
+  });
+}
+
 TEST(WireMistakes, an_early_reply_is_quoted_with_the_whole_value) {
   Story s;
   s.operate(Phase::invoke, OpKind::put, 1, "abc1.7 ");
