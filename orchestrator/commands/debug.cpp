@@ -6,9 +6,11 @@
 #include "orchestrator/debugging/guardian.h"
 #include "orchestrator/debugging/session.h"
 #include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/inspect/gdb.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/campaign/search_options.h"
 #include "orchestrator/text/printable.h"
 
@@ -67,12 +69,17 @@ int debug_run(const debugging::Request& request, const std::string& commit) {
   const std::filesystem::path file = evidence::RunFolder{recording->folder}.scenario();
   const auto scenario = search::read_or_explain(file, console, request.overrides);
   if (!scenario) return engine::kUsage;
-  const debugging::Plan plan{request, *recording, *stop, *scenario};
+  debugging::Plan plan{request, *recording, *stop, *scenario};
   if (plan.scenario.cluster.nodes != recording->started.nodes)
     return refuse({engine::kUsage, file.string() + " has another number of nodes than the run"});
   if (const auto problem = problem_with_kind(plan)) return refuse(*problem);
   engine::prepare_kinds(plan.scenario);
   engine::compare_with_kept_run(file, plan.scenario, true, commit);
+  engine::KindSurveys surveys;
+  auto as_run = surveys.complete(scenario::in_real_time(plan.scenario), /*simulate=*/true);
+  if (const int exit_code = surveys.interrupted_with()) return exit_code;
+  if (!as_run) return refuse({engine::kUsage, as_run.error()});
+  plan.as_run = *std::move(as_run);
   return debugging::guard(
       [&plan](const std::filesystem::path& scratch) { debugging::replay_and_stop(plan, scratch); });
 }

@@ -14,7 +14,6 @@
 #include "orchestrator/inspect/go_binary.h"
 #include "orchestrator/inspect/stacks.h"
 #include "orchestrator/report/terminal.h"
-#include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/writer.h"
 #include "orchestrator/text/printable.h"
 
@@ -194,9 +193,8 @@ void replay_and_stop(const Plan& plan, const std::filesystem::path& scratch) {
   node::allow_debuggers();
   const evidence::RunFolder folder{scratch};
   evidence::write_file(folder.scenario(), scenario::write_scenario(plan.scenario));
-  const scenario::Scenario scaled = scenario::in_real_time(plan.scenario);
   const engine::CpuPin taking_turns;
-  Session(plan, scaled, folder).run();
+  Session(plan, plan.as_run, folder).run();
 }
 
 }  // namespace debugging

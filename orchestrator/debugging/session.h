@@ -14,6 +14,7 @@ struct Plan {
   Recording recording;
   Stop stop;
   scenario::Scenario scenario;
+  scenario::Scenario as_run{};  // in real time, and with its kinds surveyed
 };
 
 // For the child of guard(), which it leaves. Throws HarnessError.

@@ -209,6 +209,10 @@ class Verify(OwnRaft):
             shown = re.search("(?s)```yaml\n(name: example\n.*?)```", (ROOT / page).read_text())[1]
             self.assertTrue((EXAMPLE / "example.yaml").read_text().startswith(shown), page)
 
+    def test_debug_replays_a_run_whose_wire_and_replies_were_surveyed(self):
+        self.squall(FAIL, "run", "--simulate", "--kind", "example:BUG=longer_log_wins", OLDER_LOG)
+        self.squall(PASS, "debug", "--", "sh", "-c", "hostname; ls", says="n3 journal")
+
     def test_the_server_is_blamed_for_its_own_bug(self):
         folder = shutil.copytree(EXAMPLE, self.folder / "mine")
         source = folder / "example_raft.py"
