@@ -131,7 +131,8 @@ class Classifier {
             ? fmt::format("Only if it never has an effect, add `{}` to `refused`.", condition)
             : fmt::format("Only if it never has an effect, say `refused: [{}{}]`.", usual,
                           condition);
-    if (doubt == Doubt::none) return advice;
+    if (doubt == Doubt::none)
+      return advice + " A timeout or a lost leadership is normal, and needs no change.";
     if (request_ == "read" && doubt == Doubt::may_be_success) {
       return advice + fmt::format(
                           " If the key is missing, say `missing: {}`. If it has the value, "
@@ -143,6 +144,10 @@ class Classifier {
                                   reply_.status());
     const ReplyShapes::Sample* done = shapes_.first(request_, Meaning::done);
     if (done == nullptr) return advice + fmt::format(" If it is done, say `ok: {}`.", condition);
+    // No condition tells it from a success, so `refused` would match those too.
+    if (done->condition == condition)
+      return fmt::format("Its body differs from that of a success. If it is done, say `ok: {}`.",
+                         condition);
     return advice + fmt::format(" If it is done, say `ok: [{0}, {1}]`, and otherwise `ok: {0}`.",
                                 done->condition, condition);
   }
