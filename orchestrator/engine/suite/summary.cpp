@@ -37,7 +37,8 @@ Case case_of(const RunRecord& run) {
 std::vector<Case> cases_of(const RunRecords& runs, const std::vector<SkippedScenario>& skipped) {
   std::map<std::string, Case> by_path;
   for (const RunRecord& run : runs) {
-    const Case one = case_of(run);
+    Case one = case_of(run);
+    one.has_run = true;
     Case& worst = by_path.try_emplace(run.path, one).first->second;
     if (one.outcome < worst.outcome) worst = one;
   }
@@ -139,7 +140,7 @@ std::string SuiteSummary::RuleRow::status() const {
   if (violations > 0) return fmt::format("VIOLATED in {}", evidence::grouped(violations));
   if (is_in_doubt()) return "IN DOUBT*";
   if (has_held()) return "held " + evidence::count(held, "time");
-  return unjudged > 0 ? "not judged" : "never exercised";
+  return was_never_exercised() ? "never exercised" : "not judged";
 }
 
 SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScenario>& skipped,

@@ -35,6 +35,7 @@ struct SuiteSummary {
     std::string folder{};              // of that run; empty if it was not kept
     std::vector<std::string> rules{};  // that it has broken, the cause first
     std::optional<double> seconds{};   // of wall time, of that run
+    bool has_run = false;
   };
   struct RuleRow {
     const checks::RaftRule* rule = nullptr;
@@ -47,6 +48,7 @@ struct SuiteSummary {
     // Its scenarios apply to the kind, and yet no run has shown that it holds.
     bool is_untested() const { return missed_attempts > 0 && held + violations + unjudged == 0; }
     bool is_in_doubt() const { return violations == 0 && failed_attempts > 0; }
+    bool was_never_exercised() const { return held + violations + failed_attempts + unjudged == 0; }
     bool has_held() const { return held > 0 && violations + failed_attempts == 0; }
     std::string status() const;
   };

@@ -92,13 +92,13 @@ std::string unknown_lines(const SuiteSummary& summary) {
                         : text;
 }
 
-std::string not_reached_line(const SuiteSummary& summary) {
+std::string line_of_runs(const SuiteSummary& summary, SuiteSummary::Outcome outcome,
+                         const std::string& heading) {
   std::vector<std::string> names;
   for (const SuiteSummary::Case& one : summary.cases)
-    if (one.outcome == SuiteSummary::kNotReached) names.push_back(report::printable(one.name));
+    if (one.has_run && one.outcome == outcome) names.push_back(report::printable(one.name));
   if (names.empty()) return {};
-  return "not reached, which a legal design may cause:\n" +
-         first_lines(fmt::format("{}", fmt::join(names, ", ")), 2);
+  return heading + ":\n" + first_lines(fmt::format("{}", fmt::join(names, ", ")), 2);
 }
 
 std::string footnote_of(const std::vector<SuiteSummary::RuleRow>& rules) {
@@ -117,7 +117,9 @@ std::string rules_in_two_columns(const std::vector<SuiteSummary::RuleRow>& rules
                 ? fmt::format("{:<39} {}\n", cell(rules[i]), cell(rules[half + i]))
                 : cell(rules[i]) + '\n';
   }
-  return text + footnote_of(rules);
+  const bool has_gap = std::ranges::any_of(rules, &SuiteSummary::RuleRow::was_never_exercised);
+  return text + footnote_of(rules) +
+         (has_gap ? "never exercised: no run met that situation, so a bug there may pass.\n" : "");
 }
 
 std::string skip_lines(const std::vector<SuiteSummary::Skips>& skips) {
@@ -183,7 +185,11 @@ std::string summary_text(const SuiteSummary& summary, bool is_brief) {
     parts.push_back(fmt::format(kRow, "topic", "passed", "failed", "unknown", "skipped") +
                     topic_rows(summary, kRow));
   }
-  parts.push_back(not_reached_line(summary));
+  parts.push_back(
+      line_of_runs(summary, SuiteSummary::kNotReached,
+                   "not reached, which a legal design may cause") +
+      line_of_runs(summary, SuiteSummary::kSkipped,
+                   "skipped midway, since this server avoids the situation that they test"));
   parts.push_back(rules_in_two_columns(summary.rules));
   parts.push_back(skip_lines(summary.skips));
   parts.push_back(run_failures_line(summary));
