@@ -110,7 +110,9 @@ const std::vector<RaftRule> kRaftRules{
      "\"Raft never commits log entries from previous terms by counting replicas\"",
      {{commit_old_term, "commit.old_term",
        "a majority has an uncommitted entry of an old term, and none of the leader's term"}},
-     {&kOldTermCommit}},
+     {&kOldTermCommit},
+     "A leader that sends all old entries and its own in one append hides that mistake. To test "
+     "the rule, limit an append to 64 entries or fewer."},
     {"Retry",
      "Section 5.3",
      "\"the leader retries AppendEntries RPCs indefinitely\"",

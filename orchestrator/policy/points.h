@@ -86,6 +86,7 @@ struct RaftRule {
   std::string_view statement;  // text in quotation marks is quoted from the source
   std::vector<Situation> situations;
   std::vector<const Rule*> violated_by{};  // the checks' rules whose violation proves one of this
+  std::string_view how_to_reach = "More scenarios or other seeds may.";
 };
 
 const std::vector<RaftRule>& raft_rules();

@@ -176,10 +176,8 @@ SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScen
   for (const checks::RaftRule& rule : checks::raft_rules()) {
     if (!row_of(rule, runs, reached).is_untested()) continue;
     if (exit_code == kPass) exit_code = kUnknown;
-    notes.push_back(
-        fmt::format("No run has exercised \"{}\", although a scenario aims at it. More scenarios "
-                    "or other seeds may.",
-                    rule.title));
+    notes.push_back(fmt::format("No run has exercised \"{}\", although a scenario aims at it. {}",
+                                rule.title, rule.how_to_reach));
   }
   const auto has_verdict = [](const RunRecord& run) {
     return !run.figures.is_skipped && !run.figures.is_not_reached;
