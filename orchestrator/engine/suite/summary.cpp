@@ -102,12 +102,10 @@ void add_note_on_traffic(const RunRecords& runs, std::vector<std::string>& notes
   notes.push_back(fmt::format("In {}: {}", evidence::count(weight.second, "run"), text));
 }
 
-std::vector<SuiteSummary::Skips> skips_among(const std::vector<SkippedScenario>& skipped,
-                                             std::size_t midway) {
+std::vector<SuiteSummary::Skips> skips_among(const std::vector<SkippedScenario>& skipped) {
   std::map<std::string, std::size_t> by_keys;
   for (const SkippedScenario& one : skipped)
     ++by_keys[one.keys];
-  by_keys[""] += midway;  // the nodes have refused these
   std::vector<SuiteSummary::Skips> all;
   for (const auto& [keys, count] : by_keys)
     if (count > 0) all.push_back({keys, count});
@@ -171,7 +169,7 @@ SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScen
     if (topic.counts != Counts{}) topics.push_back(std::move(topic));
   }
   skipped_midway = std::max(totals[kSkipped], skipped.size()) - skipped.size();
-  skips = skips_among(skipped, skipped_midway);
+  skips = skips_among(skipped);
 
   for (const checks::RaftRule& rule : checks::raft_rules()) {
     if (!row_of(rule, runs, reached).is_untested()) continue;
