@@ -5,6 +5,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/rpc/mapping/call_types.h"
 #include "node/rpc/mapping/guess.h"
@@ -34,6 +35,8 @@ class Examiner {
     }
     trial_.has_seen_raft = !rules_.empty();
     trial_.has_seen_leader = rules_.contains(append_entries) || rules_.contains(heartbeat);
+    for (const auto& [type, shape] : types.shapes)
+      note_open_roles(rules_.at(type), shape);
     if (trial_.questions.empty()) test_rules();
     confirm_replies();
     for (const auto& [type, rule] : rules_) {
@@ -74,6 +77,24 @@ class Examiner {
 
   bool is_given(WireType type, Role role) {
     return given_[std::string(name_of(type))].contains(std::string(name_of(role)));
+  }
+
+  // A message may really lack these, so this is no question.
+  void note_open_roles(const CallRule& rule, const Shape& shape) {
+    std::vector<Role> needed;
+    if (rule.type == request_vote || rule.type == pre_vote)
+      needed = {Role::log_index, Role::log_term};
+    if (rule.type == append_entries) needed = {Role::log_index, Role::log_term, Role::commit_index};
+    std::vector<std::string> open;
+    for (const Role role : needed) {
+      if (!rule[role].is_mapped() && !is_given(rule.type, role))
+        open.push_back(fmt::format("{}: FIELD", name_of(role)));
+    }
+    if (open.empty()) return;
+    trial_.notes.push_back(fmt::format(
+        "Some rules cannot be checked, because fields of {} are not mapped. If it has them, add "
+        "`mapping: {{{}: {{{}}}}}` under `wire`.",
+        shape.text(), name_of(rule.type), fmt::join(open, ", ")));
   }
 
   // What the user has mapped is their decision.

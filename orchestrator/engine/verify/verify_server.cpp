@@ -153,7 +153,8 @@ std::vector<VerifyStep> steps_of_optional_keys(const scenario::NodeKind& kind) {
        "digest must belong to one moment."},
       {"the Raft messages are decoded, and obey Figure 2", "wire",
        kind.persists ? kWireSteps : kWireStepsWithoutDisk,
-       "Check `wire`: its `port`, and the fields that a `decoder` reports. `logs --messages` shows "
+       "Check `wire`: its `port`, and the fields of its `mapping` or `decoder`. `logs --messages` "
+       "shows "
        "them.",
        kForms},
   };

@@ -97,6 +97,16 @@ std::vector<std::string> questions_on(const Dialect& dialect, const RpcSpec& giv
   return survey(given, quiet_traffic(dialect)).questions;
 }
 
+TEST(Mapping, a_field_that_has_no_known_name_gets_a_note_with_the_line_to_paste) {
+  const Trial trial =
+      survey({}, quiet_traffic({.vote = R"({"type":"vote","term":T,"tipAt":I,"tipFrom":L})"}));
+  EXPECT_THAT(trial.questions, IsEmpty());
+  EXPECT_THAT(trial.notes,
+              ElementsAre(AllOf(HasSubstr("tipAt"),
+                                HasSubstr("{request_vote: {log_index: FIELD, log_term: FIELD}}"))));
+  EXPECT_THAT(survey({}, quiet_traffic({})).notes, IsEmpty());
+}
+
 TEST(Mapping, a_reply_acknowledges_the_entries_of_its_request) {
   const std::vector<std::string> messages = guessed_messages({});
   ASSERT_EQ(messages.size(), 12U);
