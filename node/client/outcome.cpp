@@ -132,12 +132,12 @@ class Classifier {
             : fmt::format("Only if it never has an effect, say `refused: [{}{}]`.", usual,
                           condition);
     if (doubt == Doubt::none)
-      return advice + " A timeout or a lost leadership is normal, and needs no change.";
+      return "Timeouts and lost leaderships are normal, and need no change. " + advice;
     if (request_ == "read" && doubt == Doubt::may_be_success) {
-      return advice + fmt::format(
-                          " If the key is missing, say `missing: {}`. If it has the value, "
-                          "state `ok` and `value` under `read`.",
-                          condition);
+      return fmt::format(
+          "If the key is missing, say `missing: {}`. If it has the value, state `ok` and `value` "
+          "under `read`. {}",
+          condition, advice);
     }
     if (request_ == "read")
       return advice + fmt::format(" If each such text is a value, say `ok: {{$status: {}}}`.",

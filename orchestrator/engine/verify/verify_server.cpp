@@ -189,8 +189,9 @@ std::string_view client_advice_for(const VerifyStep& step, const WireSurvey* sur
            "on purpose, say `promises: {stale: [read]}`.";
   if (step.shows == kServes) return "Check `value` and `missing` under `read`.";
   if (step.word == "cas")
-    return "Check `mismatch` under `cas`. If the server has another request for a key that must be "
-           "absent, describe it as `create`. If it has none, leave `cas` out.";
+    return "squall also creates a key with `cas`, and `{from}` is then empty. If the server has "
+           "another request for that, describe it as `create`. If it has none, leave `cas` out. "
+           "Otherwise check `mismatch` under `cas`.";
   if (step.word == "leader") return "Check `leader` under `status`.";
   if (step.word == "members") return "Check `join`, `add_member`, `remove_member` and `voters`.";
   if (step.word == "read")
