@@ -48,6 +48,11 @@ node::Lacks lacks_for(const scenario::Scenario& scenario, bool simulate) {
   return lacks;
 }
 
+std::string why_no_host_names(const scenario::NodeKind& kind) {
+  if (kind.server().spec.layout.hosts.empty() || node::can_move_paths()) return {};
+  return "`hosts` needs an /etc/hosts of the node's own, which a chroot does not allow";
+}
+
 std::string why_no_private_dirs(const scenario::NodeKind& kind) {
   const std::vector<std::string>& dirs = kind.server().spec.private_dirs;
   if (!dirs.empty() && !node::can_move_paths())
@@ -64,6 +69,7 @@ std::string why_not_here(const scenario::Scenario& scenario, bool simulate) {
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     if (why.empty()) why = scenario::why_unavailable(*kind, simulate);
     if (why.empty()) why = why_no_private_dirs(*kind);
+    if (why.empty()) why = why_no_host_names(*kind);
     if (why.empty() && simulate && scenario::is_scheduled(*kind)) why = why_not_scheduled(scenario);
     if (why.empty() && simulate && scenario::disk_needs_of(scenario).changes)
       why = why_no_disk_faults(*kind, true);
