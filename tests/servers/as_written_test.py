@@ -6,6 +6,7 @@ import re
 import designs_test
 from designs_test import FAILOVER, OLDER_LOG, setups
 from kit import HARNESS_ERROR, PASS, UNKNOWN, USAGE
+from server_kit import needs_own_root
 
 UP_TO_DATE = "conformance.up_to_date"
 
@@ -25,12 +26,14 @@ class Addresses(designs_test.Designs):
             histories.append((self.folder / "runs/latest/history.jsonl").read_text())
         self.assertEqual(*histories)
 
+    @needs_own_root
     def test_names_of_their_own_resolve(self):
         self.passes("SETUP=names,from_zero", FAILOVER, "commit_safety.no_quorum")
 
     def test_nodes_join_the_first_one(self):
         self.passes("SETUP=joins,local_reads", FAILOVER, "commit_safety.no_quorum")
 
+    @needs_own_root
     def test_the_lines_for_dead_ends_can_be_pasted(self):
         """--verify has no JSON, so the lines are taken from its text."""
         for setup, key in ("loopback", "loopback"), ("names", "hosts"):
@@ -51,6 +54,7 @@ class Sizes(designs_test.Designs):
                     scenario)
         return len(list(self.folder.glob("runs/latest/nodes/n*.jsonl*")))
 
+    @needs_own_root
     def test_a_scenario_has_the_fixed_size_if_it_allows_that(self):
         self.assertEqual(self.nodes_of(USAGE, "cluster: {nodes: 3}"), 0)
         self.assertEqual(self.nodes_of(PASS, "cluster: {nodes: 3}\nother_sizes: [5]"), 5)

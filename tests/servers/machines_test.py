@@ -77,6 +77,8 @@ class OtherUser(ClockCase, ToyCase):
     def test_a_root_without_a_capability_still_runs_a_server_as_another_user(self):
         if os.getuid() != 0:
             self.skipTest("this needs root")
+        if subprocess.call(["unshare", "--map-root-user", "true"], stderr=subprocess.DEVNULL):
+            self.skipTest("no user namespaces")
         kind = self.server("open('file', 'w'); assert os.getuid() == os.stat('file').st_uid != 0",
                            user="nobody")
         scenario = self.scenario(kind, "{fault: kill, target: n1}, restart: n1", ONLY_CRASHES,

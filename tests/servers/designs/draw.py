@@ -90,7 +90,8 @@ def simulate(squall: str, folder: pathlib.Path, setup: str, files: list[str],
         elif line["event"] == "result" and name in left:
             left.remove(name)
             outcome = BY_EXIT_CODE.get(line["exit_code"], "harness error")
-            if line["verdict"] == "unknown" and (line.get("not_reached") or line.get("skipped")):
+            is_unknown = line.get("verdict") == "unknown"  # a harness error has no verdict
+            if is_unknown and (line.get("not_reached") or line.get("skipped")):
                 outcome = "not reached"
             why = "" if outcome in GOOD else why_not_passed(pathlib.Path(line["folder"]))
             yield Draw(setup, name, seed, outcome, why)

@@ -35,6 +35,9 @@ PEERS = ["lines", "length_prefix", "gob_stream", "one_shot", "http", "http_query
 REPLY_STYLES = {"LATE": ["504", "202", "uncommitted", "text"], "NO_LEADER": ["503", "404"],
                 "VALUE": ["field", "string", "text", "keyed"]}
 ADDRESSES = ["", "", "", "loopback", "loopback,from_zero", "names", "names,from_zero"]
+# A chroot gives a node no host names.
+if " / " not in pathlib.Path("/proc/self/mounts").read_text():
+    ADDRESSES = [one.replace("names", "loopback") for one in ADDRESSES]
 AUTHORS_VARIABLES = ("CLIENT", "SNAPSHOT", "KIND")
 
 
