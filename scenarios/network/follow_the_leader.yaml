@@ -19,5 +19,6 @@ steps:
   - expect: {acknowledged: {by: all, since: cut, at_least: 1}}
   - heal: all
   - wait_for: {leader: stable}
-  - {name: the partition stays with one leader, fault: partition, isolate: leader}
+  - {name: the partition stays with one leader, fault: partition, id: stays, isolate: leader}
   - {name: the others owe service, put: {key: x}}
+  - {wait_for: {affected: {by: stays, at_least: 1}}, premise: true}

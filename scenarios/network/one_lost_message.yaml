@@ -12,4 +12,5 @@ steps:
   - {fault: loss, id: lost, percent: 100, messages: [timeout_now], next: 1}
   - transfer: {to: first+1, timeout: 100ms, may_fail: true}
   - transfer: first+1
+  - {expect: {messages: {type: timeout_now, counted: sent, at_least: 2}}, premise: true}
   - {expect: {affected: {by: lost, at_least: 1, at_most: 1}}, premise: true}
