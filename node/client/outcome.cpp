@@ -134,10 +134,11 @@ class Classifier {
     if (doubt == Doubt::none)
       return "Timeouts and lost leaderships are normal, and need no change. " + advice;
     if (request_ == "read" && doubt == Doubt::may_be_success) {
-      return fmt::format(
+      const std::string other = fmt::format(
           "If the key is missing, say `missing: {}`. If it has the value, state `ok` and `value` "
-          "under `read`. {}",
-          condition, advice);
+          "under `read`.",
+          condition);
+      return reply_.says_not_found() ? other + ' ' + advice : advice + ' ' + other;
     }
     if (request_ == "read")
       return advice + fmt::format(" If each such text is a value, say `ok: {{$status: {}}}`.",
