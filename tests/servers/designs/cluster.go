@@ -6,6 +6,7 @@ package main
 
 import (
 	"log"
+	"os"
 	"strconv"
 	"time"
 )
@@ -22,6 +23,14 @@ var (
 
 func setup(name string) bool { return listed("SETUP", name) }
 
+// A bare chroot may lack the file that names localhost.
+func loopbackHost() string {
+	if _, err := os.Stat("/etc/hosts"); err != nil {
+		return "127.0.0.1"
+	}
+	return "localhost"
+}
+
 // A service is a port, and the first digits of a node's own port on localhost.
 type service struct{ port, onLoopback string }
 
@@ -30,7 +39,7 @@ var forPeers, forLines, forHTTP = service{"7000", "5005"}, service{"7001", "710"
 
 func (s service) of(node string) string {
 	if onLoopback {
-		return "localhost:" + s.onLoopback + node
+		return loopbackHost() + ":" + s.onLoopback + node
 	}
 	return node + ":" + s.port
 }

@@ -72,7 +72,10 @@ def summary(check: dict[str, Any]) -> str:
 def why_not_passed(run: pathlib.Path) -> str:
     if not (run / "result.json").exists():
         return str(run)
-    checks = json.loads((run / "result.json").read_text())["checks"]
+    result = json.loads((run / "result.json").read_text())
+    if "error" in result:
+        return f"{result['error']}\n{run}"
+    checks = result["checks"]
     return "".join(f"{' '.join(check.get('rules') or [check['name']])}: {summary(check)}\n"
                    for check in checks if check["verdict"] in ("fail", "unknown")) + str(run)
 
