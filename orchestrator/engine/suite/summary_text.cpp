@@ -189,7 +189,7 @@ std::string summary_text(const SuiteSummary& summary, bool is_brief) {
       line_of_runs(summary, SuiteSummary::kNotReached,
                    "not reached, which a legal design may cause") +
       line_of_runs(summary, SuiteSummary::kSkipped,
-                   "skipped midway, since this server avoids the situation that they test"));
+                   "skipped midway, since no run reached the situation that they test"));
   parts.push_back(rules_in_two_columns(summary.rules));
   parts.push_back(skip_lines(summary.skips));
   parts.push_back(run_failures_line(summary));
