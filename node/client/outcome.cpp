@@ -132,7 +132,7 @@ class Classifier {
             : fmt::format("Only if it never has an effect, say `refused: [{}{}]`.", usual,
                           condition);
     if (doubt == Doubt::none)
-      return "Timeouts and lost leaderships are normal, and need no change. " + advice;
+      return "A timeout or a loss of leadership is normal, and needs no change. " + advice;
     if (request_ == "read" && doubt == Doubt::may_be_success) {
       const std::string other = fmt::format(
           "If the key is missing, say `missing: {}`. If it has the value, state `ok` and `value` "
