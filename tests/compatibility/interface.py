@@ -122,9 +122,19 @@ EIGHTH_COMMANDS = SEVENTH_COMMANDS + [
     *((f"{command} --json 514c8ba/runs/{name}/*", PASS)
       for command in ("logs --messages", "report") for name in EIGHTH_RUNS),
 ]
+# The same for the ninth release.
+NINTH_RUNS = {
+    "unclear_replies": ("own_raft/failover.yaml --kind own_raft/unclear.yaml", PASS),
+    "frozen_timers": ("own_raft/frozen.yaml --kind own_raft/mapped.yaml", PASS),
+}
+NINTH_COMMANDS = EIGHTH_COMMANDS + [
+    *((f"check --json 124ddaa/runs/{name}/*", run[-1]) for name, run in NINTH_RUNS.items()),
+    *((f"{command} --json 124ddaa/runs/{name}/*", PASS)
+      for command in ("logs --messages", "report") for name in NINTH_RUNS),
+]
 COMMANDS = {"352fe76": FIRST_COMMANDS, "158627f": SECOND_COMMANDS, "6794225": THIRD_COMMANDS,
             "8042863": FOURTH_COMMANDS, "9c9e08b": FIFTH_COMMANDS, "7542ff7": SIXTH_COMMANDS,
-            "d921395": SEVENTH_COMMANDS, "514c8ba": EIGHTH_COMMANDS}
+            "d921395": SEVENTH_COMMANDS, "514c8ba": EIGHTH_COMMANDS, "124ddaa": NINTH_COMMANDS}
 
 
 def call(squall: str, folder: pathlib.Path, words: str) -> "subprocess.CompletedProcess[str]":

@@ -154,13 +154,15 @@ def record_queues_and_ledger(work: pathlib.Path, stored: pathlib.Path) -> None:
 
 def record_own_rafts_and_addresses(work: pathlib.Path, checkout: pathlib.Path,
                                    stored: pathlib.Path) -> None:
-    """The servers are the release's example, and its Raft behind the transports of its tests."""
+    """The servers are the release's example, and its Raft behind the transports for which the
+    kinds were written."""
     example = checkout / "node/adapters/example"
     no_cache = shutil.ignore_patterns("__pycache__")
     shutil.copytree(example, work / "own_raft/example", ignore=no_cache)
-    transports = shutil.copytree(checkout / "tests/servers/transports",
-                                 work / "own_raft/transports", ignore=no_cache)
-    shutil.copy(example / "example_raft.py", transports)
+    with tarfile.open(HERE / "514c8ba/stored.tar.xz") as archive:
+        archive.extractall(work, [member for member in archive
+                                  if member.name.startswith("own_raft/transports/")])
+    shutil.copy(example / "example_raft.py", work / "own_raft/transports")
     for folder in ("own_raft", "addresses"):
         shutil.copytree(HERE / folder, work / folder, dirs_exist_ok=True)
         shutil.copytree(work / folder, stored / folder)
@@ -215,6 +217,9 @@ def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
         record_queues_and_ledger(work, stored)
     if (checkout / "docs/your-raft.md").is_file():
         record_own_rafts_and_addresses(work, checkout, stored)
+    if (checkout / "tests/arm64").is_dir():
+        record_runs(work, stored, [(name, f"--simulate {words}", exit_code)
+                                   for name, (words, exit_code) in interface.NINTH_RUNS.items()])
     pack(stored, out / "stored.tar.xz", [checkout, HERE, pathlib.Path.home() / ".cache"])
 
     for earlier in set(interface.COMMANDS) - {release}:  # some commands read their runs

@@ -8,10 +8,10 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from interface import (EIGHTH_RUNS, FAIL, OPERATED_RUNS, PASS, SEVENTH_RUNS, SIXTH_RUNS, UNKNOWN,
-                       USAGE, WORKLOAD_RUNS)
-from stored import (EIGHTH, FIFTH, FIRST, FOURTH, HERE, RELEASES, SECOND, SEVENTH, SIXTH, SQUALL,
-                    THIRD, Case)
+from interface import (EIGHTH_RUNS, FAIL, NINTH_RUNS, OPERATED_RUNS, PASS, SEVENTH_RUNS, SIXTH_RUNS,
+                       UNKNOWN, USAGE, WORKLOAD_RUNS)
+from stored import (EIGHTH, FIFTH, FIRST, FOURTH, HERE, NINTH, RELEASES, SECOND, SEVENTH, SIXTH,
+                    SQUALL, THIRD, Case)
 
 EXIT_CODES = {"passing": PASS, "failing": FAIL, "on_processes": PASS, "backlog": PASS}
 SINCE_THIRD = {"server_passing": PASS, "server_failing": FAIL, "disks": PASS,
@@ -249,20 +249,24 @@ class WireTestsAndResources(Case):
             with self.subTest(run=self.name_of(run)):
                 stored = result_of(run)
                 now = json.loads(self.squall(exit_code, f"check --json {self.name_of(run)}"))
-                self.assertLessEqual(verdicts(stored).items(), verdicts(now).items())
+                applied = {one for one in verdicts(stored).items() if one[1] != "not_applicable"}
+                self.assertLessEqual(applied, verdicts(now).items())
                 self.assertEqual((rules(now), now["numbers"]), (rules(stored), stored["numbers"]))
 
     def test_check_gives_the_stored_ledger(self):
-        """A later release may add rules, and count them more finely."""
+        """A later release may add rules, count them more finely, and judge a suspended one."""
         states = set()
         for run, exit_code in self.runs_of(SEVENTH, SEVENTH_RUNS):
             with self.subTest(run=self.name_of(run)):
                 now = json.loads(self.squall(exit_code, f"check --json {self.name_of(run)}"))
                 entries = {entry["rule"]: entry for entry in now["ledger"]}
                 for entry in result_of(run)["ledger"]:
+                    states.add(entry["state"])
+                    if run.parent.name == "suspended":  # the wire is now judged after a power loss
+                        self.assertIn(entry["rule"], entries)
+                        continue
                     for field in entry.keys() - {"judged"}:
                         self.assertEqual(entries[entry["rule"]][field], entry[field], entry)
-                    states.add(entry["state"])
         self.assertEqual(states, {"judged", "not_applicable", "suspended"})
 
     def test_logs_and_report_read_every_line(self):
@@ -305,6 +309,22 @@ class OwnRaftsAndAddresses(Case):
             self.assertIn(text, (self.run_of(EIGHTH, name) / file).read_text())
         for name in EIGHTH_RUNS:
             assert_is_read_whole(self, self.run_of(EIGHTH, name))
+
+
+class LastRelease(Case):
+    releases = [NINTH]
+
+    def test_each_run_keeps_its_verdict_and_is_read_whole(self):
+        runs = sorted(self.folder.glob(f"{NINTH}/runs/*/*"))
+        self.assertLessEqual({*EIGHTH_RUNS, *NINTH_RUNS}, {run.parent.name for run in runs})
+        for run in runs:
+            with self.subTest(run.parent.name):
+                stored = result_of(run)
+                exit_code = {"pass": PASS, "fail": FAIL, "unknown": UNKNOWN}[stored["verdict"]]
+                now = json.loads(self.squall(exit_code, f"check --json {self.name_of(run)}"))
+                self.assertEqual((rules(now), now["numbers"]), (rules(stored), stored["numbers"]))
+                if run.parent.name in NINTH_RUNS:
+                    assert_is_read_whole(self, run)
 
 
 class Damaged(Case):
