@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 cmake_minimum_required(VERSION 3.25)
-project(squall VERSION 0.5.0 DESCRIPTION "A cluster testbed for Raft" LANGUAGES CXX)
+project(squall VERSION 0.6.0 DESCRIPTION "A cluster testbed for Raft" LANGUAGES CXX)
 
 option(SQUALL_TESTS "build the tests" ON)
 # A new compiler's warnings must not stop a user, whose own CI may build squall too.
