@@ -105,6 +105,7 @@ Result<void> judge(std::string_view text, ReadHistory& read, const Arguments&...
   if (std::string doubt = builder->unjudged(); !doubt.empty())
     read.doubts.push_back(std::move(doubt));
   read.judgement = builder->judge();
+  if (!read.judgement->doubt.empty()) read.doubts.push_back(read.judgement->doubt);
   return {};
 }
 

@@ -22,6 +22,7 @@ struct ModelResult {
   std::uint64_t unknown_outcomes = 0;
   std::uint64_t left_out = 0;  // operations that failed, and unanswered reads
   std::vector<Anomaly> anomalies{};
+  std::string doubt{};  // why it may have missed one
 };
 
 }  // namespace linearizability

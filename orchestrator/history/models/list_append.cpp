@@ -9,7 +9,9 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "orchestrator/history/models/write_conflicts.h"
 #include "orchestrator/linearizability/flat_map.h"
 #include "orchestrator/text/printable.h"
 
@@ -75,6 +77,8 @@ class ListChecker {
       if (happened_[i]) check_own_order(i);
     }
     if (anomalies_.empty()) find_cycle();
+    if (anomalies_.empty() && consistency_ == Consistency::snapshot_isolation)
+      find_write_conflict();
     for (auto& [name, anomaly] : anomalies_)
       found_.anomalies.push_back(std::move(anomaly));
     return std::move(found_);
@@ -325,6 +329,75 @@ class ListChecker {
     }
   }
 
+  // By key, the transactions with an append that no read returned.
+  std::map<std::uint32_t, std::vector<std::uint32_t>> unseen_writers() const {
+    std::map<std::uint32_t, std::vector<std::uint32_t>> all;
+    for (std::uint32_t i = 0; i < history_.transactions.size(); ++i) {
+      for (const Transaction::Step& step : at(i).steps) {
+        if (!happened_[i] || !step.appends || version_.contains(pair_of(step.key, step.element)))
+          continue;
+        if (all[step.key].empty() || all[step.key].back() != i) all[step.key].push_back(i);
+      }
+    }
+    return all;
+  }
+
+  // The same orders as add_dependencies() gives, between begins and commits. `unseen` is a point
+  // that stands for the appends that no read returned.
+  void add_snapshots(std::uint32_t key, std::uint32_t unseen, WriteConflicts& events) const {
+    constexpr auto begin_of = WriteConflicts::begin_of;
+    constexpr auto commit_of = WriteConflicts::commit_of;
+    const std::size_t versions = longest_[key].size();
+    const auto writer_of = [&](std::size_t version) {
+      return version < versions ? writer(key, version) : unseen;
+    };
+    for (std::size_t version = 1; version <= versions; ++version) {
+      if (writer_of(version - 1) != writer_of(version))
+        events.order(commit_of(writer_of(version - 1)), begin_of(writer_of(version)));
+    }
+    for (const Read& read : reads_[key]) {
+      const std::size_t size = read.list.size();
+      if (size > 0) events.order(commit_of(writer_of(size - 1)), begin_of(read.transaction));
+      events.order(begin_of(read.transaction), commit_of(writer_of(size)));
+    }
+  }
+
+  // The stronger levels need no search: any order of the transactions orders their appends too.
+  void find_write_conflict() {
+    const auto writers = unseen_writers();
+    if (std::ranges::none_of(writers, [](const auto& one) { return one.second.size() > 1; }))
+      return;
+    const auto transactions = static_cast<std::uint32_t>(history_.transactions.size());
+    const auto keys = static_cast<std::uint32_t>(longest_.size());
+    WriteConflicts events(transactions + keys);
+    for (std::uint32_t key = 0; key < keys; ++key)
+      add_snapshots(key, transactions + key, events);
+    for (const auto& [key, of_key] : writers) {
+      for (const std::uint32_t one : of_key) {
+        events.order(WriteConflicts::begin_of(transactions + key), WriteConflicts::begin_of(one));
+        events.order(WriteConflicts::commit_of(transactions + key), WriteConflicts::commit_of(one));
+      }
+      if (of_key.size() > 1) events.add_writers(of_key);
+    }
+    const WriteConflicts::Outcome outcome = events.search();
+    if (!outcome.is_decided)
+      found_.doubt = "the search for an order of the appends that no read returned ran out of time";
+    if (outcome.in_conflict.empty()) return;
+    std::vector<std::string> names;
+    std::vector<std::uint32_t> lines;
+    for (const std::uint32_t transaction : outcome.in_conflict) {
+      names.push_back(who(transaction));
+      lines.push_back(line(transaction));
+    }
+    found_.cycle.clear();  // the level allows that one
+    report_anomaly(
+        "P4, a lost update",
+        fmt::format("of two transactions that append to one key, one must see the other. "
+                    "The reads allow no such order for {}",
+                    fmt::join(names, ", ")),
+        std::move(lines));
+  }
+
   void report_cycle(const char* name, const std::vector<Dependencies::Step>& cycle) {
     std::string account = "each of these transactions must come before the next one:";
     std::vector<std::uint32_t> lines;
@@ -406,8 +479,8 @@ class ListChecker {
 
 }  // namespace
 
-std::vector<Anomaly> check_transactions(const Transactions& history, Consistency consistency) {
-  return ListChecker(history, consistency, false).check().anomalies;
+TransactionFindings check_transactions(const Transactions& history, Consistency consistency) {
+  return ListChecker(history, consistency, false).check();
 }
 
 TransactionFindings examine_transactions(const Transactions& history, Consistency consistency) {

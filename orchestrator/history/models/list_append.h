@@ -17,19 +17,19 @@
 
 namespace linearizability {
 
-// Precondition: no element is appended to a key twice. Returns one anomaly of each kind: first
-// those that a single read shows, else the worst cycle.
-std::vector<Anomaly> check_transactions(const Transactions& history, Consistency consistency);
-
 struct TransactionFindings {
-  std::vector<Anomaly> anomalies;  // those of check_transactions()
+  // One of each kind: first those that a single read shows, else the worst cycle.
+  std::vector<Anomaly> anomalies;
   // The worst cycle, whether the level forbids it or not. It is sought only if no single read shows
   // an anomaly.
   std::string cycle_name;
   std::vector<Dependencies::Step> cycle;
   // The lines of the transactions that have a part in an anomaly or in any cycle.
   std::set<std::uint32_t> involved;
+  std::string doubt;  // why a history without an anomaly may still violate the level
 };
+// Precondition: no element is appended to a key twice.
+TransactionFindings check_transactions(const Transactions& history, Consistency consistency);
 // The same check, which also finds the cycles that the level allows.
 TransactionFindings examine_transactions(const Transactions& history, Consistency consistency);
 

@@ -146,7 +146,9 @@ ModelResult TransactionBuilder::judge() {
     ++(transaction.failed ? judgement.left_out : judgement.operations);
     if (!transaction.failed && !transaction.completed()) ++judgement.unknown_outcomes;
   }
-  judgement.anomalies = check_transactions(history_, consistency_);
+  TransactionFindings found = check_transactions(history_, consistency_);
+  judgement.anomalies = std::move(found.anomalies);
+  judgement.doubt = std::move(found.doubt);
   history_ = {};
   return judgement;
 }

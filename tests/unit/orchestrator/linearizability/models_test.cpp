@@ -325,7 +325,7 @@ void expect_agreement(Consistency consistency) {
     const Transactions history = random_transactions(random);
     const bool truth =
         AllOrders<Transaction, Lists>(history.transactions, real_time, execute).exist({});
-    const std::vector<Anomaly> found = check_transactions(history, consistency);
+    const std::vector<Anomaly> found = check_transactions(history, consistency).anomalies;
     ASSERT_EQ(found.empty(), truth) << i << ": " << (truth ? found[0].account : "");
     truths.count(truth);
   }
@@ -337,6 +337,85 @@ TEST(ListAppend, agrees_with_the_definition_of_strict_serializability) {
 }
 TEST(ListAppend, agrees_with_the_definition_of_serializability) {
   expect_agreement(Consistency::serializable);
+}
+
+// The definition of Berenson et al.: each transaction reads the state after some earlier commit,
+// and no other one commits an append to one of its keys in between.
+bool has_snapshots(const std::vector<Transaction>& all, std::vector<bool>& taken,
+                   std::vector<Lists>& states) {
+  bool is_done = true;
+  for (std::size_t i = 0; i < all.size(); ++i)
+    is_done = is_done && (taken[i] || !all[i].completed());
+  for (std::size_t i = 0; i < all.size() && !is_done; ++i) {
+    Lists next = states.back();
+    const auto fits = [&](Lists snapshot) {
+      const auto conflicts = [&](const Transaction::Step& step) {
+        return step.appends && snapshot[step.key] != next[step.key];
+      };
+      return std::ranges::none_of(all[i].steps, conflicts) && execute(all[i], snapshot);
+    };
+    if (taken[i] || all[i].failed || std::ranges::none_of(states, fits)) continue;
+    for (const Transaction::Step& step : all[i].steps)
+      if (step.appends) next[step.key].push_back(step.element);
+    states.push_back(next);
+    taken[i] = true;
+    is_done = has_snapshots(all, taken, states);
+    taken[i] = false;
+    states.pop_back();
+  }
+  return is_done;
+}
+
+TEST(ListAppend, agrees_with_the_definition_of_snapshot_isolation) {
+  std::uint64_t lost_updates = 0;
+  raft::Random random(1);
+  for (std::uint64_t i = 0; i < kHistories; ++i) {
+    const Transactions history = random_transactions(random);
+    std::vector<bool> taken(history.transactions.size());
+    std::vector<Lists> states(1);
+    const bool truth = has_snapshots(history.transactions, taken, states);
+    const TransactionFindings found = check_transactions(history, Consistency::snapshot_isolation);
+    ASSERT_EQ(found.anomalies.empty(), truth) << i;
+    ASSERT_EQ(found.doubt, "");
+    lost_updates += !truth && found.anomalies[0].name.starts_with("P4") ? 1U : 0U;
+  }
+  EXPECT_GT(lost_updates, 100U);
+}
+
+// Adya's PL-2: the committed transactions have an order in which each reads only what earlier ones
+// have committed, followed by its own appends.
+bool reads_committed(const Transaction& transaction, std::vector<Lists>& states) {
+  Lists own;
+  Lists next = states.back();
+  for (const Transaction::Step& step : transaction.steps) {
+    const auto fits = [&](Lists state) {
+      state[step.key].insert(state[step.key].end(), own[step.key].begin(), own[step.key].end());
+      return state[step.key] == step.list;
+    };
+    if (step.appends) {
+      own[step.key].push_back(step.element);
+      next[step.key].push_back(step.element);
+    } else if (transaction.completed() && std::ranges::none_of(states, fits)) {
+      return false;
+    }
+  }
+  states.push_back(next);
+  return true;
+}
+
+TEST(ListAppend, agrees_with_the_definition_of_read_committed) {
+  raft::Random random(1);
+  std::uint64_t violations = 0;
+  for (std::uint64_t i = 0; i < kHistories; ++i) {
+    const Transactions history = random_transactions(random);
+    const bool truth =
+        AllOrders<Transaction, std::vector<Lists>>(history.transactions, false, reads_committed)
+            .exist({Lists{}});
+    ASSERT_EQ(check_transactions(history, Consistency::read_committed).anomalies.empty(), truth)
+        << i;
+    violations += truth ? 0U : 1U;
+  }
+  EXPECT_GT(violations, 100U);
 }
 
 // Completed transactions, one after the other.
@@ -371,6 +450,19 @@ TEST(ListAppend, names_the_anomaly) {
   EXPECT_EQ(anomalies(serial({"[:append 8 1] [:append 8 2]", "[:r 8 [1]]"})).at(0).name,
             "G1b, an intermediate read");
   EXPECT_EQ(anomalies(serial({"[:r 8 [1]]"})).at(0).name, "unexpected element");
+}
+
+TEST(ListAppend, snapshot_isolation_forbids_concurrent_appends_that_nobody_reads) {
+  const auto found = [](const std::vector<std::string>& transactions) {
+    return anomalies(serial(transactions), {.consistency = Consistency::snapshot_isolation});
+  };
+  EXPECT_THAT(found({"[:r 8 []] [:append 8 1]", "[:r 8 []] [:append 8 2]"}).at(0).lines,
+              testing::ElementsAre(1, 3));
+  EXPECT_THAT(found({"[:r 8 []] [:append 8 1]", "[:append 8 2]"}), IsEmpty());
+  EXPECT_THAT(found({"[:r 8 []] [:append 9 1]", "[:r 9 []] [:append 8 1]"}), IsEmpty());
+  EXPECT_THAT(
+      found({"[:r 8 []] [:append 9 1] [:append 7 1]", "[:r 9 []] [:append 8 1] [:append 7 2]"}),
+      testing::SizeIs(1));
 }
 
 TEST(ListAppend, rejects_values_that_are_appended_twice) {
