@@ -42,6 +42,13 @@ bool has_any_key(const fs::path& file, std::initializer_list<const char*> keys) 
   });
 }
 
+// Empty if there is none.
+fs::path shipped_scenarios() {
+  std::error_code none;
+  const fs::path prefix = fs::read_symlink("/proc/self/exe", none).parent_path().parent_path();
+  return fs::canonical(prefix / "share/squall/scenarios", none);
+}
+
 }  // namespace
 
 std::vector<fs::path> yaml_files(const std::vector<std::string>& paths) {
@@ -74,9 +81,8 @@ std::string or_shipped(const std::string& path) {
   std::error_code none;
   if (path.empty() || path.starts_with('.') || fs::exists(fs::symlink_status(path, none)))
     return path;
-  const fs::path prefix = fs::read_symlink("/proc/self/exe", none).parent_path().parent_path();
-  const fs::path shipped = fs::canonical(prefix / "share/squall/scenarios", none);
-  if (none) return path;
+  const fs::path shipped = shipped_scenarios();
+  if (shipped.empty()) return path;
   if (*fs::path(path).begin() == "scenarios") {
     // A file that is missing from the user's own folder is a mistake.
     const fs::path same = shipped.parent_path() / path;
@@ -87,6 +93,13 @@ std::string or_shipped(const std::string& path) {
   std::erase_if(
       named, [&](const fs::path& file) { return !file.string().ends_with('/' + path + ".yaml"); });
   return named.size() == 1 ? named[0].string() : path;
+}
+
+bool is_shipped(const fs::path& file) {
+  std::error_code none;
+  const fs::path shipped = shipped_scenarios();
+  const fs::path own = fs::canonical(file, none);
+  return !shipped.empty() && std::ranges::mismatch(shipped, own).in1 == shipped.end();
 }
 
 bool is_grammar(const fs::path& file) {

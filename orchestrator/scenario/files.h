@@ -20,6 +20,9 @@ std::vector<std::filesystem::path> scenario_files(const std::vector<std::string>
 // "scenarios/lab/backup.yaml", "lab/backup" and, if no other one shares it, "backup".
 std::string or_shipped(const std::string& path);
 
+// Whether the file is one of the scenarios that come with squall.
+bool is_shipped(const std::filesystem::path& file);
+
 // Whether the file is a grammar for `squall soak`: one of its lines begins with `grammar:`.
 bool is_grammar(const std::filesystem::path& file);
 

@@ -79,6 +79,8 @@ std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path
       std::ranges::none_of(options.paths, names_it)) {
     return "it is meant to fail on a known bug; name the file or its folder to run it";
   }
+  // The user's own scenarios must run: skipping one would pass what was not tested.
+  if (!scenario::is_shipped(path)) return {};
   const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
   // A kind that the user asks for must be there.
   if (kind.speaks.is_installed && !has_other_kind(options)) {
