@@ -46,8 +46,9 @@ class LossFinder {
     const bool survives_power_loss = incidents_.promises().survives_power_loss;
     for (const Incidents::Outage& outage : incidents_.outages()) {
       const std::string name = node::node_name(outage.node);
-      if (outage.how == node::ProcessEnd::power_lost &&
-          !(survives_power_loss && survives_failover)) {
+      // A power loss that has taken nothing from the disk is no more than a kill.
+      const bool may_lose = !survives_failover || (!survives_power_loss && outage.has_lost_data);
+      if (outage.how == node::ProcessEnd::power_lost && may_lose) {
         add(Cause::power_loss, "the power loss of " + name, outage.where, outage.from, outage.from);
       } else if (outage.process_ended && !survives_failover) {
         add(Cause::failover, "the end of " + name, outage.where, outage.from, outage.from);

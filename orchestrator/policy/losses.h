@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The events of a run at which the kind's promises allow it to lose acknowledged writes, and the
 // writes that each can lose. A loss may show long afterwards, since a node that has forgotten a
-// write can win a later election. But it never affects a write that began after it was over.
+// write can win a later election. But it never affects a write that began after it was over, or
+// that the cluster has read or committed again since.
 #pragma once
 
 #include <cstdint>

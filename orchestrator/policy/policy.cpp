@@ -159,8 +159,8 @@ bool ends_the_run(const Violation& violation, const replay::Replay& run) {
 
 // ---- Documented behaviour ----
 
-Weaknesses::Weaknesses(const Incidents& incidents)
-    : incidents_(incidents), losses_(permitted_losses(incidents)) {}
+Weaknesses::Weaknesses(const Incidents& incidents, const replay::wire::Leaderships* leaderships)
+    : incidents_(incidents), leaderships_(leaderships), losses_(permitted_losses(incidents)) {}
 
 std::optional<Excuse> Weaknesses::excuse_for(const Violation& violation) const {
   if (const Relaxation* relaxation = relaxation_for(*violation.broken.rule, incidents_.promises()))
@@ -169,6 +169,17 @@ std::optional<Excuse> Weaknesses::excuse_for(const Violation& violation) const {
   if (auto excuse = fast_clock(violation)) return excuse;
   if (auto excuse = explaining_fault(violation)) return excuse;
   return permitted_loss(violation);
+}
+
+// Once the cluster has settled, what it still has is as safe as any later write.
+bool Weaknesses::has_outlived(const Violation& violation, const PermittedLoss& loss) const {
+  const bool was_read_since = violation.last_read_at > loss.deposed_until;
+  const bool was_committed_since =
+      leaderships_ != nullptr && violation.acknowledged &&
+      loss.cause == PermittedLoss::Cause::power_loss && incidents_.promises().survives_failover &&
+      leaderships_->commit_again({violation.missing.value().began, *violation.acknowledged},
+                                 {loss.from + Incidents::kLogDelay, violation.seen});
+  return was_read_since || was_committed_since;
 }
 
 std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) const {
@@ -182,9 +193,9 @@ std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) con
     if (loss.cause == PermittedLoss::Cause::recovery && !rule.permits(by::kRecovery)) continue;
     const bool is_exact = violation.misses_only_that || !rule.permits(by::kDeposedLeader);
     if (is_exact && violation.missing->began < loss.backed_up) continue;
-    if (loss.can_take(*violation.missing) ||
-        (is_of_one_node && loss.has_deposed(violation.nodes.front())))
-      cause = &loss;
+    const bool can_reach = loss.can_take(*violation.missing) ||
+                           (is_of_one_node && loss.has_deposed(violation.nodes.front()));
+    if (can_reach && !has_outlived(violation, loss)) cause = &loss;
   }
   if (cause == nullptr) return std::nullopt;
   RAFT_ASSERT(cause->from <= violation.seen);  // a cause precedes its effect
@@ -248,7 +259,7 @@ std::optional<Excuse> Weaknesses::fast_clock(const Violation& violation) const {
 Policy::Policy(const replay::Replay& run, Ending ending)
     : run_(run),
       ending_(std::move(ending)),
-      weaknesses_(run.incidents()),
+      weaknesses_(run.incidents(), &run.wire().leaderships()),
       wipe_(replay::first_amnesiac(run.course())) {}
 
 std::optional<Excuse> Policy::excuse_for(const Violation& violation) const {

@@ -62,15 +62,18 @@ struct Excuse {
 // The part of the policy that the kind's promises decide.
 class Weaknesses {
  public:
-  explicit Weaknesses(const replay::Incidents& incidents);
+  explicit Weaknesses(const replay::Incidents& incidents,
+                      const replay::wire::Leaderships* leaderships = nullptr);
   std::optional<Excuse> excuse_for(const Violation& violation) const;
 
  private:
+  bool has_outlived(const Violation& violation, const PermittedLoss& loss) const;
   std::optional<Excuse> permitted_loss(const Violation& violation) const;
   std::optional<Excuse> explaining_fault(const Violation& violation) const;
   std::optional<Excuse> fast_clock(const Violation& violation) const;
 
   const replay::Incidents& incidents_;
+  const replay::wire::Leaderships* leaderships_;
   std::vector<PermittedLoss> losses_;
 };
 

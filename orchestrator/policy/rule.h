@@ -34,6 +34,7 @@ inline constexpr unsigned kDeparture = 1U << 16;     // that a kind states under
 inline constexpr unsigned kUnclearReply = 1U << 17;  // which may have been a success
 
 // A system that forgets writes does not invent or repeat any, so these never explain garbage.
+inline constexpr unsigned kForgetting = kWipe | kLostWrite;
 inline constexpr unsigned kLossOnNode = kWipe | kLostWrite | kDeposedLeader;
 inline constexpr unsigned kLossEverywhere = kWipe | kLostWrite | kRecovery;
 inline constexpr unsigned kAnyLoss = kLossOnNode | kLossEverywhere;

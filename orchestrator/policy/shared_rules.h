@@ -15,16 +15,17 @@ inline const Rule kClerksFailed{
     "expectations.clerks_failed", Rule::safety, "The kind",
     "its clerks do not crash, and the service keeps its contract with them."};
 inline const Rule kTermFell{"election_safety.term_fell", Rule::safety, "Figure 2",
-                            "a node never returns to an earlier term.", by::kWipe | by::kDeparture};
+                            "a node never returns to an earlier term.",
+                            by::kForgetting | by::kDeparture};
 inline const Rule kTwoLeaders{"election_safety.two_leaders", Rule::safety, "Figure 3",
                               "each term has at most one leader.",
                               by::kLossOnNode | by::kDeparture};
 inline const Rule kTwoVotes{"election_safety.two_votes", Rule::safety, "Section 5.2",
                             "a node votes for at most one candidate in a term.",
-                            by::kWipe | by::kDeparture};
+                            by::kForgetting | by::kDeparture};
 inline const Rule kMissingEntry{"leader_completeness.missing_entry", Rule::safety, "Figure 3",
                                 "a leader has every entry that was committed in an earlier term.",
-                                by::kWipe | by::kDeparture};
+                                by::kForgetting | by::kDeparture};
 inline const Rule kOldTermCommit{"commit_safety.old_term", Rule::safety, "Section 5.4.2",
                                  "a leader counts replicas only for entries of its own term.",
                                  by::kWipe | by::kDeparture};
@@ -35,7 +36,7 @@ inline const Rule kNoCommitQuorum{"commit_safety.no_quorum", Rule::safety, "Sect
                                   by::kWipe | by::kDeparture};
 inline const Rule kTooEarly{"configuration_changes.too_early", Rule::safety, "Section 6",
                             "a leader first commits the previous change, and an entry of its term.",
-                            by::kWipe | by::kDeparture};
+                            by::kForgetting | by::kDeparture};
 inline const Rule kReadQuorum{
     "conformance.read_index", Rule::safety, "ReadIndex (dissertation, 6.4, paraphrased)",
     "the leader issues a round of heartbeats and waits for a majority to acknowledge them; then "
@@ -51,29 +52,29 @@ inline const Rule kUpToDate{
     "\"If the logs have last entries with different terms, then the log with the "
     "later term is more up-to-date. If the logs end with the same term, then "
     "whichever log is longer is more up-to-date.\"",
-    by::kWipe | by::kDeparture};
+    by::kForgetting | by::kDeparture};
 inline const Rule kPersistentState{
     "conformance.persistent_state", Rule::safety,
     "Persistent state (Figure 2 and section 5.3, paraphrased)",
     "log indexes are consecutive, terms never decrease, and durable state survives a crash.",
-    by::kWipe | by::kDeparture};
+    by::kForgetting | by::kDeparture};
 inline const Rule kPreviousEntry{
     "conformance.previous_entry", Rule::safety, "AppendEntries (Figure 2, section 5.3)",
     "\"Reply false if log doesn't contain an entry at prevLogIndex whose term matches "
     "prevLogTerm\".",
-    by::kWipe | by::kDeparture};
+    by::kForgetting | by::kDeparture};
 inline const Rule kConflictingEntry{
     "conformance.conflict", Rule::safety, "AppendEntries (Figure 2, section 5.3)",
     "\"If an existing entry conflicts with a new one (same index but different "
     "terms), delete the existing entry and all that follow it\"; without a "
     "conflict, nothing is deleted (students' guide).",
-    by::kWipe | by::kDeparture};
+    by::kForgetting | by::kDeparture};
 inline const Rule kMatchIndex{
     "conformance.match_index", Rule::safety, "matchIndex (Figure 2)",
     "\"index of highest log entry known to be replicated on server (initialized to 0, increases "
     "monotonically)\"; only a positive acknowledgement advances it, and only a rejection moves "
     "nextIndex back (students' guide).",
-    by::kWipe | by::kDeparture};
+    by::kForgetting | by::kDeparture};
 inline const Rule kEarlyReply{"commit_safety.early_reply", Rule::safety, "Section 5.3",
                               "a write is acknowledged only when a quorum has stored its entry.",
                               by::kWipe | by::kDeparture};
@@ -89,7 +90,7 @@ inline const Rule kNoVoteQuorum{"election_safety.no_quorum", Rule::safety, "Sect
 inline const Rule kLogsDiffer{
     "log_matching.logs_differ", Rule::safety, "Figure 3",
     "logs that share an index and its term are identical up to that entry.",
-    by::kWipe | by::kDeparture};
+    by::kForgetting | by::kDeparture};
 inline const Rule kCommitFell{"commit_safety.commit_fell", Rule::safety, "Figure 2",
                               "in another tool's trace, a commit index never decreases."};
 inline const Rule kBeyondLog{"commit_safety.beyond_log", Rule::safety, "Figure 2",

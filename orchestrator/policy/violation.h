@@ -67,7 +67,9 @@ struct Violation {
   bool is_of_local_copy = false;  // of the first of `nodes`
   bool is_of_one_step = false;    // which is wrong whatever any disk has lost before
   bool is_memory_fault = false;   // the process ended by SIGSEGV or the like
-  std::optional<raft::Time> acknowledged{};  // when `missing` was
+  std::optional<raft::Time> acknowledged{};  // when `missing` was, if no other loss would do
+  // A read that began then, and that cannot be stale, had what the wrong answer lacks.
+  raft::Time last_read_at = raft::Time::min();
 };
 
 // How often a rule could have been broken.

@@ -36,6 +36,7 @@ void Incidents::on_fault(const evidence::FaultEvent& event) {
     extensions_.push_back({extended->rule, "more time for " + node::node_name(extended->node) +
                                                ", which was receiving a snapshot"});
   }
+  note_start_up(event);
   const auto& detail = event.detail;
   if (const auto* started = std::get_if<evidence::RunStarted>(&detail)) {
     promises_ = started->promises;
@@ -59,6 +60,13 @@ void Incidents::on_fault(const evidence::FaultEvent& event) {
     begin_outage({{event.at}, event.where, exited->node, std::nullopt});
   } else if (const auto* disk = std::get_if<evidence::DiskEvent>(&detail)) {
     const node::DiskEffect effect = disk->report.effect;
+    if (effect == node::DiskEffect::lost) {
+      const auto cut_it = [disk](const Outage& one) {
+        return one.node == disk->node && one.how == node::ProcessEnd::power_lost;
+      };
+      const auto cause = std::find_if(outages_.rbegin(), outages_.rend(), cut_it);
+      if (cause != outages_.rend()) cause->has_lost_data = true;
+    }
     if (effect == node::DiskEffect::failed || effect == node::DiskEffect::full)
       begin_outage(
           {{event.at}, event.where, disk->node, /*how=*/std::nullopt, /*process_ended=*/false});
@@ -66,6 +74,16 @@ void Incidents::on_fault(const evidence::FaultEvent& event) {
     for (const std::size_t outage : std::exchange(open_outages_[ready->node], {}))
       outages_[outage].to = event.at;
   }
+}
+
+void Incidents::note_start_up(const evidence::FaultEvent& event) {
+  if (std::holds_alternative<evidence::RunStarted>(event.detail)) all_ready_ = event.at;
+  const auto* outcome = std::get_if<evidence::Expectation>(&event.detail);
+  if (outcome != nullptr && outcome->ends_forming())
+    started_up_ = std::max(all_ready_, event.at - raft::Duration(outcome->span_us));
+  if (started_up_) return;
+  if (std::holds_alternative<evidence::NodeReady>(event.detail)) all_ready_ = event.at;
+  if (std::holds_alternative<evidence::StepFired>(event.detail)) started_up_ = event.at;
 }
 
 void Incidents::begin_fault(const evidence::FaultStarted& fault,

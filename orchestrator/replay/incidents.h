@@ -46,6 +46,7 @@ class Incidents {
     raft::NodeId node;
     std::optional<node::ProcessEnd> how;  // nullopt: no fault ended the process
     bool process_ended = true;
+    bool has_lost_data = false;  // by a power loss
   };
   struct Election {
     raft::Time at{};
@@ -93,6 +94,10 @@ class Incidents {
   // The time that a healthy member may need to recover, and the cluster to serve again.
   raft::Duration grace() const { return promises_.grace(election_timeout_); }
   raft::Duration service_grace() const { return promises_.service_grace(election_timeout_); }
+  // A server that was slow to serve after its first start may be as slow after each other one.
+  raft::Duration recovery_limit() const {
+    return service_grace() + 2 * (started_up_.value_or(all_ready_) - all_ready_);
+  }
   // The start of the undisturbed time that ends at `at`. Before it, a correct cluster may be late.
   raft::Time stable_since(raft::Time at) const;
   // The latest recovery that had begun by then; null if there is none.
@@ -104,6 +109,7 @@ class Incidents {
   void begin_fault(const evidence::FaultStarted& fault, const evidence::FaultEvent& event);
   void end_fault(const std::string& id, raft::Time at);
   void begin_outage(Outage outage);
+  void note_start_up(const evidence::FaultEvent& event);
 
   node::Promises promises_;
   raft::Time start_{};
@@ -111,6 +117,8 @@ class Incidents {
   std::vector<std::string> named_checks_;
   bool reports_leader_ = false;
   std::optional<raft::Time> first_step_;
+  raft::Time all_ready_{};
+  std::optional<raft::Time> started_up_;
   raft::Duration election_timeout_{};
   std::vector<Fault> faults_;
   std::vector<Outage> outages_;

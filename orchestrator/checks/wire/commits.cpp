@@ -125,7 +125,8 @@ class Commits final : public QuorumAnswers {
     const bool is_own = leader.log.last_up_to(index).term == term;
     const bool was_committed_before =
         index <= std::max(leader.may_inherit, step.cluster.founding_index);
-    if (!is_own && was_committed_before) return;
+    // After a loss of committed entries, new ones take their indexes.
+    if (was_committed_before && (!is_own || run().wire().may_have_forgotten(step.event.at))) return;
     const std::uint64_t needed =
         is_own || !leader.last_entry ? index : leader.last_entry->index + 1;
     const Share share = share_with(needed, step);

@@ -265,10 +265,10 @@ class Elections final : public WireCheck {
     const Cited other = leaders.try_emplace(term, step).first->second;
     keep_latest(leaders, kKeptTerms);
     if (other.node != step.event.node) {
-      broke(kTwoLeaders, Cited(step),
-            fmt::format("led term {} at {}, as {} did at {}", term, clock(step.event.at),
-                        node::node_name(other.node), clock(other.at)),
-            {other.where});
+      contradicted(kTwoLeaders, Cited(step),
+                   fmt::format("led term {} at {}, as {} did at {}", term, clock(step.event.at),
+                               node::node_name(other.node), clock(other.at)),
+                   other);
     }
     const bool shows_votes = step.cluster.has_votes || run().wire().is_built_in();
     const Share share = shows_votes ? share_of(step.leading->votes, step) : Share::unknown;

@@ -56,11 +56,11 @@ class EqualEntries final : public WireCheck {
       const bool has_other_prefix = copy.previous_term != 0 && first.previous_term != 0 &&
                                     copy.previous_term != first.previous_term;
       if (copy.digest == first.digest && !has_other_prefix) return;
-      broke(kLogsDiffer, copy,
-            fmt::format("sent {} at {} with another {} than {} did at {}", entry_text(at),
-                        clock(copy.at), has_other_prefix ? "predecessor" : "content",
-                        node::node_name(first.node), clock(first.at)),
-            {first.where});
+      contradicted(kLogsDiffer, copy,
+                   fmt::format("sent {} at {} with another {} than {} did at {}", entry_text(at),
+                               clock(copy.at), has_other_prefix ? "predecessor" : "content",
+                               node::node_name(first.node), clock(first.at)),
+                   first);
     });
     keep_latest(copies, step.message.group.empty() ? kKeptEntries : kKeptEntriesOfGroup);
   }
@@ -120,12 +120,13 @@ class CompleteLeaders final : public WireCheck {
     if (old.committed == Position{} || later.second.log.last_up_to(UINT64_MAX) == Position{})
       return false;
     if (const auto other = later.second.log.conflict_with(old.committed)) {
-      broke(kMissingEntry, later.second.showed,
-            fmt::format("led term {} without {}, which {} had committed in term {}. Index {} of "
-                        "its log is of term {}",
-                        later.first, entry_text(old.committed), node::node_name(old.announced.node),
-                        earlier.first, other->index, other->term),
-            {old.announced.where});
+      contradicted(
+          kMissingEntry, later.second.showed,
+          fmt::format("led term {} without {}, which {} had committed in term {}. Index {} of "
+                      "its log is of term {}",
+                      later.first, entry_text(old.committed), node::node_name(old.announced.node),
+                      earlier.first, other->index, other->term),
+          old.announced);
     }
     return true;
   }

@@ -143,7 +143,7 @@ void QuorumAnswers::judge(const NamedWrite& write) {
   const node::Promises& promises = run().incidents().promises();
   if (write.invocations != 1 || !write.sent || !promises.survives_failover) return;
   const bool knows_voters = !has_other_voters_ && !promises.members_may_change;
-  const bool sees_all = wire.totals().undecoded == 0 && !wire.lost_writes_at();
+  const bool sees_all = wire.totals().undecoded == 0;
   const std::string_view obstacle = !sees_all       ? kUndecoded
                                     : !knows_voters ? "the voters may have changed"
                                                     : "";

@@ -84,8 +84,24 @@ void WireCheck::on_node(const evidence::NodeEvent& event) {
 void WireCheck::report_found() {
   // A missing fsync is found at the node's next one, so not in the order of the violations.
   std::ranges::stable_sort(found_, {}, &Violation::seen);
-  for (Violation& violation : std::exchange(found_, {}))
+  for (Violation& violation : std::exchange(found_, {})) {
+    date_forgetting(violation);
     report(std::move(violation));
+  }
+}
+
+// A node that may lose data in a power loss can help elect a second leader in a term, or one that
+// lacks a committed entry. The policy decides whether a loss can reach the fact that was forgotten.
+// Once a term has had two leaders, an index and a term no longer name one entry, and every rule
+// about logs relies on that.
+void WireCheck::date_forgetting(Violation& violation) const {
+  const replay::wire::WireState& wire = run().wire();
+  if (!violation.broken.rule->permits(by::kLostWrite) || !wire.may_have_forgotten(violation.seen)) {
+    violation.missing.reset();
+    return;
+  }
+  const raft::Time fact = violation.missing ? violation.missing->began : violation.seen;
+  violation.missing = Write{std::min(fact, wire.leaderships().reused_term_began().value_or(fact))};
 }
 
 Findings WireCheck::conclude(const Ending& /*ending*/) {
@@ -137,6 +153,14 @@ void WireCheck::broke(const Rule& rule, const Cited& message, const std::string&
     found_.push_back(*std::move(violation));
 }
 
+void WireCheck::contradicted(const Rule& rule, const Cited& message, const std::string& deed,
+                             const Cited& earlier) {
+  if (auto violation = first_violation(rule, message, deed, {earlier.where})) {
+    violation->missing = Write{std::min(earlier.at, message.at)};
+    found_.push_back(*std::move(violation));
+  }
+}
+
 void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,
                                   const Cited& learned) {
   const bool has_restarted = learned.incarnation != step.event.incarnation;
@@ -169,6 +193,9 @@ void WireCheck::broke_without_quorum(const Rule& rule, const Step& step, const N
 }
 
 Share WireCheck::share_of(const NodeSet& nodes, const Step& step) const {
+  const bool may_have_lost_a_change = step.cluster.membership.has_changed_since_formed() &&
+                                      run().wire().may_have_forgotten(step.event.at);
+  if (may_have_lost_a_change) return Share::unknown;
   return replay::wire::share_of(nodes, run().wire().configurations(step));
 }
 
@@ -199,8 +226,6 @@ void WireCheck::note_unseen_traffic() {
   for (const Rule* rule : rules_) {
     ledger().list(*rule);
     if (is_mute) suspend(*rule, run().incidents().start(), "no Raft message was decoded");
-    if (const auto since = wire.lost_writes_at())
-      suspend(*rule, *since, "the kind may forget its promises in a power loss");
   }
 }
 

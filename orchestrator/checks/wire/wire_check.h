@@ -95,6 +95,9 @@ class WireCheck : public Check {
   void judged(std::string_view noun) { ++judged_[noun]; }
   // `deed` follows the node's name.
   void broke(const Rule& rule, const Cited& message, const std::string& deed, Lines more = {});
+  // The same, if the message contradicts an earlier one that other nodes may have forgotten.
+  void contradicted(const Rule& rule, const Cited& message, const std::string& deed,
+                    const Cited& earlier);
   // The server has made a promise, and has not synced since `learned`. The report waits for its
   // next sync.
   void broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,
@@ -118,6 +121,7 @@ class WireCheck : public Check {
 
  private:
   void note_unseen_traffic();
+  void date_forgetting(Violation& violation) const;
 
   const std::vector<const Rule*> rules_;
   std::vector<Violation> found_;  // and not yet reported

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/replay/wire/wire_state.h"
 
+#include <utility>
+
 #include "raft/assert.h"
 
 namespace replay::wire {
@@ -33,7 +35,6 @@ void WireState::on_node(const evidence::NodeEvent& event) {
   const auto* wire = std::get_if<evidence::OnWire>(&event.detail);
   if (wire == nullptr) return;
   totals_.messages += wire->is_sent ? 1U : 0U;
-  if (lost_writes_at_) return;
   const node::WireMessage& message = wire->message;
   const raft::NodeId sender = wire->is_sent ? event.node : wire->peer;
   if (!has_formed_) look_for_end_of_forming(sender, event.at);
@@ -44,6 +45,9 @@ void WireState::on_node(const evidence::NodeEvent& event) {
   step_.emplace(Step{member.on_message(event.node, *wire, event.where), event, *wire, message,
                      group, member});
   note_in_cluster(group, *step_);
+  const bool is_of_first_log = message.group.empty() && cluster_of_[event.node] == raft::Time{};
+  if (step_->leading != nullptr && is_of_first_log && !incidents_.promises().survives_power_loss)
+    leaderships_.on_sent(event.at, message, *step_);
   // A leader may be deposed before it announces what an acknowledgement has let it commit.
   if (!wire->is_sent && message.acknowledges())
     member.may_be_committed = std::max(member.may_be_committed, may_commit_after(*step_));
@@ -117,15 +121,23 @@ void WireState::on_started(const evidence::NodeEvent& event, const evidence::Sta
   }
   if (started.wiped) server.shown = {};
   if (server.memory == 0) server.sees_syncs = true;
-  if (server.memory == 0 || started.wiped ||
+  const raft::Time last_start = std::exchange(started_at_[event.node], event.at);
+  const auto took_its_data = [&](const Incidents::Outage& outage) {
+    return outage.node == event.node && outage.has_lost_data && outage.from >= last_start &&
+           outage.from <= event.at;
+  };
+  const bool may_forget = !incidents_.promises().survives_power_loss &&
+                          std::ranges::any_of(incidents_.outages(), took_its_data);
+  if (server.memory == 0 || started.wiped || may_forget ||
       disks_.reason_to_stop(event.node, node::DiskExcuse::damage, event.at))
     forget_promises(server);
-  if (!incidents_.promises().survives_power_loss &&
-      std::ranges::count(disks_.harms(), node::DiskEffect::lost, &DiskHistory::Harm::effect) > 0) {
-    lost_writes_at_ = lost_writes_at_.value_or(event.at);
-    note_problem(
-        "nothing was judged after a power loss, which the kind does not promise to survive");
-  }
+}
+
+bool WireState::may_have_forgotten(raft::Time by) const {
+  return !incidents_.promises().survives_power_loss &&
+         std::ranges::any_of(incidents_.outages(), [by](const Incidents::Outage& outage) {
+           return outage.has_lost_data && outage.from <= by;
+         });
 }
 
 void WireState::on_totals(Server& server, const evidence::WireTotals& totals) {

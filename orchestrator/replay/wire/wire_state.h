@@ -13,9 +13,10 @@
 // earlier leader can have committed 7, then no delay explains the announcement.
 //
 // A server's bounds come from its own file alone, whose lines are in order. Whatever squall cannot
-// see widens them: undecoded bytes may have told the server anything, a damaged disk releases it
-// from its promises, and during a membership change any of several configurations may be in use
-// (membership.h). Wider bounds can miss a bug, but do not accuse a correct server.
+// see widens them: undecoded bytes may have told the server anything, a damaged disk or a
+// permitted power loss releases it from its promises, and during a membership change any of several
+// configurations may be in use (membership.h). Wider bounds can miss a bug, but do not accuse a
+// correct server.
 //
 // A server may run many Raft groups, and each has bounds of its own. They share what happens to the
 // node: its fsyncs, its damage and its undecoded bytes.
@@ -34,6 +35,7 @@
 
 #include "orchestrator/replay/disk_history.h"
 #include "orchestrator/replay/incidents.h"
+#include "orchestrator/replay/wire/leaderships.h"
 #include "orchestrator/replay/wire/membership.h"
 #include "orchestrator/replay/wire/milestones.h"
 #include "orchestrator/replay/wire/server.h"
@@ -87,8 +89,10 @@ class WireState {
   Configurations configurations(const Step& step) const;
   // Until then the voters may differ from those of the scenario.
   bool is_forming(raft::Time at) const;
-  // Since when no message is judged, because a permitted power loss may have undone any promise.
-  std::optional<raft::Time> lost_writes_at() const { return lost_writes_at_; }
+  // Whether a node has lost data by then, in a power loss that the kind need not survive.
+  bool may_have_forgotten(raft::Time by) const;
+  // Empty unless the kind may lose data in a power loss, and runs a single group.
+  const Leaderships& leaderships() const { return leaderships_; }
   // An external decoder may leave out whole types of messages.
   bool is_built_in() const { return is_built_in_; }
   const Milestones& milestones() const { return milestones_; }
@@ -121,7 +125,8 @@ class WireState {
   bool has_driver_ = true;
   NodeSet speakers_;  // the nodes that have sent a message
   bool is_built_in_ = true;
-  std::optional<raft::Time> lost_writes_at_;
+  std::map<raft::NodeId, raft::Time> started_at_;
+  Leaderships leaderships_;
   bool has_synced_ = false;
   std::uint64_t memories_ = 0;
   std::optional<Step> step_;

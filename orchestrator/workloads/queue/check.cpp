@@ -151,6 +151,7 @@ class QueueDecision {
                                          proof);
     violation.subject_at = message.known.call->ended.at;
     if (forgotten != nullptr) violation.missing = forgotten->as_write();
+    if (forgotten != nullptr && forgotten->ok()) violation.acknowledged = forgotten->ended.at;
     analysis_.picture.shapes.at(shapes_.at(&message)).violations.push_back(analysis_.latest());
     return violation;
   }

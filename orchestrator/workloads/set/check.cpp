@@ -189,6 +189,12 @@ class SetDecision {
                       const std::array<const SetOperation*, 4>& proof) {
     Violation& violation = add_violation(anomaly, fate, std::move(account), proof);
     violation.missing = call_of(fate.add).as_write();
+    if (fate.add->completed) violation.acknowledged = call_of(fate.add).ended.at;
+    const Call& last_miss = call_of(proof.back() != nullptr ? proof.back() : proof.front());
+    for (const SetOperation* read : {fate.shown, fate.last_with}) {
+      if (model_.fresh_set_reads && read != nullptr && call_of(read).precedes(last_miss))
+        violation.last_read_at = std::max(violation.last_read_at, call_of(read).began.at);
+    }
     return violation;
   }
 

@@ -232,8 +232,29 @@ class TransactionDecision {
         {&read, &writer, with != nullptr ? with->call : nullptr});
     violation.subject_at = writer.ended.at;
     violation.missing = writer.as_write();
+    violation.acknowledged = writer.ended.at;
+    violation.last_read_at = last_fresh_read_of(append);
     if (has_waited) violation.late = wait_between(*without.first, read);
     mark(writer, "lost");
+  }
+
+  // The final reads come after all others.
+  raft::Time last_fresh_read_of(const ListElement& append) {
+    if (model_.isolation != node::Isolation::strict_serializable) return raft::Time::min();
+    if (!last_reads_) {
+      last_reads_.emplace();
+      for (const Call* call : calls_) {
+        for (const ListStep& step : call->steps) {
+          if (!call->ok() || call->is_final()) break;
+          for (const std::uint32_t element : step.list) {
+            raft::Time& last = (*last_reads_)[{step.key, element}];
+            last = std::max(last, call->began.at);
+          }
+        }
+      }
+    }
+    const auto found = last_reads_->find(append);
+    return found == last_reads_->end() ? raft::Time::min() : found->second;
   }
 
   // ---- Transactions that took effect several times ----
@@ -370,6 +391,8 @@ class TransactionDecision {
     Violation& violation = analysis_.add(kForkedRead, account, {&final, fork.reader, fork.missing});
     violation.subject_at = fork.reader->ended.at;
     if (fork.missing != nullptr) violation.missing = fork.missing->as_write();
+    if (fork.missing != nullptr && std::ranges::count(fork.final->step->list, fork.element) == 0)
+      violation.last_read_at = last_fresh_read_of({fork.key, fork.element});
     mark(*fork.reader, "contradicted");
   }
 
@@ -378,6 +401,7 @@ class TransactionDecision {
     const auto by_real_time = [](const auto& step) {
       return step.to_next == linearizability::kRealTime;
     };
+    if (!examined.found.doubt.empty()) findings_.unknown = examined.found.doubt;
     for (const linearizability::Anomaly& anomaly : examined.found.anomalies) {
       const AnomalyRule& rule = *rule_of(anomaly);
       const bool is_stale =
@@ -487,6 +511,7 @@ class TransactionDecision {
   std::set<std::pair<const Call*, std::uint32_t>> unread_;  // nor their reads of these keys
   std::set<std::string_view> reported_;                     // rules of anomalies
   std::map<const Call*, Picture::Shape> marks_;
+  std::optional<std::map<ListElement, raft::Time>> last_reads_;  // when they began
   std::uint64_t committed_ = 0;
   std::uint64_t settled_ = 0;  // committed appends whose list had a final read
   bool saw_something_ = false;

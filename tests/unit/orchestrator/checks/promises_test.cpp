@@ -63,8 +63,11 @@ class PromisedRun {
     feed(&evidence::Observer::on_node, event);
     return *this;
   }
-  PromisedRun& end_n1(node::ProcessEnd how) {
+  PromisedRun& end_n1(node::ProcessEnd how, bool loses_data = true) {
     fault(evidence::NodeKilled{raft::NodeId{1}, 1, how});
+    if (how == node::ProcessEnd::power_lost && loses_data)
+      fault(evidence::DiskEvent{raft::NodeId{1},
+                                {node::DiskEffect::lost, node::DiskCall::write, "wal", "is gone"}});
     fault(evidence::NodeReady{raft::NodeId{1}, 2, 0});
     return *this;
   }
@@ -225,6 +228,23 @@ TEST(Promises, a_loss_fails_before_that_fault_and_after_another) {
   EXPECT_THAT(
       PromisedRun(kLateSync).put("a").put("b").end_n1(node::ProcessEnd::killed).get("a").findings(),
       ElementsAre("linearizable", "no_stale_read"));
+}
+
+TEST(Promises, a_power_loss_that_has_taken_nothing_excuses_nothing) {
+  PromisedRun run(kLateSync);
+  run.put("a").put("b").end_n1(node::ProcessEnd::power_lost, /*loses_data=*/false).get("a");
+  EXPECT_THAT(run.findings(), Contains("no_stale_read"));
+}
+
+TEST(Promises, a_write_that_was_read_after_a_loss_needs_another_loss) {
+  const auto findings = [](node::ProcessEnd second) {
+    PromisedRun run(kLateSync);
+    run.put("a").put("b").put("c").end_n1(node::ProcessEnd::power_lost).get("b");
+    return run.end_n1(second).get("a").findings();
+  };
+  EXPECT_THAT(findings(node::ProcessEnd::killed), Contains("no_stale_read"));
+  EXPECT_THAT(findings(node::ProcessEnd::power_lost),
+              ElementsAre("2 of 2 reads missed an acknowledged write"));
 }
 
 TEST(Promises, a_kill_excuses_a_kind_that_survives_no_failover) {

@@ -96,6 +96,8 @@ class Story {
     log(node, evidence::LogSynced{syncs_[node], now_});
     log(node, evidence::WireTotals{0, 0, true, true, ""});
   }
+  void wait(raft::Duration time) { now_ += time; }
+  const replay::Replay& run() const { return run_; }
   void sync(Number node) { log(node, evidence::LogSynced{++syncs_[node], now_}); }
   void lose(Number from, Number to, const WireMessage& message) {
     log(from, evidence::OnWire{true, {to}, 0, 0, message});

@@ -327,6 +327,18 @@ TEST(SetCheck, cites_only_the_power_loss_that_can_have_taken_the_write) {
                                    Not(HasSubstr("n1's write"))));
 }
 
+TEST(SetCheck, a_loss_excuses_no_element_that_a_fresh_read_has_had_since) {
+  for (const bool is_fresh : {true, false}) {
+    SetRun run({.fresh_set_reads = is_fresh, .survives_power_loss = false});
+    run.add("a");
+    run.power_loss();
+    run.wait(5000);
+    run.read({"a"});
+    run.finish({});
+    EXPECT_EQ(run.broken().empty(), !is_fresh);
+  }
+}
+
 TEST(SetCheck, allows_for_a_failover_that_squall_noticed_late) {
   SetRun run({.survives_failover = false});
   run.elect(1);

@@ -245,5 +245,18 @@ TEST(TransactionsCheck, is_unknown_if_no_read_saw_another_transaction) {
   EXPECT_THAT(run.verdict(), StartsWith("unknown: no committed transaction read"));
 }
 
+TEST(TransactionsCheck, a_loss_excuses_no_append_that_was_read_since) {
+  for (const bool is_read_since : {true, false}) {
+    ListRun run({.survives_power_loss = false});
+    run.commit({appends("x", "a")});
+    run.power_loss();
+    run.wait(5000);
+    if (is_read_since) run.commit({reads("x", {"a"})});
+    run.commit({reads("x")}, "final");
+    run.finish();
+    EXPECT_EQ(std::ranges::count(run.broken(), "transactions.lost_append"), is_read_since ? 1 : 0);
+  }
+}
+
 }  // namespace
 }  // namespace workloads

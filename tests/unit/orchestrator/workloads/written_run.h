@@ -64,6 +64,7 @@ class WrittenRun {
   void power_loss() {
     begin_fault("power_loss");
     happen(evidence::NodeKilled{raft::NodeId{2}, 1, node::ProcessEnd::power_lost});
+    report_disk(2, node::DiskEffect::lost, "write was removed");
     happen(evidence::NodeReady{raft::NodeId{2}, 2, 0});
   }
   void end_process(unsigned node, node::ProcessEnd how) {
