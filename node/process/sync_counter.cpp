@@ -16,6 +16,7 @@ namespace node {
 struct SyncCounter::Page {
   std::atomic<std::uint64_t> count;
   std::array<std::atomic<std::int64_t>, 256> times;
+  std::atomic<FilesElsewhere> elsewhere;
 };
 
 SyncCounter::SyncCounter(const std::filesystem::path& file, bool creates)
@@ -49,6 +50,14 @@ SyncCounter::~SyncCounter() {
 void SyncCounter::advance_to(std::uint64_t syncs, std::chrono::microseconds now) {
   for (; page_->count < syncs; ++page_->count)
     page_->times[page_->count % page_->times.size()] = now.count();
+}
+
+void SyncCounter::note_elsewhere(FilesElsewhere done) {
+  if (done > page_->elsewhere) page_->elsewhere = done;
+}
+
+FilesElsewhere SyncCounter::elsewhere() const {
+  return page_->elsewhere;
 }
 
 std::uint64_t SyncCounter::count() const {

@@ -10,6 +10,9 @@
 
 namespace node {
 
+// The most that a server has done to a file outside its state folder.
+enum class FilesElsewhere : std::uint8_t { none, written, synced };
+
 // The functions throw std::system_error.
 class SyncCounter {
  public:
@@ -22,7 +25,9 @@ class SyncCounter {
   SyncCounter& operator=(const SyncCounter&) = delete;
 
   void advance_to(std::uint64_t syncs, std::chrono::microseconds now);
+  void note_elsewhere(FilesElsewhere done);
   std::uint64_t count() const;
+  FilesElsewhere elsewhere() const;
   // The time of the sync that followed so many, or of a later one if that is long ago.
   std::chrono::microseconds time_after(std::uint64_t syncs) const;
 

@@ -291,6 +291,11 @@ std::string encode_one(const Status& status) {
     writer.field("last_known_role", raft::name_of(*status.last_known_role));
   if (status.leads) writer.field("leads", *status.leads);
   if (status.received_bytes) writer.field("received_bytes", *status.received_bytes);
+  if (const auto& progress = status.progress) {
+    writer.field("held", progress->held).field("gains", progress->gains);
+    writer.field("led_term", progress->led_term);
+    writer.field("has_acknowledged", progress->has_acknowledged);
+  }
   return writer.finish();
 }
 
@@ -487,6 +492,10 @@ Status read_status(Reader& in) {
   if (!status.key.empty()) status.value = in.text("value");
   if (in.has("awaits")) status.awaits = in.text("awaits");
   if (in.has("received_bytes")) status.received_bytes = in.number("received_bytes");
+  if (in.has("held")) {
+    status.progress = LogProgress{in.number("held"), in.number("gains"), in.number("led_term"),
+                                  in.flag("has_acknowledged")};
+  }
   return status;
 }
 

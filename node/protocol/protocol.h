@@ -140,6 +140,13 @@ struct Sizes {
   std::uint64_t snapshot_bytes = 0;
 };
 
+// What a server's messages show of its log: see WireProgress.
+struct LogProgress {
+  std::uint64_t held = 0;
+  std::uint64_t gains = 0;
+  std::uint64_t led_term = 0;
+  bool has_acknowledged = false;
+};
 struct Status {
   std::uint64_t id = 0;  // the id of the StatusRequest; 0 if the node sends it unasked
   raft::NodeId node;
@@ -168,6 +175,7 @@ struct Status {
   std::optional<std::vector<std::string>> leads{};
   // Only while the driver cannot ask its server: the role in the last answer.
   std::optional<raft::Role> last_known_role{};
+  std::optional<LogProgress> progress{};  // if `id` is set, and all of its messages were understood
 };
 
 // Makes these nodes voters or learners, or removes them. Other members keep their role. A repeated

@@ -118,6 +118,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   void add_contents(Status& answer, const std::string& /*key*/) const override {
     answer.awaits = bootstrap_.awaits();
+    if (wire_) answer.progress = wire_->progress();
   }
 
   void on_set_process(const SetProcess& set) override {
@@ -319,6 +320,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   void on_server_gone() override {
     driver_.drop();
+    status_.last_known_role.reset();
     on_status({});
     log_named_members({});
   }
@@ -349,9 +351,10 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     const char* details = nullptr;
     if (!status.is_answer && status_.role == raft::Role::leader) {
       details = R"({"reason":"unanswered"})";
-    } else if (was_unasked_leader && leads && term == status_.term) {
+    } else if (was_unasked_leader && status.is_answer) {
       details = R"({"reason":"answered"})";
-      status_.role = raft::Role::leader;  // it has been no follower in between
+      // It has been no follower in between.
+      if (leads && term == status_.term) status_.role = raft::Role::leader;
     }
     log_role(leads ? raft::Role::leader : raft::Role::follower, term, {}, details);
     has_fresh_members_ = status.configuration.has_value();

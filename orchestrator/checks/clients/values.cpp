@@ -10,6 +10,7 @@
 #include "orchestrator/checks/clients/from_clients.h"
 #include "orchestrator/checks/clients/node_exits.h"
 #include "orchestrator/checks/clients/written_values.h"
+#include "orchestrator/checks/servers/lagging_members.h"
 #include "orchestrator/checks/servers/member_lists.h"
 #include "orchestrator/evidence/describe.h"
 
@@ -51,7 +52,10 @@ class ByValues : public Check {
     Key& key = keys_[event.key];
     ++now_;
     if (event.op == node::OpKind::get) {
-      if (event.phase == Phase::invoke) open_[event.client] = key.newest;
+      if (event.phase == Phase::invoke) {
+        open_[event.client] = key.newest;
+        on_read_invoked(event);
+      }
       if (event.phase != Phase::ok) return;
       is_finishing_ = is_finishing_ || event.client == kFinalReader;
       const Parts parts = key.values.parts_of(event.value);
@@ -105,6 +109,7 @@ class ByValues : public Check {
   using Parts = WrittenValues<ValueWrite>::Parts;
 
   virtual bool applies() const { return true; }
+  virtual void on_read_invoked(const evidence::Operation& /*read*/) {}
   // Of the writes that were acknowledged before the read began, `newest` began last.
   virtual void on_read(const evidence::Operation& read, const Parts& parts,
                        const ValueWrite* newest) = 0;
@@ -212,6 +217,12 @@ class NothingMissed final : public ByValues {
     raft::Time at{};
     evidence::Where where{};
   };
+  // When the latest read of a write began, by the `invoked` of that write.
+  using LastReads = std::map<std::uint64_t, raft::Time>;
+  struct OpenRead {
+    raft::Time began{};
+    LastReads earlier;  // of its key
+  };
   // The repeated reads of one key on one node.
   struct Wait {
     raft::Time since{};
@@ -228,10 +239,32 @@ class NothingMissed final : public ByValues {
     return model().fresh_reads ? kMissed : kStale;
   }
 
+  // Only a permitted loss makes it matter what was read when.
+  bool dates_reads() const { return model().fresh_reads && !model().keeps_writes; }
+
+  void on_read_invoked(const evidence::Operation& read) override {
+    if (dates_reads()) open_reads_[read.client] = {read.at, last_reads_[read.key]};
+  }
+
+  void date_read(const evidence::Operation& read, const ValueWrite& seen,
+                 std::optional<Violation>& miss) {
+    constexpr std::size_t kKeptWrites = 8;
+    const OpenRead& open = open_reads_[read.client];
+    for (const auto& [invoked, read_at] : open.earlier) {
+      const bool misses_it = miss && seen.acknowledged < invoked;
+      if (misses_it) miss->last_read_at = std::max(miss->last_read_at, read_at);
+    }
+    LastReads& last = last_reads_[read.key];
+    last[seen.invoked] = std::max(last[seen.invoked], open.began);
+    if (last.size() > kKeptWrites)
+      last.erase(std::ranges::min_element(last, {}, &LastReads::value_type::second));
+  }
+
   void on_read(const evidence::Operation& read, const Parts& parts,
                const ValueWrite* newest) override {
     if (parts.writes.empty()) return;
     std::optional<Violation> miss = newest ? miss_of(read, parts, *newest) : std::nullopt;
+    if (dates_reads()) date_read(read, *parts.writes.front(), miss);
     if ((read.client == kFinalReader) != at_the_end_) return;
     if (!is_repeated(read)) {
       ++reads_;
@@ -313,8 +346,10 @@ class NothingMissed final : public ByValues {
   bool has_registers_ = true;
   NodeExits ends_;
   std::map<std::pair<std::string, raft::NodeId>, Wait> waits_;
-  std::map<std::string, Sighting> sightings_;  // by key
-  std::set<std::string> missing_;              // names of writes that were missed after a loss
+  std::map<std::string, Sighting> sightings_;    // by key
+  std::map<std::string, LastReads> last_reads_;  // by key
+  std::map<std::string, OpenRead> open_reads_;   // by client
+  std::set<std::string> missing_;                // names of writes that were missed after a loss
 };
 
 class OnceInValues final : public ByValues {
@@ -429,7 +464,10 @@ class SameEverywhere final : public ByValues {
     if (std::holds_alternative<evidence::RunEnded>(event.detail)) ended_at_ = event.at;
   }
 
-  void on_node(const evidence::NodeEvent& event) override { members_.on_node(event); }
+  void on_node(const evidence::NodeEvent& event) override {
+    members_.on_node(event);
+    if (const replay::wire::Step* step = run().wire().step()) lagging_.on_step(*step);
+  }
 
   void compare(const Answer& before, const Answer& after) {
     if (before.read.value == after.read.value) return;
@@ -462,6 +500,8 @@ class SameEverywhere final : public ByValues {
 
   Conclusion conclude(const Ending&) override {
     const replay::RunEnd& end = run().end();
+    for (Violation& violation : lagging_.judge(run(), ledger()))
+      report(std::move(violation));
     if (auto difference = members_.difference_in_step(run().incidents()))
       report(*std::move(difference));
     if (end.convergence_not_wanted()) return {{}, {}, false};
@@ -469,7 +509,11 @@ class SameEverywhere final : public ByValues {
     conclusion.tallies = {{kDiffer, reads_}};
     if (end.converged()) {
       ledger().count(kNoService);
-      ledger().count({&kMemberDown, &kMemberBehind}, answering_.size());
+      ledger().count(kMemberDown, answering_.size());
+      // A node that lags can relay a fresh read.
+      const bool shows_lag = !model().fresh_probe || run().offers(evidence::offer::kReplicas) ||
+                             run().offers(evidence::offer::kWire);
+      ledger().count(kMemberBehind, shows_lag ? answering_.size() : 0);
       compare_repeated_reads();
       if (auto difference = from_servers::final_difference_of_members(run(), answering_, ended_at_))
         report(*std::move(difference));
@@ -501,6 +545,7 @@ class SameEverywhere final : public ByValues {
 
   raft::Time ended_at_{};
   from_servers::MemberLists members_;
+  from_servers::LaggingMembers lagging_;
   Answer last_;
   std::map<std::string, std::map<raft::NodeId, Answer>> repeated_reads_;  // the last ones, by key
   std::set<raft::NodeId> answering_;

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Looks inside the servers after the final reads: samples their replicas until they are level, and
-// runs the kind's final check.
+// Looks inside the servers after the final reads: waits until their replicas are level, or else
+// their logs as the wire shows them, and runs the kind's final check.
 #include <algorithm>
 #include <filesystem>
 
 #include <fmt/format.h>
 
+#include "orchestrator/run/steps/log_levels.h"
 #include "orchestrator/run/steps/member_timeout.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -16,6 +17,16 @@ namespace {
 // Positions may move without any client, so the finish does not wait long for equal ones.
 constexpr int kElectionsToLevel = 5;
 
+// A leader may rely on what a node had acknowledged before a power loss, and never send it again.
+bool judges_logs(RunContext& context) {
+  const scenario::Scenario& scenario = context.scenario();
+  const bool may_forget = !scenario::promises_of(scenario).survives_power_loss &&
+                          scenario::disk_needs_of(scenario).changes;
+  return context.sampler() == nullptr && !may_forget &&
+         scenario::offers(scenario, scenario::can::kWire) &&
+         scenario::offers(scenario, scenario::can::kRequests);
+}
+
 class FinalInspection final : public RunningStep {
  public:
   explicit FinalInspection(RunContext& context)
@@ -24,7 +35,11 @@ class FinalInspection final : public RunningStep {
         interval_(context.scenario().cluster.settings.raft.election_timeout_max),
         grace_(context.with_start_up(scenario::promises_of(context.scenario()).grace(interval_))),
         poll_at_(began_),
-        progress_at_(began_) {}
+        progress_at_(began_) {
+    if (!judges_logs(context)) return;
+    logs_.emplace();
+    interval_ = context.scenario().cluster.settings.raft.heartbeat_interval;
+  }
 
   bool advance(RunContext& context) override {
     if (!check_) {
@@ -52,8 +67,10 @@ class FinalInspection final : public RunningStep {
   bool has_settled(RunContext& context) {
     std::vector<raft::NodeId> members = context.view().configuration().members();
     std::erase_if(members, [&](raft::NodeId node) { return !context.view().is_running(node); });
-    if (are_sampled(members, context) && name_same_members(members, context)) return true;
+    const bool are_level = logs_ ? have_logs(members, context) : are_sampled(members, context);
+    if (are_level && name_same_members(members, context)) return true;
     if (context.now() >= poll_at_) {
+      if (logs_ && !asked_) asked_ = context.request_status();
       poll_at_ = context.now() + interval_;
       if (context.sampler() != nullptr) context.sampler()->hurry(context.now());
     }
@@ -66,9 +83,25 @@ class FinalInspection final : public RunningStep {
       context.record_overdue(
           checks::kMemberBehind, node, grace_,
           fmt::format("stayed at position {} of {} for {}", position,
-                      context.sampler()->last_round()->highest, scenario::duration_text(grace_)));
+                      logs_ ? logs_->target() : context.sampler()->last_round()->highest,
+                      scenario::duration_text(grace_)));
     }
     return true;
+  }
+
+  bool have_logs(const std::vector<raft::NodeId>& members, const RunContext& context) {
+    if (asked_ && context.all_answered(*asked_)) {
+      asked_.reset();
+      std::map<raft::NodeId, node::LogProgress> answers;
+      for (const raft::NodeId node : members) {
+        const std::optional<node::Status>& answer = context.view().at(node).answer;
+        if (answer && answer->progress) answers[node] = *answer->progress;
+      }
+      if (logs_->on_answers(answers)) progress_at_ = context.now();
+      behind_ = logs_->behind();
+      have_logs_ = behind_.empty();
+    }
+    return have_logs_;
   }
 
   bool are_sampled(const std::vector<raft::NodeId>& members, RunContext& context) {
@@ -117,6 +150,9 @@ class FinalInspection final : public RunningStep {
   raft::Time poll_at_;
   raft::Time progress_at_;
   MemberTimeout timeout_;
+  std::optional<LogLevels> logs_;       // in place of replicas
+  std::optional<std::uint64_t> asked_;  // for the members' status
+  bool have_logs_ = false;
   std::map<raft::NodeId, std::uint64_t> behind_;  // with their positions
   std::optional<std::uint64_t> check_;
 };

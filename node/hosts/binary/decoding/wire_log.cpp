@@ -64,6 +64,7 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
   for (WireMessage& message : news.messages) {
     if (!is_sent) message.quote.clear();  // only its sender answers for a message
     if (is_sent && (message.acknowledges() || message.grants_vote())) look_for_log();
+    progress_.on_message(message, peer, is_sent);
     if (::fnmatch(spec_.main_group.c_str(), message.group.c_str(), 0) == 0) {
       carried.add(label_of(message));
       role_.on_message(message, peer, is_sent);
@@ -94,12 +95,26 @@ void WireLog::flush() {
   log_totals();
 }
 
-// A server whose log is not where its kind says would seem never to sync.
+std::optional<LogProgress> WireLog::progress() const {
+  if (!problem_.empty() || !progress_.is_known()) return std::nullopt;
+  return LogProgress{progress_.held(), progress_.gains(), progress_.led_term(),
+                     progress_.has_acknowledged()};
+}
+
+// A server whose log is not where its kind says would seem never to sync. One that has written no
+// file anywhere has no log, and its missing syncs are judged.
 void WireLog::look_for_log() {
-  if (std::exchange(has_looked_for_log_, true) || logged_syncs_ > 0 ||
-      folder_.has_file(spec_.log_files))
+  if (std::exchange(has_looked_for_log_, true) || logged_syncs_ > 0 || !syncs_) return;
+  const bool has_files = folder_.has_file({});
+  const FilesElsewhere elsewhere = syncs_->elsewhere();
+  if (has_files && !folder_.has_file(spec_.log_files)) {
+    why_no_syncs_ = "no file in {state} matches `log_files`";
+  } else if (elsewhere == FilesElsewhere::synced ||
+             (elsewhere == FilesElsewhere::written && !has_files)) {
+    why_no_syncs_ = "the server keeps its files outside {state}";
+  } else {
     return;
-  lacks_log_ = syncs_ != nullptr;
+  }
   syncs_.reset();
   log_totals();
 }
@@ -132,11 +147,7 @@ void WireLog::log_totals() {
     }
     line.end_object();
   }
-  if (syncs_ == nullptr)
-    line.field("why_no_syncs", !lacks_log_ ? "this machine allows no supervisor"
-                               : spec_.log_files.empty()
-                                   ? "the server has written no file in {state}"
-                                   : "no file in {state} matches `log_files`");
+  if (syncs_ == nullptr) line.field("why_no_syncs", why_no_syncs_);
   if (!problem_.empty()) line.field("problem", problem_);
   line.end_line();
 }

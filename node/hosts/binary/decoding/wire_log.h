@@ -12,6 +12,7 @@
 #include "node/hosts/binary/lifecycle/server_commands.h"
 #include "node/process/sync_counter.h"
 #include "node/protocol/protocol.h"
+#include "node/protocol/wire_progress.h"
 
 namespace node {
 
@@ -27,6 +28,8 @@ class WireLog {
   // The latest messages. The caller removes those that it has passed on.
   std::deque<WireSeen>& seen() { return seen_; }
   SteadyRole& role() { return role_; }
+  // Nothing if a message may have been missed.
+  std::optional<LogProgress> progress() const;
   // Logs the syncs and bytes that are not logged yet. Call it at the node's start and stop.
   void flush();
 
@@ -47,9 +50,10 @@ class WireLog {
   WireTap tap_;
   std::deque<WireSeen> seen_;
   SteadyRole role_{self_};
+  WireProgress progress_;
   RpcSpec::Mapping unlogged_mapping_;
   bool has_looked_for_log_ = false;
-  bool lacks_log_ = false;
+  std::string_view why_no_syncs_ = "this machine allows no supervisor";
   std::uint64_t logged_syncs_ = 0;
   std::uint64_t decoded_ = 0;  // bytes since the last totals
   std::uint64_t undecoded_ = 0;
