@@ -55,8 +55,9 @@ struct Promises {
   bool queues_keep_order = false;
   bool redelivers_only_after_timeout = false;
 
-  // These six come from the kind and the scenario together, and older runs lack them.
-  bool majority_serves = false;  // false: service is owed only while all nodes are healthy
+  // These come from the kind and the scenario together, and older runs lack them.
+  bool majority_serves = false;     // false: service is owed only while all nodes are healthy
+  bool majority_may_serve = false;  // the kind has not said whether it does
   bool members_may_change = false;
   bool addresses_are_reused = false;  // so an address in a message does not tell its node
   bool clients_are_pinned = false;    // each talks to only one node

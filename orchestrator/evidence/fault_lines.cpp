@@ -119,6 +119,7 @@ void write_promises(JsonLine& line, const node::Promises& promises) {
   if (promises.own_election_timeout.count() > 0)
     line.field("own_election_timeout_us", promises.own_election_timeout.count());
   if (promises.majority_serves) line.field("majority_serves", true);
+  if (promises.majority_may_serve) line.field("majority_may_serve", true);
   if (promises.members_may_change) line.field("members_may_change", true);
   if (!promises.survives_recovery) line.field("survives_recovery", false);
   for (const auto& [key, time] : node::kPromisedTimes) {
@@ -159,6 +160,7 @@ node::Promises read_promises(Fields&& f) {
   if (f.has("own_election_timeout_us"))
     promises.own_election_timeout = f.time("own_election_timeout_us");
   promises.majority_serves = f.has("majority_serves") && f.flag("majority_serves");
+  promises.majority_may_serve = f.has("majority_may_serve") && f.flag("majority_may_serve");
   promises.members_may_change = f.has("members_may_change") && f.flag("members_may_change");
   return promises;
 }

@@ -41,7 +41,6 @@ class AnswersCome final : public Check {
     if ((probe != nullptr && probe->served) ||
         std::holds_alternative<evidence::AnsweredLate>(event.detail))
       has_served_unseen_ = true;
-    note_start_up(event);
   }
 
   void on_node(const evidence::NodeEvent& event) override {
@@ -55,25 +54,18 @@ class AnswersCome final : public Check {
  private:
   using Outages = std::vector<replay::Outage>;
 
-  void note_start_up(const evidence::FaultEvent& event) {
-    if (std::holds_alternative<evidence::RunStarted>(event.detail)) all_ready_ = event.at;
-    const auto* outcome = std::get_if<evidence::Expectation>(&event.detail);
-    if (outcome != nullptr && outcome->ends_forming()) first_step_ = event.at;
-    if (first_step_) return;
-    if (std::holds_alternative<evidence::NodeReady>(event.detail)) all_ready_ = event.at;
-    if (std::holds_alternative<evidence::StepFired>(event.detail)) first_step_ = event.at;
-  }
-
   Conclusion conclude(const Ending& ending) override {
     if (!ending.whole) return cannot_tell("the evidence is incomplete");
-    for (Violation& violation : resignations_.judge(run(), ledger()))
+    Findings resignations = resignations_.judge(run(), ledger());
+    for (Violation& violation : resignations.violations)
       report(std::move(violation));
+    doubt_ = std::move(resignations.unknown);
     const raft::Time until = suspend_where_unsound();
     raft::Duration degraded{};
     for (Obligation owed : obligations_in(run())) {
       owed.to = std::min(owed.to, until);
       if (owed.to <= owed.from) continue;
-      if (!owed.is_of_all) degraded = std::max(degraded, owed.to - owed.from);
+      if (!owed.is_of_all && owed.is_promised) degraded = std::max(degraded, owed.to - owed.from);
       judge_elections(owed);
       judge_service(owed);
     }
@@ -89,10 +81,7 @@ class AnswersCome final : public Check {
                     squall::in_seconds(degraded)));
   }
 
-  // A server that was slow to serve after its first start may be as slow after each other one.
-  raft::Duration patience() const {
-    return run().incidents().service_grace() + 2 * (first_step_.value_or(all_ready_) - all_ready_);
-  }
+  raft::Duration patience() const { return run().incidents().recovery_limit(); }
 
   // Returns the time from which nothing is judged.
   raft::Time suspend_where_unsound() {
@@ -297,6 +286,14 @@ class AnswersCome final : public Check {
     const std::string who =
         owed.is_of_all ? "all nodes"
                        : evidence::names_of_nodes(owed.nodes) + ", with a majority of the voters,";
+    if (!owed.is_promised) {
+      doubt_ = fmt::format(
+          "{}, although {} had been healthy and connected since {}. The kind does not say whether "
+          "they must serve: add `promises: {{available: majority}}`, or `all` if it needs every "
+          "node",
+          what, who, run().incidents().clock(owed.from));
+      return;
+    }
     Violation violation{
         .broken = {rule},
         .account = fmt::format("{} {}, although {} had been healthy and connected since {}.",
@@ -330,8 +327,6 @@ class AnswersCome final : public Check {
   bool has_served_unseen_ = false;  // a probe, or a client that had given up
   raft::Duration longest_{};
   std::string doubt_;
-  raft::Time all_ready_{};
-  std::optional<raft::Time> first_step_;
 };
 
 }  // namespace

@@ -94,7 +94,8 @@ class Health {
       return !network_.runs(other) || std::ranges::all_of(healthy, is_apart) ||
              (is_steady(other) && std::ranges::all_of(healthy, is_linked));
     };
-    const bool owes = incidents_.promises().majority_serves &&
+    const node::Promises& promises = incidents_.promises();
+    const bool owes = (promises.majority_serves || promises.majority_may_serve) &&
                       std::ranges::all_of(network_.nodes(), is_harmless) && is_majority(healthy);
     return owes ? healthy : NodeList{};
   }
@@ -224,9 +225,10 @@ std::vector<Obligation> obligations_in(const replay::Replay& run) {
     const std::vector<raft::NodeId> nodes = health.obliged();
     if (nodes == before && !was_reset) continue;
     if (!before.empty()) all.back().to = now;
+    const bool is_of_all = nodes.size() >= run.incidents().nodes();
+    const bool is_promised = is_of_all || run.incidents().promises().majority_serves;
     if (!nodes.empty())
-      all.push_back(
-          {{health.settled_at(nodes), run.now()}, nodes, nodes.size() >= run.incidents().nodes()});
+      all.push_back({{health.settled_at(nodes), run.now()}, nodes, is_of_all, is_promised});
     before = nodes;
   }
   std::erase_if(all, [](const Obligation& one) { return one.to <= one.from; });

@@ -5,6 +5,7 @@
 //   the cut heals at 13 s, and it still leads     not judged: it had time left
 //   the cut heals at 20 s, it resigns at 12 s     pass
 //   the cut heals at 20 s, it resigns at 16 s     leader_stays
+//   the cut heals at 20 s, its status hangs       unknown, unless it asks for votes by 15 s
 #include "orchestrator/checks/servers/resignations.h"
 
 #include <algorithm>
@@ -18,14 +19,27 @@
 namespace checks::from_servers {
 
 void Resignations::on_node(const evidence::NodeEvent& event) {
-  const bool has_changed = std::holds_alternative<evidence::RoleChanged>(event.detail);
-  if (!has_changed && !std::holds_alternative<evidence::Started>(event.detail)) return;
+  const auto* change = std::get_if<evidence::RoleChanged>(&event.detail);
+  const auto* wire = std::get_if<evidence::OnWire>(&event.detail);
+  const bool campaigns = wire != nullptr && wire->is_sent && wire->message.group.empty() &&
+                         (wire->message.type == node::WireType::request_vote ||
+                          wire->message.type == node::WireType::pre_vote);
+  const bool has_started = std::holds_alternative<evidence::Started>(event.detail);
+  if (change == nullptr && !campaigns && !has_started) return;
   std::vector<Claim>& claims = claims_[event.node];
-  if (!claims.empty()) claims.back().to = std::min(claims.back().to, event.at);
-  if (has_changed && event.role == raft::Role::leader) claims.push_back({{event.at}, event.where});
+  if (!claims.empty()) {
+    Claim& last = claims.back();
+    // A request for a vote may leave after its election is won, so it ends no answered claim.
+    if (!campaigns) last.to = std::min(last.to, event.at);
+    const bool is_unanswered = change != nullptr && change->reason == "unanswered";
+    if (!is_unanswered && last.to <= event.at)
+      last.may_last_until = std::min(last.may_last_until, event.at);
+  }
+  if (change != nullptr && event.role == raft::Role::leader)
+    claims.push_back({{event.at}, event.where});
 }
 
-std::vector<Violation> Resignations::judge(const replay::Replay& run, Ledger& ledger) const {
+Findings Resignations::judge(const replay::Replay& run, Ledger& ledger) const {
   const replay::Incidents& incidents = run.incidents();
   if (!incidents.promises().leader_resigns) return {};
   ledger.list(kLeaderStays);
@@ -35,7 +49,8 @@ std::vector<Violation> Resignations::judge(const replay::Replay& run, Ledger& le
     ledger.suspend(kLeaderStays, {}, "the voters were not known");
   // A leader resigns within two election timeouts, but its driver's status may be cached.
   const raft::Duration limit = incidents.service_grace() / 2;
-  std::vector<Violation> found;
+  Findings findings;
+  std::vector<Violation>& found = findings.violations;
   // An isolation ends when its node exits or is paused.
   for (const Isolation& isolation : isolations_in(run)) {
     if (!claims_.contains(isolation.node)) continue;
@@ -44,8 +59,16 @@ std::vector<Violation> Resignations::judge(const replay::Replay& run, Ledger& le
       const raft::Time to = std::min(claim.to, isolation.to);
       const bool led_in_isolation = to > from;
       const bool had_to_resign = led_in_isolation && isolation.to - from > limit;
-      if (had_to_resign) ledger.count(kLeaderStays);
       const bool has_stayed = to - from > limit;
+      const bool may_have_stayed = std::min(claim.may_last_until, isolation.to) - from > limit;
+      if (may_have_stayed && !has_stayed) {
+        findings.unknown = fmt::format(
+            "{} led, and no quorum had reached it since {}. From {} on it did not answer `status`, "
+            "so nothing shows that it resigned, as `leader_resigns` promises",
+            node::node_name(isolation.node), incidents.clock(from), incidents.clock(claim.to));
+        continue;
+      }
+      if (had_to_resign) ledger.count(kLeaderStays);
       if (!has_stayed) continue;
       RAFT_ASSERT(had_to_resign);
       found.push_back({.broken = {kLeaderStays},
@@ -59,7 +82,7 @@ std::vector<Violation> Resignations::judge(const replay::Replay& run, Ledger& le
                        .late = Timing{from, to - from - limit}});
     }
   }
-  return found;
+  return findings;
 }
 
 }  // namespace checks::from_servers

@@ -14,12 +14,14 @@ namespace checks::from_servers {
 class Resignations {
  public:
   void on_node(const evidence::NodeEvent& event);
-  std::vector<Violation> judge(const replay::Replay& run, Ledger& ledger) const;
+  // Sets only `violations` and `unknown`.
+  Findings judge(const replay::Replay& run, Ledger& ledger) const;
 
  private:
   // The node has named itself as the leader.
   struct Claim : replay::Interval {
     evidence::Where where;
+    raft::Time may_last_until = raft::Time::max();  // after `to` if its status then went unanswered
   };
   std::map<raft::NodeId, std::vector<Claim>> claims_;
 };

@@ -208,12 +208,14 @@ class RunningFormation final : public RunningStep {
     const std::vector<raft::NodeId> nodes = serving();
     const bool is_presumed =
         nodes.size() < members_.size() && !scenario::knows_leader(context.scenario());
-    context.formed = {context.now() - started_, nodes, is_presumed};
+    // squall's own wait for the followers is no slowness of the server, and extends no limit.
+    const raft::Duration own_wait = is_presumed ? time_for_followers_ : raft::Duration{};
+    context.formed = {context.now() - started_ - own_wait, nodes, is_presumed};
     // Two leaders that have served in turn do not show that followers serve.
     const bool has_changed_leader =
         context.view().leaders().size() > std::max<std::size_t>(leaders_when_written_, 1);
     if (has_changed_leader) context.formed.serving.resize(1);
-    const std::string took = measured_text(context.formed.took);
+    const std::string took = measured_text(context.now() - started_);
     std::string observed = is_presumed
                                ? fmt::format(
                                      "{} serves, and after {} the others refuse still; `evidence: "
@@ -221,6 +223,7 @@ class RunningFormation final : public RunningStep {
                                      describe(nodes), took)
                                : fmt::format("{} served after {}", describe(nodes), took);
     outcome = StepResult{true, text, std::move(observed), Expectation::About::scenario};
+    outcome->span = own_wait;
   }
 
   raft::Time started_;

@@ -66,6 +66,10 @@ node::Promises promises_of(const Scenario& scenario) {
       return kind->server().available.empty() ? reports_roles(*kind) || scenario.fails_over
                                               : kind->server().available == "majority";
     });
+    weakest.majority_may_serve =
+        !weakest.majority_serves && std::ranges::none_of(kinds, [](const NodeKind* kind) {
+          return kind->server().available == "all";
+        });
     for (const auto& [key, flag] : node::kPromisedFlags) {
       weakest.*flag = std::ranges::all_of(
           kinds, [of = flag](const NodeKind* kind) { return kind->server().promises.*of; });
