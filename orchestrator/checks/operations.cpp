@@ -172,6 +172,8 @@ std::vector<std::string> Operations::notes() const {
     if (count.worked < count.tried) all.push_back(count.text(name));
   if (lacks_peer_traffic)
     all.emplace_back("the nodes never exchanged a packet, so no replication was tested");
+  if (lacks_writes)
+    all.emplace_back("no client wrote during the steps, so no write met a fault: see `workload`");
   if (!wire.is_absent()) all.push_back(wire.text());
   constexpr std::size_t kMaxShapes = 3;
   for (std::size_t i = 0; i < std::min(indeterminate.size(), kMaxShapes); ++i)
@@ -195,6 +197,7 @@ Operations operations_of(const replay::Replay& run) {
   // Nodes that report their entries show what they have replicated.
   operations.lacks_peer_traffic =
       run.lacks_peer_traffic() && !run.offers(evidence::offer::kApplied);
+  operations.lacks_writes = run.lacks_writes();
   operations.why_not_deterministic = run.disks().why_not_deterministic();
   const replay::wire::Totals& wire = run.wire().totals();
   operations.wire = {wire.messages, wire.decoded, wire.undecoded, wire.problem};

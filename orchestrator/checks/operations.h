@@ -76,6 +76,7 @@ struct Operations {
   FaultCounts effects{};          // the faults that took effect
   bool lacks_assertions = false;  // the kind forbids some, and the servers wrote none
   bool lacks_peer_traffic = false;
+  bool lacks_writes = false;            // no client tried one before the finish, and no test ran
   std::string why_not_deterministic{};  // of a simulated run
   WireCoverage wire{};
   std::vector<Indeterminate> indeterminate{};  // the most frequent first

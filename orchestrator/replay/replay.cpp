@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/protocol/requests.h"
+
 namespace replay {
 
 void Replay::on_node(const evidence::NodeEvent& event) {
@@ -37,6 +39,11 @@ void Replay::on_node(const evidence::NodeEvent& event) {
 void Replay::on_operation(const evidence::Operation& operation) {
   service_.on_operation(operation);
   requests_.on_operation(operation);
+  const bool may_be_first =
+      operation.at < first_write_at_ && operation.phase == evidence::Operation::Phase::invoke;
+  if (may_be_first && operation.client != "probe" &&
+      !node::only_reads({operation.op, {}, operation.value, {}}))
+    first_write_at_ = operation.at;
   now_ = std::max(now_, operation.at);
 }
 
@@ -54,6 +61,8 @@ void Replay::on_fault(const evidence::FaultEvent& event) {
   wire_.on_fault(event);
   unclear_replies_.on_fault(event);
   end_.on_fault(event);
+  if (std::holds_alternative<evidence::Finishing>(event.detail)) finishing_at_ = event.at;
+  if (std::holds_alternative<evidence::TestEvent>(event.detail)) first_write_at_ = {};
   now_ = std::max(now_, event.at);
 }
 

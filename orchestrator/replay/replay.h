@@ -85,6 +85,8 @@ class Replay final : public evidence::Observer {
   bool lacks_peer_traffic() const {
     return incidents_.nodes() > 1 && has_network_total_ && !has_peer_traffic_;
   }
+  // Whether the steps ended without a client's attempt to write, and without a test of the user's.
+  bool lacks_writes() const { return finishing_at_ && *finishing_at_ < first_write_at_; }
   // The latest time of any event so far.
   raft::Time now() const { return now_; }
 
@@ -121,6 +123,8 @@ class Replay final : public evidence::Observer {
   RunEnd end_;
   bool has_network_total_ = false;
   bool has_peer_traffic_ = false;
+  std::optional<raft::Time> finishing_at_;
+  raft::Time first_write_at_ = raft::Time::max();
   raft::Time now_{};
   std::size_t remembered_;
   std::deque<Moment> moments_;  // since the last horizon

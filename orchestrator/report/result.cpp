@@ -322,6 +322,7 @@ std::string result_json(const checks::Result& result, const std::filesystem::pat
   }
   add_indeterminate(line, result.operations.indeterminate);
   if (result.operations.lacks_peer_traffic) line.field("no_peer_traffic", true);
+  if (result.operations.lacks_writes) line.field("no_client_writes", true);
   if (const std::string& why = result.operations.why_not_deterministic; !why.empty())
     line.field("not_deterministic", why);
   if (const checks::WireCoverage& wire = result.operations.wire; !wire.is_absent()) {
