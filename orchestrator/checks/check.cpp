@@ -104,6 +104,7 @@ class OfWorkload final : public Check {
 constexpr Maker kMandatory[] = {
     {"tests", from_servers::tests, kAnyKind},
     {"expectations", expectations, kAnyKind, true},
+    {"declared_evidence", from_servers::declared_evidence, kAnyKind},
     {"faults_took_effect", faults_took_effect, kAnyKind},
     {"disk_faults_took_effect", disk_faults_took_effect, kAnyKind},
     {"service_met_faults", from_clients::service_met_faults, kAnyKind},

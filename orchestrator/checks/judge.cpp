@@ -35,8 +35,8 @@ std::optional<CheckResult> doubt_on_replies(const replay::Replay& run) {
 
 // A missed premise ends the run, so other checks may have had nothing to see. That is no doubt.
 bool has_doubt_of_its_own(const CheckResult& check) {
-  const bool is_about_evidence =
-      check.name == "evidence" || check.name == "checks" || check.name == "replies";
+  const bool is_about_evidence = check.name == "evidence" || check.name == "declared_evidence" ||
+                                 check.name == "checks" || check.name == "replies";
   return check.verdict == Verdict::unknown && (is_about_evidence || !check.excused.empty());
 }
 
@@ -172,10 +172,6 @@ class Judge::Impl final : public evidence::Observer {
     facts_.fill(result);
     result.operations = operations_of(replay_);
     result.operations.effects = std::move(effects);
-    // It may have reached its aim in traffic that squall could not read.
-    const WireCoverage& wire = result.operations.wire;
-    if (wire.undecoded > 0 || (wire.messages == 0 && !wire.is_absent()))
-      result.is_not_reached = false;
     return result;
   }
 
@@ -195,7 +191,8 @@ class Judge::Impl final : public evidence::Observer {
       std::erase_if(mandatory_, [](const NamedCheck& c) { return c.name == "files"; });
     } else {  // no program has squall's store, and a check costs time for each event
       std::erase_if(mandatory_, [](const NamedCheck& c) {
-        return c.name == "no_livelock" || c.name == "forbidden_output" || c.name == "tests";
+        return c.name == "no_livelock" || c.name == "forbidden_output" || c.name == "tests" ||
+               c.name == "declared_evidence";
       });
     }
     auto checks = make_checks(

@@ -348,7 +348,8 @@ std::string full_account(const checks::Result& result, const std::filesystem::pa
 // An impossible step, a node that was ended from outside or damaged evidence leaves other checks
 // with nothing to judge. The reader needs the cause.
 std::ptrdiff_t rank_of_unknown(std::string_view check) {
-  constexpr std::string_view kCauses[] = {"expectations", "no_crash", "evidence"};
+  constexpr std::string_view kCauses[] = {"declared_evidence", "expectations", "no_crash",
+                                          "evidence"};
   return std::find(std::begin(kCauses), std::end(kCauses), check) - std::begin(kCauses);
 }
 

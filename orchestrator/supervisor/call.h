@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "node/disk/disk.h"
+#include "node/process/sync_counter.h"
 #include "orchestrator/supervisor/caller.h"
 #include "orchestrator/supervisor/filter.h"
 #include "orchestrator/supervisor/signal_tracer.h"
@@ -29,6 +30,7 @@ struct Listener {
   std::optional<std::uint64_t> next_id{};      // of a notification, if the kernel withdraws none
   std::optional<FileStatus> synced_outside{};  // the file of the last sync outside the folder
   std::set<std::string> reported{};            // the texts of report_once()
+  node::FilesElsewhere elsewhere = node::FilesElsewhere::none;
 };
 
 // The first half of a synchronous write, whose sync is still to come.

@@ -37,6 +37,7 @@ Answer DiskCalls::serve(Request& request, Syscall syscall, const Caller& caller,
   request.poll_again_at = node::kHangs;
   Call call{model, folder, request, syscall, caller, now, sync_latency};
   const Answer answer = serve_if_reachable(call);
+  if (syncs) syncs->note_elsewhere(request.listener->elsewhere);
   // Pruning searches the log, and a plain write ends no mention.
   const bool is_plain = moves_data(syscall) && !request.written;
   if (!is_plain || folder.held() != held_files) folder.prune(model.undo());

@@ -70,6 +70,10 @@ class Case(unittest.TestCase):
             self.assertRegex(output, says)
         return output
 
+    def exit_code(self, *arguments):
+        return subprocess.run([SQUALL, *map(str, arguments)], cwd=self.folder, check=False,
+                              capture_output=True).returncode
+
     def lines(self, *arguments):
         return subprocess.run([SQUALL, *arguments], cwd=self.folder, text=True, check=True,
                               stdout=subprocess.PIPE).stdout

@@ -10,6 +10,7 @@ namespace checks::from_servers {
 std::unique_ptr<Check> state_machine_safety();
 // Mandatory. It shows in a result only if there was such output.
 std::unique_ptr<Check> forbidden_output();
+std::unique_ptr<Check> declared_evidence();
 // Mandatory. It shows in a result only if the scenario has test commands.
 std::unique_ptr<Check> tests();
 

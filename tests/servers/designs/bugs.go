@@ -69,6 +69,16 @@ var (
 	ignoresPreVoteTerm = newBug("37", "ignores_pre_vote_term")
 	// The reply to an earlier round confirms a read.
 	oldRoundConfirms = newBug("38", "old_round_confirms")
+	// Nothing is ever written to the disk.
+	noFiles = newBug("39", "no_files")
+	// After a failed call, the leader drops what the follower has missed, and never backs up.
+	skipsAhead = newBug("40", "skips_ahead")
+	// A leader that has heard no quorum for some time commits alone.
+	commitsAlone = newBug("41", "commits_alone")
+	// A node that has had a leader never campaigns.
+	noFailover = newBug("42", "no_failover")
+	// A leader that hears no quorum stays, and no longer answers a status request.
+	statusHangs = newBug("43", "status_hangs")
 )
 
 var tracing = os.Getenv("TRACE") == "1"

@@ -17,7 +17,9 @@ func (n *Node) resetTimer() {
 func (n *Node) electionLoop() {
 	for {
 		n.Lock()
-		if n.role != leader && !time.Now().Before(n.deadline) {
+		if isDue := n.role != leader && !time.Now().Before(n.deadline); isDue && n.leader != "" && noFailover.strikes() {
+			n.resetTimer()
+		} else if isDue {
 			n.campaign(preVote)
 		}
 		wait := time.Until(n.deadline)

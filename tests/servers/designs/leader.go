@@ -31,12 +31,15 @@ func (n *Node) lead() {
 
 func (n *Node) leads(term int) bool { return n.role == leader && n.term == term }
 
+func (n *Node) hearsQuorum() bool {
+	return n.majority(func(p *peer) bool { return time.Since(p.heard) < 2*electionMin })
+}
+
 func (n *Node) heartbeatLoop(term int) {
 	for leading := true; leading; {
 		time.Sleep(heartbeat)
 		n.Lock()
-		answers := func(p *peer) bool { return time.Since(p.heard) < 2*electionMin }
-		if n.leads(term) && checkQuorum && !n.majority(answers) {
+		if n.leads(term) && checkQuorum && !n.hearsQuorum() && !statusHangs.strikes() {
 			n.stepDown()
 		}
 		if leading = n.leads(term); leading {
@@ -150,6 +153,8 @@ func (n *Node) sendAppend(p *peer, prev, count int) {
 		switch {
 		case reply == nil && count > 0 && failureIsAck.strikes():
 			n.matched(p, prev+count)
+		case (reply == nil || !reply.Success) && p.match > 0 && skipsAhead.strikes():
+			p.next = n.last() + 1
 		case reply == nil:
 			p.inStep, p.next = false, min(p.next, max(prev, p.match)+1)
 		case reply.Success && statesMatch:
@@ -222,6 +227,9 @@ func (n *Node) advanceCommit() {
 	index := n.held(n.synced)
 	if n.held(n.last()) > index && countsUnsynced.strikes() {
 		index = n.held(n.last())
+	}
+	if !n.hearsQuorum() && commitsAlone.strikes() {
+		index = n.last()
 	}
 	if n.termAt(index) == n.term {
 		n.commitTo(index)

@@ -57,8 +57,12 @@ func (n *Node) onClient(r Request, patience time.Duration) Result {
 	if known == n.self && r.Op != "status" {
 		n.submit(r.Command, answer)
 	}
+	isAlone := known == n.self && !n.hearsQuorum()
 	n.Unlock()
 	switch {
+	case r.Op == "status" && isAlone && statusHangs.strikes():
+		time.Sleep(time.Hour)
+		return unknown
 	case r.Op == "status":
 		return Result{Status: "ok", Leader: known}
 	case known == n.self:

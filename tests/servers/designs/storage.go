@@ -76,7 +76,7 @@ func syncFolder() error {
 }
 
 func replaceFile(name string, data []byte) {
-	if noDisk {
+	if noDisk || noFiles.strikes() {
 		return
 	}
 	insist(func() error {
@@ -132,7 +132,7 @@ func msync(mapped []byte) error {
 }
 
 func (d *disk) write(batch []record) {
-	if len(batch) == 0 || d.broken || noDisk {
+	if len(batch) == 0 || d.broken || noDisk || noFiles.strikes() {
 		return
 	}
 	var err error
@@ -216,7 +216,7 @@ func (n *Node) syncLoop() {
 
 // rewriteLog replaces raft.wal by what is in memory.
 func (n *Node) rewriteLog() {
-	if noDisk {
+	if noDisk || noFiles.strikes() {
 		return
 	}
 	d := &n.disk
