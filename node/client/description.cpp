@@ -33,7 +33,7 @@ Tree filled_tree(Tree tree, const Values& values) {
 Tree structured(const Tree& body) {
   if (!body.text.starts_with('{') && !body.text.starts_with('[')) return body;
   try {
-    return rpc::parse_json(body.text);
+    return rpc::parse_json_as_written(body.text);
   } catch (const rpc::Undecodable&) {
     return body;  // such as {value}
   }
@@ -106,7 +106,7 @@ std::string content_type_in(const Tree* headers) {
 }  // namespace
 
 Description::Description(std::string_view json, std::string_view schema)
-    : keys_(rpc::parse_json(json)), schema_(squall::from_base64(schema).value_or("")) {
+    : keys_(rpc::parse_json_as_written(json)), schema_(squall::from_base64(schema).value_or("")) {
   if (const Tree* layout = keys_.find("layout")) layout_ = decode_layout(layout->text);
 }
 

@@ -32,6 +32,7 @@ struct Tree {
   std::string key{};        // in its map
   std::vector<Tree> children{};
   bool is_enumerator_zero = false;  // protobuf does not tell that from a field that is not set
+  bool is_numeral = false;          // the text is a number that `number` cannot hold, such as 0.5
 
   bool is_scalar() const { return kind != Kind::list && kind != Kind::map; }
   // Whether an encoding that omits zeros could have omitted it.
@@ -81,6 +82,8 @@ class TreeBuilder {
 
 // Throws Undecodable.
 Tree parse_json(std::string_view text);
+// For a request: 0.5, 1.0 and 2^63 become numerals, so that they are sent as such numbers again.
+Tree parse_json_as_written(std::string_view text);
 std::string json_of(const Tree& tree);
 
 // A % that no two hexadecimal digits follow stays as it is.

@@ -13,9 +13,12 @@ struct JsonEvents {
   bool boolean(bool value) { return add(Tree::of_flag(value)); }
   bool number_integer(std::int64_t value) { return add(Tree::of_number(value)); }
   bool number_unsigned(std::uint64_t value) {
+    if (keeps_numerals && value > INT64_MAX) return add_numeral(std::to_string(value));
     return add(Tree::of_number(static_cast<std::int64_t>(value)));
   }
-  bool number_float(double value, const std::string&) { return add(Tree::of_real(value)); }
+  bool number_float(double value, const std::string& text) {
+    return keeps_numerals ? add_numeral(text) : add(Tree::of_real(value));
+  }
   bool string(const std::string& value) { return add(Tree::of_text(value)); }
   static bool binary(const nlohmann::json::binary_t&) { return false; }
   bool start_object(std::size_t) { return open(Tree::Kind::map); }
@@ -32,6 +35,9 @@ struct JsonEvents {
     builder.value(std::move(value));
     return true;
   }
+  bool add_numeral(const std::string& text) {
+    return add({.kind = Tree::Kind::text, .text = text, .is_numeral = true});
+  }
   bool open(Tree::Kind kind) {
     builder.open(kind);
     return true;
@@ -41,8 +47,14 @@ struct JsonEvents {
     return true;
   }
 
-  TreeBuilder builder;
+  bool keeps_numerals = false;
+  TreeBuilder builder{};
 };
+
+Tree tree_of_json(std::string_view text, JsonEvents events) {
+  if (!nlohmann::json::sax_parse(text, &events)) throw Undecodable("a message is not JSON");
+  return events.builder.take();
+}
 
 std::string json_string(const std::string& text) {
   return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
@@ -73,16 +85,18 @@ class JsonEncoding final : public Encoding {
 }  // namespace
 
 Tree parse_json(std::string_view text) {
-  JsonEvents events;
-  if (!nlohmann::json::sax_parse(text, &events)) throw Undecodable("a message is not JSON");
-  return events.builder.take();
+  return tree_of_json(text, {});
+}
+
+Tree parse_json_as_written(std::string_view text) {
+  return tree_of_json(text, {.keeps_numerals = true});
 }
 
 std::string json_of(const Tree& tree) {
   if (tree.kind == Tree::Kind::null) return "null";
   if (tree.kind == Tree::Kind::flag) return tree.number != 0 ? "true" : "false";
   if (tree.kind == Tree::Kind::number) return std::to_string(tree.number);
-  if (tree.kind == Tree::Kind::text) return json_string(tree.text);
+  if (tree.kind == Tree::Kind::text) return tree.is_numeral ? tree.text : json_string(tree.text);
   const bool is_map = tree.kind == Tree::Kind::map;
   std::string text(1, is_map ? '{' : '[');
   for (const Tree& child : tree.children) {

@@ -2,6 +2,8 @@
 #include <utility>
 
 #define MSGPACK_NO_BOOST
+#include <cstdlib>
+
 #include <msgpack/null_visitor.hpp>
 #include <msgpack/object.hpp>
 #include <msgpack/pack.hpp>
@@ -9,6 +11,7 @@
 #include <msgpack/unpack.hpp>
 
 #include "node/rpc/encodings/encoding.h"
+#include "proxy/wire/numbers.h"
 
 namespace node::rpc {
 namespace {
@@ -85,7 +88,13 @@ void pack_tree(const Tree& tree, msgpack::packer<msgpack::sbuffer>& packer) {
   if (tree.kind == Tree::Kind::null) packer.pack_nil();
   if (tree.kind == Tree::Kind::flag) tree.number != 0 ? packer.pack_true() : packer.pack_false();
   if (tree.kind == Tree::Kind::number) packer.pack_int64(tree.number);
-  if (tree.kind == Tree::Kind::text) pack_text(tree.text);
+  if (tree.is_numeral) {
+    const auto whole = squall::parse_number<std::uint64_t>(tree.text);
+    whole ? packer.pack_uint64(*whole)
+          : packer.pack_double(std::strtod(tree.text.c_str(), nullptr));
+  } else if (tree.kind == Tree::Kind::text) {
+    pack_text(tree.text);
+  }
   if (tree.kind == Tree::Kind::list) packer.pack_array(count);
   if (tree.kind == Tree::Kind::map) packer.pack_map(count);
   for (const Tree& child : tree.children) {

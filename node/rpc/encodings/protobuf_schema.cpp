@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <bit>
+#include <cstdlib>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -8,6 +9,7 @@
 #include <protozero/pbf_writer.hpp>
 
 #include "node/rpc/encodings/protobuf.h"
+#include "proxy/wire/numbers.h"
 
 namespace node::rpc {
 namespace {
@@ -300,6 +302,14 @@ std::uint64_t Schema::bits_of(const Field& field, const Tree& value) const {
   if (field.type == kEnum && enums_.contains(field.type_name)) {
     for (const auto& [number, name] : enums_.at(field.type_name))
       if (name == value.text) return static_cast<std::uint64_t>(number);
+  }
+  if (value.is_numeral) {
+    const double real = std::strtod(value.text.c_str(), nullptr);
+    if (field.type == kDouble) return std::bit_cast<std::uint64_t>(real);
+    if (field.type == kFloat) return std::bit_cast<std::uint32_t>(static_cast<float>(real));
+    if (const auto whole = squall::parse_number<std::uint64_t>(value.text)) return *whole;
+    if (const Tree plain = Tree::of_real(real); plain.kind == Tree::Kind::number)
+      return bits_of(field, plain);
   }
   const auto number = value.kind == Tree::Kind::flag ? value.number : value.integer();
   if (!number)

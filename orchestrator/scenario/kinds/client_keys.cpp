@@ -9,6 +9,7 @@
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
+#include "orchestrator/scenario/kinds/typed_scalar.h"
 #include "orchestrator/scenario/values.h"
 #include "proxy/wire/json.h"
 
@@ -27,9 +28,12 @@ std::string quoted_for_json(std::string_view text) {
   return line.substr(begin, line.rfind('}') - begin);
 }
 
-// YAML's plain true, false, null and whole numbers keep their types.
-std::string json_of_yaml(const YamlNode& node) {
+// Within a body, each value has the type that YAML gives it. Elsewhere only null, true, false and
+// whole numbers do, so that a word of a command or a text of a reply keeps its spelling.
+std::string json_of_yaml(const YamlNode& node, bool is_in_body = false) {
   if (node.kind == YamlKind::nothing) return "null";
+  if (node.kind == YamlKind::scalar && is_in_body && !node.quoted)
+    return json_of_plain_scalar(node.text).value_or(quoted_for_json(node.text));
   if (node.kind == YamlKind::scalar) {
     const std::string_view digits = std::string_view(node.text).substr(node.text.starts_with('-'));
     const bool is_number = !digits.empty() && digits.size() < 19 &&
@@ -38,10 +42,11 @@ std::string json_of_yaml(const YamlNode& node) {
     const bool is_typed = is_number || node.text == "true" || node.text == "false";
     return is_typed && !node.quoted ? node.text : quoted_for_json(node.text);
   }
+  is_in_body = is_in_body || node.key == "body" || node.key == "line" || node.key == "frame";
   std::vector<std::string> parts;
   for (const YamlNode& child : node.children)
     parts.push_back((node.kind == YamlKind::map ? quoted_for_json(child.key) + ':' : "") +
-                    json_of_yaml(child));
+                    json_of_yaml(child, is_in_body));
   const std::string_view brackets = node.kind == YamlKind::map ? "{}" : "[]";
   return fmt::format("{}{}{}", brackets[0], fmt::join(parts, ","), brackets[1]);
 }
@@ -80,11 +85,23 @@ bool has_bare_placeholder(const YamlNode& node) {
   return is_one || std::ranges::any_of(node.children, has_bare_placeholder);
 }
 
+bool has_number_beyond_json(const YamlNode& node) {
+  return std::ranges::any_of(node.children, [](const YamlNode& child) {
+    return (!child.quoted && is_beyond_json(child.text)) || has_number_beyond_json(child);
+  });
+}
+
 Value body_value() {
-  return of_form("a text, a map or a list, with each placeholder in quotes",
-                 [](const YamlNode& node) {
-                   return node.kind != YamlKind::nothing && !has_bare_placeholder(node);
-                 });
+  Value value =
+      of_form("a text, a map or a list, with each placeholder in quotes", [](const YamlNode& node) {
+        return node.kind != YamlKind::nothing && !has_bare_placeholder(node);
+      });
+  value.read = [read = value.read](const YamlNode& node, Reading& reading) {
+    read(node, reading);
+    if (has_number_beyond_json(node))
+      reading.fail(node.at, "a number in a request must be finite; a text needs quotes");
+  };
+  return value;
 }
 
 Value condition_value() {
