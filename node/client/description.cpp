@@ -110,6 +110,17 @@ Description::Description(std::string_view json, std::string_view schema)
   if (const Tree* layout = keys_.find("layout")) layout_ = decode_layout(layout->text);
 }
 
+bool Description::embeds_any(std::initializer_list<std::string_view> placeholders) const {
+  for (const Tree& described : keys_.children) {
+    const Tree* words = described.find("command");
+    for (const Tree& word : words != nullptr ? words->children : std::vector<Tree>()) {
+      const auto is_embedded = [&word](std::string_view name) { return embeds(word.text, name); };
+      if (std::ranges::any_of(placeholders, is_embedded)) return true;
+    }
+  }
+  return false;
+}
+
 // The host has filled in {number}, in `self` and in a pattern.
 std::uint16_t Description::port_of(const Tree& described) const {
   const Tree* port = setting(described, "port");
@@ -185,8 +196,12 @@ Request Description::request(const Tree& described, const Values& values) const 
     return {frame, port,
             rpc::with_length32(bytes ? *bytes : text_of_body(*text, values, as_it_is))};
   }
-  if (const Tree* words = described.find("command"))
-    return {.protocol = command, .command = filled_command(words_in(*words), values)};
+  if (const Tree* words = described.find("command")) {
+    std::vector<std::string> filled_words = words_in(*words);
+    for (std::string& word : filled_words)
+      word = filled_word(word, values);
+    return {.protocol = command, .command = std::move(filled_words)};
+  }
   if (const Tree* words = described.find("redis")) {
     std::string bytes = fmt::format("*{}\r\n", words->children.size());
     for (const std::string& given : words_in(*words)) {
@@ -233,7 +248,8 @@ void Description::try_all() const {
 std::string Description::encoded(std::string_view key, const std::string& text) const {
   const std::string encoding = keys_.text_at(key);
   if (encoding == "base64") return squall::base64_of(text);
-  if (encoding != "hex") return text;
+  const bool is_embedded = key == "key_encoding" ? embeds_keys_ : embeds_values_;
+  if (encoding != "hex") return is_embedded ? harmless_form(text) : text;
   std::string digits;
   for (const char byte : text)
     digits += fmt::format("{:02x}", static_cast<unsigned char>(byte));
@@ -244,7 +260,8 @@ std::string Description::encoded(std::string_view key, const std::string& text) 
 std::string Description::decoded_value(const std::string& text) const {
   const std::string encoding = keys_.text_at("value_encoding");
   if (encoding == "base64") return squall::from_base64(text).value_or(text);
-  if (encoding != "hex" || text.size() % 2 != 0) return text;
+  if (encoding != "hex") return embeds_values_ ? from_harmless_form(text) : text;
+  if (text.size() % 2 != 0) return text;
   std::string bytes;
   for (std::size_t at = 0; at < text.size(); at += 2) {
     const auto byte = squall::parse_number<unsigned char>(text.substr(at, 2), squall::kHexadecimal);

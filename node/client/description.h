@@ -45,11 +45,13 @@ class Description {
   // Makes each request once, so that a wrong method or field shows before any run.
   void try_all() const;
 
-  // By `key_encoding` or `value_encoding`.
+  // By `key_encoding` or `value_encoding`. Without that key, in the harmless form (scripts.h) if
+  // any command embeds such a text: all requests must spell it alike.
   std::string encoded(std::string_view key, const std::string& text) const;
   std::string decoded_value(const std::string& text) const;
 
  private:
+  bool embeds_any(std::initializer_list<std::string_view> placeholders) const;
   std::uint16_t port_of(const Tree& described) const;
   // Nothing if the body is sent as a text.
   std::optional<std::string> packed(const Tree& body, const Values& values) const;
@@ -58,6 +60,8 @@ class Description {
   Tree keys_;
   rpc::Schema schema_;
   NodeLayout layout_;
+  bool embeds_keys_ = embeds_any({"key"});
+  bool embeds_values_ = embeds_any({"value", "from", "to"});
 };
 
 // False for a header that HTTP/2 forbids, or that gRPC sets itself.

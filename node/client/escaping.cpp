@@ -158,13 +158,10 @@ std::string within_quotes(const std::string& text) {
   return json.substr(1, json.size() - 2);
 }
 
-std::string escaped_after(std::string_view before, const std::string& value) {
-  return ends_in_json_string(before) ? within_quotes(value) : value;
-}
-
 std::string escaped(std::string_view text, const Values& values, Escape escape) {
   return spelled(text, values, [&](std::string_view before, const auto& named) {
-    const std::string value = escaped_after(before, named.second.shown());
+    const std::string value =
+        ends_in_json_string(before) ? within_quotes(named.second.shown()) : named.second.shown();
     if (!is_xml(text)) return escape(value);
     return escape(ends_in_cdata(before) ? replaced(value, kEndOfCdata, kSplitEndOfCdata)
                                         : within_xml(value));

@@ -34,8 +34,6 @@ std::string within_quotes(const std::string& text);
 
 // Escapes each value for the string of JSON or the XML that it stands in, and then for the carrier.
 std::string escaped(std::string_view text, const Values& values, Escape escape = as_it_is);
-// The value, escaped if `before` ends within a string of JSON.
-std::string escaped_after(std::string_view before, const std::string& value);
 // Undoes escaped() for the part of a reply's text that begins and ends at these positions.
 std::string unescaped(std::string_view text, std::size_t begin, std::size_t end);
 

@@ -1,22 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
-// Each interpreter that is installed prints a value from within its script.
+// Keys and values stay data in a command, whatever program reads its words.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "node/client/attempt.h"
+#include "node/client/description.h"
 #include "node/client/scripts.h"
+#include "raft/random.h"
 
 namespace node::client {
 namespace {
 
 using ScriptCommand = std::vector<std::string>;
 
-const std::string kAwkward = "a'b\"c $((6*7)) `echo x` \\n\n@x #{1} ${y} {key} *; é \\";
-const Values kAwkwardValues{{"value", Tree::of_text(kAwkward)}};
+const std::string kAwkward = "a'b\"c $((6*7)) `echo x` \\n\n@x #{1} ${y} {key} *; _x41 é \\ ";
 
-std::string output_of(const ScriptCommand& words) {
-  const auto attempt = begin_command({.command = filled_command(words, kAwkwardValues)});
+Description client_that_writes_with(const ScriptCommand& words, const std::string& more = "") {
+  Tree command{Tree::Kind::list};
+  for (const std::string& word : words)
+    command.add("", Tree::of_text(word));
+  return {fmt::format(R"({{{}"write":{{"command":{}}}}})", more, json_of(command)), ""};
+}
+
+std::string output_of(const Description& client) {
+  const Values values{{"value", Tree::of_text(client.encoded("value_encoding", kAwkward))}};
+  const auto attempt = begin_command(client.request(*client.find("write"), values));
   for (;;) {
     std::array<pollfd, 2> waits = attempt->waits();
     ::poll(waits.data(), waits.size(), -1);
@@ -24,53 +33,61 @@ std::string output_of(const ScriptCommand& words) {
   }
 }
 
-TEST(ClientScripts, a_shell_runs_no_value_whatever_its_flags) {
-  for (ScriptCommand words :
-       std::vector<ScriptCommand>{{"sh", "-c"},
-                                  {"sh", "-ce"},
-                                  {"sh", "-c", "-e"},
-                                  {"bash", "-c", "--"},
-                                  {"env", "A=1", "/bin/bash", "--norc", "-eo", "pipefail", "-c"}}) {
-    words.emplace_back(R"x(# it's a comment
-        printf %s {value} "<{value}>" '<{value}>' "$(printf %s '{value}')")x");
-    EXPECT_EQ(output_of(words), fmt::format("{0}<{0}><{0}>{0}", kAwkward)) << words[1];
-  }
-  for (const char* script :
-       {R"(printf %s '{"v":"{value}"}')", R"(printf %s "{\"v\":\"{value}\"}")"})
-    EXPECT_EQ(rpc::parse_json(output_of({"sh", "-c", script})).text_at("v"), kAwkward);
-  EXPECT_EQ(output_of({"sh", "-c", R"(value=$1; printf %s "${value}")", "sh", "{value}"}),
-            kAwkward);
-}
-
-TEST(ClientScripts, a_string_of_another_language_holds_the_value) {
-  std::string missing;
-  for (const ScriptCommand& words : std::vector<ScriptCommand>{
-           {"python3", "-SX", "utf8", "-Bc", R"(print('{value}' + f"{value}"))"},
-           {"node", "--no-warnings", "-pe", R"('{value}' + "{value}")"},
-           {"perl", "-Mstrict", "-e", "print '{value}';", R"(-eprint "{value}")"}}) {
-    try {
-      EXPECT_EQ(output_of(words), kAwkward + kAwkward) << words.front();
-    } catch (const Attempt::Unsent&) {
-      missing += ' ' + words.front();
-    }
-  }
-  if (!missing.empty() && !HasFailure()) GTEST_SKIP() << "install" << missing;
-}
-
-TEST(ClientScripts, only_a_plain_value_goes_where_another_might_run) {
+TEST(ClientScripts, a_value_comes_back_from_any_script) {
   for (const ScriptCommand& words :
-       std::vector<ScriptCommand>{{"sh", "-c", "cat <<END\n{value}\nEND"},
-                                  {"sh", "-c", "eval put '{value}'"},
-                                  {"sh", "-c", "sh -ec 'put {value}'"},
-                                  {"node", "--eval=put({value})"},
-                                  {"python3", "-c", "put(r'{value}')"},
-                                  {"fish", "-c", "put '{value}'"}}) {
-    EXPECT_THROW(filled_command(words, kAwkwardValues), rpc::Undecodable) << words.back();
-    EXPECT_THAT(filled_command(words, {{"value", Tree::of_text("c1-5")}}).back(),
-                testing::HasSubstr("c1-5"));
+       std::vector<ScriptCommand>{{"sh", "-ce", "printf %s {value}"},
+                                  {"sh", "-c", "cat <<END\n{value}\nEND"},
+                                  {"env", "A=1", "sh", "-c", "eval printf %s '{value}'"},
+                                  {"awk", R"(BEGIN { printf "%s", "{value}" })"}}) {
+    const Description client = client_that_writes_with(words);
+    EXPECT_EQ(client.decoded_value(output_of(client)), kAwkward) << words.back();
   }
-  for (const char* program : {"sh", "python3", "myctl"})
-    EXPECT_EQ(filled_command({program, "file", "-c", "{value}"}, kAwkwardValues).back(), kAwkward);
+}
+
+TEST(ClientScripts, an_argument_or_the_value_of_an_option_is_passed_as_it_is) {
+  for (const ScriptCommand& words : std::vector<ScriptCommand>{
+           {"sh", "-c", R"(value=$1; printf %s. "${value}")", "sh", "{value}"},
+           {"sh", "-c", R"(printf %s. "${1#--data=}")", "sh", "--data={value}"},
+           {"env", "V={value}", "sh", "-c", R"(printf %s. "$V")"}})
+    EXPECT_EQ(output_of(client_that_writes_with(words)), kAwkward + '.') << words.back();
+}
+
+TEST(ClientScripts, any_other_place_embeds_the_value) {
+  for (const char* word : {"--eval=put({value})", "-e{value}", "{value};", "put {value}",
+                           "x; v={value}", "{key}={value}", "{value}{value}", R"({"v":"{value}"})"})
+    EXPECT_TRUE(embeds(word, "value")) << word;
+}
+
+TEST(ClientScripts, keys_and_values_get_their_forms_independently) {
+  const ScriptCommand words{"put", "/data/{key}", "{value}"};
+  EXPECT_EQ(client_that_writes_with(words).encoded("key_encoding", "../a"), ".._x2fa");
+  EXPECT_EQ(client_that_writes_with(words).encoded("value_encoding", "../a"), "../a");
+  EXPECT_EQ(
+      client_that_writes_with(words, R"("key_encoding":"base64",)").encoded("key_encoding", "k"),
+      "aw==");
+}
+
+TEST(ClientScripts, the_harmless_form_of_any_bytes_gives_them_back) {
+  constexpr std::string_view kBytes = "__xx2f0 '\"$/\n\xff-.";
+  raft::Random random(1);
+  for (int round = 0; round < 2000; ++round) {
+    std::string text;
+    for (int size = round % 9; size > 0; --size)
+      text += kBytes[random.below(kBytes.size())];
+    ASSERT_THAT(harmless_form(text), testing::MatchesRegex("[-_.a-z0-9]*"));
+    ASSERT_EQ(from_harmless_form(harmless_form(text)), text);
+  }
+}
+
+TEST(ClientBodies, a_fraction_stays_a_number_in_json_and_msgpack) {
+  const std::string body = R"([0.5,1.0,-2e-3,18446744073709551615,"0.5"])";
+  for (const std::string& written : {body, json_of(Tree::of_text(body))}) {
+    const Description client(R"({"write":{"line":)" + written + "}}", "");
+    EXPECT_EQ(client.request(*client.find("write"), {}).bytes, body + '\n');
+  }
+  const Description packed(R"({"encoding":"msgpack","write":{"line":[0.5]}})", "");
+  EXPECT_EQ(packed.request(*packed.find("write"), {}).bytes,
+            std::string("\x91\xcb\x3f\xe0\0\0\0\0\0\0", 10));
 }
 
 }  // namespace

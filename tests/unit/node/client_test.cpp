@@ -59,8 +59,6 @@ TEST(DescribedClient, a_value_is_escaped_for_the_text_around_it) {
               EndsWith("[&]]]]><![CDATA[>]]></a>"));
   EXPECT_THAT(sent(body, R"("{value}")", "\\"), EndsWith(R"("\\")"));
   EXPECT_THAT(sent(body, R"(j={"v":"{value}"})", "\""), EndsWith(R"(j={"v":"%5C%22"})"));
-  EXPECT_EQ(sent(R"("command":[{}])", R"(-d={"k":"{key}","v":["{value}"]} "{value}")", "\""),
-            R"(-d={"k":"k=","v":["\""]} """)");
   EXPECT_THAT(sent(R"("redis":[{}])", R"([1,"{value}"])", "\n"), EndsWith("[1,\"\\n\"]\r\n"));
 }
 
