@@ -43,9 +43,8 @@ auto store_flag(bool& flag) {
 auto store_names(node::Inherits& names) {
   return [&names](const std::string& text) -> squall::Result<void> {
     std::istringstream parts(text);
-    names.emplace();
     for (std::string name; std::getline(parts, name, ',');)
-      names->push_back(name);
+      names.push_back(name);
     return {};
   };
 }

@@ -53,7 +53,7 @@ scenario::Scenario with_client_host(scenario::Scenario scenario) {
   });
   if (node::can_move_paths()) server.spec.private_dirs = {"/tmp"};
   // A script calls the user's tools.
-  if (server.process.inherits) server.process.inherits->emplace_back("PATH");
+  server.process.inherits.emplace_back("PATH");
   settings.kind = std::move(kind);
   scenario.cluster.node_settings[node::kClientHost] = std::move(settings);
   return scenario;

@@ -206,9 +206,9 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
     if (is_plain(kind)) argv.emplace_back("--plain");
     if (kind.speaks.is_program() && kind.speaks.has_texts) argv.emplace_back("--texts");
     if (kind.program().hears_losses) argv.emplace_back("--hears-losses");
-    if (kind.process().inherits)
+    if (!kind.process().inherits.empty())
       argv.insert(argv.end(),
-                  {"--inherits", fmt::format("{}", fmt::join(*kind.process().inherits, ","))});
+                  {"--inherits", fmt::format("{}", fmt::join(kind.process().inherits, ","))});
     argv.emplace_back("--");
     const std::vector<std::string> words = words_of_kind(kind);
     if (!kind.speaks.is_binary()) argv.insert(argv.end(), words.begin(), words.end());

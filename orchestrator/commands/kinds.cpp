@@ -69,9 +69,9 @@ std::string kind_text(const scenario::NodeKind& kind) {
   row("processes", scenario::process_names(kind));
   row("data_files", kind.server().data_files);
   row("options", kind.server().options);
-  if (kind.process().inherits)
-    row("inherits", kind.process().inherits->empty() ? scenario::NodeKind::Words{"no variable"}
-                                                     : *kind.process().inherits);
+  if (kind.has_own_processes())
+    row("inherits", kind.process().inherits.empty() ? scenario::NodeKind::Words{"no variable"}
+                                                    : kind.process().inherits);
   std::vector<std::string> thresholds;
   for (const auto& [name, values] : kind.server().thresholds)
     thresholds.push_back(name);

@@ -46,7 +46,10 @@ std::vector<std::string> environment_on(raft::NodeId node, const std::string& ad
   variables["PWD"] = folder;
   variables["SQUALL_NODE"] = node::node_name(node);
   variables["SQUALL_ADDRESS"] = address;
-  return node::environment_of(std::move(variables), {}, std::nullopt, {});
+  std::vector<std::string> entries;
+  for (const auto& [name, value] : variables)
+    entries.push_back(fmt::format("{}={}", name, value));
+  return entries;
 }
 
 // A path is relative to the user's folder, where their shell has completed it.

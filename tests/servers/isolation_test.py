@@ -88,12 +88,15 @@ class Variables(Server):
             self.assertEqual(self.names_in("node") - {"SQUALL_SEED"}, self.FIXED | {"LISTED"})
             (self.folder / "node").unlink()
 
-    def test_a_kind_without_a_list_inherits_all_but_the_settings_of_squall(self):
-        kind = self.server("env >{here}/server; " + SERVES)
+    def test_a_kind_without_a_list_inherits_nothing(self):
+        self.write("db.sh", 'env >"$1"; : "${IN_SCRIPT-}"; ' + SERVES + "\n" + "#" * 128)
+        kind = self.server(command=["sh", "{here}/db.sh", "{here}/server"])
         for mode in MODES:
-            with exported(OTHER="1"):
-                self.play(kind, "--log-level", "info", *mode)
-            self.assertEqual(self.names_in("server") & {"OTHER", "SPDLOG_LEVEL"}, {"OTHER"})
+            with exported(OTHER="1", MINE_DIR="1", IN_SCRIPT="1", IN="1"):
+                said = self.play(kind, "--log-level", "info", *mode)
+            self.assertEqual(self.names_in("server"), self.FIXED)
+            self.assertRegex((self.folder / "server").read_text(), "HOME=.*/nodes/n1\n")
+            self.assertIn("ignores the exported variables IN_SCRIPT, MINE_DIR.", said)
 
     def test_the_shell_does_not_change_a_simulated_run(self):
         kind = self.server("grep stack /proc/self/maps; wc -c /proc/self/environ; " + SERVES,
@@ -116,7 +119,8 @@ class Variables(Server):
             self.assertNotIn("exported", self.play(kind + ":DB_FILE=a READS=local", "--simulate"))
 
     def test_an_inherited_option_is_named(self):
-        kind = self.server(options={"READS=local": {"promises": {"stale": ["read"]}}})
+        kind = self.server(inherits=["READS"],
+                           options={"READS=local": {"promises": {"stale": ["read"]}}})
         with exported(READS="local"):
             self.assertRegex(self.play(kind, "--simulate"),
                              r"does not select its option.* --kind \S+:READS=local")
@@ -124,8 +128,7 @@ class Variables(Server):
 
     def test_bad_lists_are_refused(self):
         for keys, says in [({"inherits": "PATH"}, "expected a list of names"),
-                           ({"inherits": ["A=b"]}, "expected the name of a variable"),
-                           ({"warns_about": ["A"]}, "needs 'inherits'")]:
+                           ({"inherits": ["A=b"]}, "expected the name of a variable")]:
             self.squall(USAGE, "validate", self.server(**keys), says=says)
 
 
@@ -182,8 +185,8 @@ class KeptRuns(Server):
             self.assertIn(difference, said)
         self.assertNotIn("DB_SAME", said)
 
-    def test_a_kind_without_a_list_notices_any_new_variable(self):
-        del self.keys["inherits"]
+    def test_a_kind_that_inherits_all_notices_any_new_variable(self):
+        self.keys["inherits"] = ["*"]
         self.keep()
         with exported(OTHER="1"):
             self.assertIn("only this run has: OTHER", self.again())
@@ -349,12 +352,6 @@ class EscapedSpaces(Server):
 
 @needs_namespaces
 class ShippedKinds(Case):
-    def test_each_lists_what_it_inherits(self):
-        texts = {file: file.read_text() for file in ROOT.glob("node/adapters/*/*.yaml")}
-        programs = [file for file in texts if re.search("(?m)^speaks: (ip|maelstrom)", texts[file])]
-        self.assertIn(ROOT / "node/adapters/etcd/etcd.yaml", programs)
-        self.assertEqual([file for file in programs if "\ninherits:" not in texts[file]], [])
-
     def test_etcd_leaves_the_database_of_the_user_alone(self):
         if "not here" in self.lines("kinds", "etcd"):
             self.skipTest("etcd is not installed")

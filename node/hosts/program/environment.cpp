@@ -11,18 +11,6 @@
 #include "proxy/edge/diagnostics.h"
 
 namespace node {
-namespace {
-
-bool is_session_variable(const std::string& name) {
-  static const std::vector<std::string> patterns{
-      "_",       "PWD",       "OLDPWD",        "SHLVL",         "COLUMNS",      "LINES",
-      "TERM*",   "COLORTERM", "SSH_*",         "TMUX*",         "XDG_SESSION*", "WINDOWID",
-      "DISPLAY", "DBUS_*",    "GITHUB_*",      "RUNNER_*",      "CI",           "CI_*",
-      "CTEST_*", "MAKE*",     "INVOCATION_ID", "JOURNAL_STREAM"};
-  return matches_variable(patterns, name) || is_proxy_variable(name);
-}
-
-}  // namespace
 
 bool matches_variable(const std::vector<std::string>& patterns, const std::string& name) {
   return std::ranges::any_of(patterns, [&name](const std::string& pattern) {
@@ -41,22 +29,19 @@ bool is_proxy_variable(std::string_view name) {
       kEndings, [&lower](const char* one) { return lower.ends_with(std::string("_") + one); });
 }
 
-Variables inherited_from(Variables exported, const Inherits& inherits, SessionVariables session) {
+Variables inherited_from(Variables exported, const Inherits& inherits) {
   exported.erase(proxy::diagnostics::kLevelVariable);
   std::erase_if(exported, [&](const auto& variable) {
     const std::string& name = variable.first;
-    if (inherits) return !matches_variable(*inherits, name) || is_proxy_variable(name);
-    return session == SessionVariables::dropped && is_session_variable(name);
+    return !matches_variable(inherits, name) || is_proxy_variable(name);
   });
   return exported;
 }
 
 std::vector<std::string> environment_of(Variables stated, Variables inherited,
-                                        const Inherits& inherits, const std::string& home) {
+                                        const std::string& home) {
   stated.merge(inherited);
-  if (inherits)
-    stated.merge(
-        Variables{{"PATH", kFixedPath}, {"HOME", home}, {"LANG", "C.UTF-8"}, {"TZ", "UTC"}});
+  stated.merge(Variables{{"PATH", kFixedPath}, {"HOME", home}, {"LANG", "C.UTF-8"}, {"TZ", "UTC"}});
   std::vector<std::string> entries;
   entries.reserve(stated.size());
   for (const auto& [name, value] : stated)

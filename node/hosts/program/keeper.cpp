@@ -25,10 +25,8 @@ constexpr std::size_t kMaxTerminatedOrphans = 4096;
 constexpr int kSurvivorsFd = 3;  // in the keeper
 
 std::vector<std::string> environment_in_real_time(const ChildPlan& child) {
-  return environment_of(
-      child.environment,
-      inherited_from(exported_variables(), child.inherits, SessionVariables::kept), child.inherits,
-      child.home());
+  return environment_of(child.environment, inherited_from(exported_variables(), child.inherits),
+                        child.home());
 }
 
 // Made before the fork. The keeper and the program must not allocate or lock, because another

@@ -86,7 +86,7 @@ ProgramOptions options_of_program(const Launch& how, const ServerSettings& setti
 // Python finds its modules by the path of its program, which a fixed PATH would not give it.
 std::vector<std::string> command_of_program(const Launch& how) {
   std::vector<std::string> command = how.words;
-  if (!how.inherits || command.front().find('/') != std::string::npos) return command;
+  if (command.front().find('/') != std::string::npos) return command;
   const std::string path = find_program(command.front(), search_path_with({}), how.folder);
   if (!path.empty()) command.front() = path;
   return command;

@@ -219,9 +219,8 @@ std::vector<std::string> deterministic_environment(const node::ChildPlan& child)
   node::Variables stated = child.environment;
   stated.try_emplace("TMPDIR", kTemporaryFolder);
   return node::environment_of(std::move(stated),
-                              node::inherited_from(node::exported_variables(), child.inherits,
-                                                   node::SessionVariables::dropped),
-                              child.inherits, child.home());
+                              node::inherited_from(node::exported_variables(), child.inherits),
+                              child.home());
 }
 
 bool prepare_deterministic_exec() noexcept {

@@ -9,6 +9,7 @@
 #include <sys/utsname.h>
 
 #include "node/hosts/binary/lifecycle/server_machine.h"
+#include "orchestrator/engine/kinds/ignored_variables.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
@@ -37,27 +38,11 @@ std::vector<const scenario::NodeKind*> foreign_kinds_of(const scenario::Scenario
 
 node::Variables inherited_by(const scenario::NodeKind& kind) {
   if (!kind.has_own_processes()) return {};
-  node::Variables inherited = node::inherited_from(
-      node::exported_variables(), kind.process().inherits, node::SessionVariables::dropped);
+  node::Variables inherited =
+      node::inherited_from(node::exported_variables(), kind.process().inherits);
   for (const auto& [name, value] : kind.server().spec.environment)
     inherited.erase(name);
   return inherited;
-}
-
-// The exported variables that seem to be meant for the kind, and do not reach it.
-std::vector<std::string> ignored_variables(const scenario::NodeKind& kind) {
-  if (!kind.process().inherits) return {};
-  std::vector<std::string> patterns = kind.process().warns_about;
-  for (const std::string& option : kind.server().options)
-    patterns.push_back(option.substr(0, option.find('=')));
-  std::vector<std::string> names;
-  for (const auto& [name, value] : node::exported_variables()) {
-    if (node::matches_variable(patterns, name) &&
-        !node::matches_variable(*kind.process().inherits, name) &&
-        !kind.server().spec.environment.contains(name))
-      names.push_back(name);
-  }
-  return names;
 }
 
 std::string flag_that_sets(const scenario::NodeKind& kind, const std::string& assignment) {
@@ -115,7 +100,7 @@ void prepare_kinds(const scenario::Scenario& scenario) {
     files_of_kind(*kind);
     text_of_kind(*kind);
     if (!prepared.insert(kind->file).second) continue;
-    const std::vector<std::string> names = ignored_variables(*kind);
+    const std::vector<std::string> names = ignored_variables(*kind, node::exported_variables());
     report::standard_error().print((names.empty() ? "" : notice_of_ignored(*kind, names)) +
                                    notices_of_inherited_options(*kind));
     report::standard_error().flush();

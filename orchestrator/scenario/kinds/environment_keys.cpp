@@ -28,12 +28,11 @@ Value variable_patterns(NodeKind::Words& field) {
 }
 
 // Unlike other lists, it may be empty.
-Value inherits_value(std::optional<NodeKind::Words>& field) {
+Value inherits_value(NodeKind::Words& field) {
   Value value{.expected = "a list of names"};
   value.read = [&field](const YamlNode& node, Reading& reading) {
-    field.emplace();
     if (node.kind != YamlNode::Kind::sequence || !node.children.empty())
-      variable_patterns(*field).read(node, reading);
+      variable_patterns(field).read(node, reading);
   };
   return value;
 }
@@ -43,8 +42,6 @@ Value inherits_value(std::optional<NodeKind::Words>& field) {
 void environment_fields(Form& f, ProcessTraits& process) {
   f.optional("inherits", inherits_value(process.inherits));
   f.optional("warns_about", variable_patterns(process.warns_about));
-  f.check(process.warns_about.empty() || f.has("inherits"), {"warns_about"},
-          "'warns_about' needs 'inherits': without it the kind ignores no variable");
   f.optional("sysmon_doze", flag(process.sysmon_doze));
   f.optional("version_command", command_value(process.version_command));
   f.optional("stop_timeout", duration(process.stop_timeout, std::chrono::milliseconds(1),

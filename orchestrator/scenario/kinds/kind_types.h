@@ -30,7 +30,7 @@ struct LibraryKind {
 struct ProcessTraits {
   using Words = std::vector<std::string>;
 
-  std::optional<Words> inherits{};  // patterns of variables; nullopt: all
+  Words inherits{};     // patterns of variables
   Words warns_about{};  // patterns of variables that it ignores, though a user may expect otherwise
   Words version_command{};
   bool sysmon_doze = true;  // see supervisor/serial/idle_waits.h

@@ -28,9 +28,7 @@ void check_option(const YamlNode& option, Reading& reading) {
 void replace_keys(YamlNode& file, const YamlNode& keys) {
   for (const YamlNode& entry : keys.children) {
     std::erase_if(file.children, [&](const YamlNode& old) { return old.key == entry.key; });
-    // Without the key `inherits`, a kind would get all variables instead of none.
-    const bool only_removes =
-        entry.kind == YamlNode::Kind::sequence && entry.children.empty() && entry.key != "inherits";
+    const bool only_removes = entry.kind == YamlNode::Kind::sequence && entry.children.empty();
     if (!only_removes) file.children.push_back(entry);
   }
 }

@@ -202,7 +202,7 @@ WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,
   // The user's PATH chooses the program, even if the program does not inherit it.
   const std::string folders =
       environment.contains("PATH") ? environment["PATH"] : search_path_with(spec_.path);
-  const bool inherits_path = !inherits_ || matches_variable(*inherits_, "PATH");
+  const bool inherits_path = matches_variable(inherits_, "PATH");
   const std::string fixed = fmt::format("{}:{}", kFixedPath, spec_.path);
   environment.try_emplace("PATH",
                           inherits_path ? folders : path_for_script(command, fixed, folders));
