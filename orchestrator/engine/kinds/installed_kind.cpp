@@ -219,7 +219,7 @@ std::vector<std::string> missing_server_packages(const scenario::NodeKind& kind)
 }
 
 std::string version_of_kind(const scenario::NodeKind& kind) {
-  if (kind.process().version_command.empty()) return {};
+  if (kind.process().version_command.empty() || !scenario::may_execute_kinds()) return {};
   return version_in(output_of_version_command(kind).value_or(""));
 }
 

@@ -65,8 +65,12 @@ void build_kinds_with(KindBuilder builder) {
   kind_builder() = std::move(builder);
 }
 
+bool may_execute_kinds() {
+  return kind_builder() != nullptr;
+}
+
 squall::Result<std::string> built_keys(const NodeKind& kind, const std::string& argument) {
-  if (kind.program().build.empty() || !kind_builder() ||
+  if (kind.program().build.empty() || !may_execute_kinds() ||
       argument.empty() != kind.program().argument.empty())
     return std::string();
   NodeKind::Words command = kind.program().build;

@@ -26,6 +26,8 @@ using KindBuilder = std::function<squall::Result<std::string>(const NodeKind::Wo
 // From now on, finding a kind builds it. A command that promises to execute nothing never calls
 // this, and sees each kind as its file has it.
 void build_kinds_with(KindBuilder builder);
+// Whether that was called. Otherwise no command of a kind may run.
+bool may_execute_kinds();
 
 // The keys from the kind's build; empty if it has none, or if kinds are not built.
 squall::Result<std::string> built_keys(const NodeKind& kind, const std::string& argument);
