@@ -21,6 +21,7 @@
 #include "proxy/edge/arguments.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/edge/diagnostics.h"
+#include "proxy/edge/exhaustion.h"
 
 namespace {
 
@@ -101,6 +102,7 @@ std::vector<proxy::Option> options_for(node::LoopSettings& settings, std::string
 
 int main(int argc, char** argv) {
   proxy::diagnostics::begin("squall-node");
+  proxy::exit_when_exhausted(node::kCannotRun);
 
   node::LoopSettings settings;
   node::ServerSettings& server = settings.server;

@@ -28,6 +28,7 @@
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/diagnostics.h"
+#include "proxy/edge/exhaustion.h"
 
 namespace command_line {
 
@@ -60,7 +61,7 @@ bool is_unknown_command(const CLI::App& app, const std::string& word) {
   std::string hint = scenario::did_you_mean(word, candidates);
   if (word == "help" || word == "version") hint = fmt::format("; did you mean --{}?", word);
   if (word.ends_with(".yaml") || word.ends_with(".yml")) hint = "; put 'run' before it";
-  fmt::print(stderr, "squall: no such command: '{}'{}\n", report::printable(word), hint);
+  report::print_error("squall: no such command: '{}'{}\n", report::printable(word), hint);
   return true;
 }
 
@@ -177,7 +178,7 @@ int parse_and_run(int argc, char** argv) {
     std::ostringstream text;  // it may repeat any argument
     text << unknown_flags(app);
     if (text.str().empty()) app.exit(error, text, text);
-    fmt::print(stderr, "{}", report::printable_lines(text.str()));
+    report::print_error("{}", report::printable_lines(text.str()));
     return engine::kUsage;
   }
   return chosen();
@@ -186,6 +187,9 @@ int parse_and_run(int argc, char** argv) {
 }  // namespace command_line
 
 int main(int argc, char** argv) {
+  report::occupy_closed_streams();
+  proxy::exit_when_exhausted(engine::kHarnessError);
+  std::signal(SIGXFSZ, SIG_IGN);  // the write fails instead, as on a full disk
   std::signal(SIGPIPE, SIG_IGN);  // `squall run | head` finishes the run
   // The time limit of Interrupts ends before the last lines are printed, so these need their own.
   report::standard_output().hurry_when(cluster::Interrupts::has_come);
@@ -197,7 +201,7 @@ int main(int argc, char** argv) {
   try {
     return engine::with_output_written(command_line::parse_and_run(argc, argv));
   } catch (const std::exception& error) {
-    fmt::print(stderr, "squall: {}\n", report::printable(error.what()));
+    report::print_error("squall: {}\n", report::printable(error.what()));
     return engine::kHarnessError;
   }
 }

@@ -94,6 +94,8 @@ JsonFields::JsonFields(std::string_view json) {
   try {
     FieldCollector collector(*this);
     if (!Json::sax_parse(json, &collector)) fail("not a JSON object");
+  } catch (const std::bad_alloc&) {
+    throw;  // the text is not to blame
   } catch (const std::exception& error) {
     fail(error.what());
   }

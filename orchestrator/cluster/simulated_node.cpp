@@ -3,6 +3,7 @@
 
 #include <csignal>
 #include <iterator>
+#include <new>
 
 #include "node/server/exit_codes.h"
 #include "node/storage/file.h"
@@ -56,6 +57,8 @@ SimulatedNode::End SimulatedNode::End::by(const std::exception& error) {
 
 bool SimulatedNode::is_harness_error(const std::exception& error,
                                      const scenario::ClusterSpec& cluster) const {
+  // All nodes share squall's memory, so the one that asked last is not to blame.
+  if (dynamic_cast<const std::bad_alloc*>(&error) != nullptr) return true;
   if (supervisor && dynamic_cast<const evidence::HarnessError*>(&error) != nullptr) return true;
   // A program has a process of its own, so an assertion that fails in this one is squall's.
   return scenario::kind_of(scenario::settings_of(cluster, id)).has_own_processes() &&

@@ -12,6 +12,7 @@
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/numbers.h"
 #include "orchestrator/report/result.h"
+#include "orchestrator/report/terminal.h"
 #include "orchestrator/report/why/why.h"
 #include "orchestrator/text/printable.h"
 #include "raft/assert.h"
@@ -36,15 +37,17 @@ int check(const CheckOptions& options) {
   std::filesystem::path folder = options.run;
   try {
     if (std::error_code none; !std::filesystem::is_directory(folder, none)) {
-      fmt::print(stderr, "squall check: no such run: {}\n", report::printable(folder.string()));
+      report::print_error("squall check: no such run: {}\n", report::printable(folder.string()));
       return engine::kUsage;
     }
     folder = std::filesystem::canonical(folder);  // runs/latest will soon be another run
     result = judge_again(folder, options.deep ? checks::Depth::files : checks::Depth::evidence);
   } catch (const raft::AssertionFailed&) {
     throw;  // a harness error, and no mistake of the user
+  } catch (const std::bad_alloc&) {
+    throw;  // likewise
   } catch (const std::exception& error) {
-    fmt::print(stderr, "squall check: {}\n", report::printable(error.what()));
+    report::print_error("squall check: {}\n", report::printable(error.what()));
     return engine::kUsage;
   }
   engine::Page page(options.no_color);

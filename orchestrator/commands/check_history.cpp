@@ -9,6 +9,7 @@
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/output/page.h"
 #include "orchestrator/engine/stored/history_check.h"
+#include "orchestrator/report/terminal.h"
 #include "orchestrator/text/printable.h"
 
 namespace commands {
@@ -37,7 +38,7 @@ int check_history(const CheckHistoryOptions& options) {
   for (const std::filesystem::path& path : options.files) {
     engine::CheckedHistory checked = engine::check_history_at(path, how);
     if (!checked.row.error.empty() && !table) {
-      fmt::print(stderr, "squall check-history: {}\n", report::printable(checked.row.error));
+      report::print_error("squall check-history: {}\n", report::printable(checked.row.error));
     }
     if (!table) page.print(checked.text);
     rows.push_back(std::move(checked.row));

@@ -9,6 +9,7 @@
 #include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/inspect/gdb.h"
+#include "orchestrator/report/terminal.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/campaign/search_options.h"
@@ -52,7 +53,7 @@ std::optional<engine::OutputProblem> problem_with_kind(const debugging::Plan& pl
 
 int debug_run(const debugging::Request& request, const std::string& commit) {
   const auto refuse = [](const engine::OutputProblem& problem) {
-    fmt::print(stderr, "squall debug: {}\n", report::printable(problem.text));
+    report::print_error("squall debug: {}\n", report::printable(problem.text));
     return problem.exit_code;
   };
   // Another run may move the link `latest` meanwhile.

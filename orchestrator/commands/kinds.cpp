@@ -11,6 +11,7 @@
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/page.h"
 #include "orchestrator/engine/verify/verify.h"
+#include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -96,11 +97,11 @@ int kinds(std::vector<std::string> sources, bool verify, unsigned nodes, bool si
     const auto* kind = std::get_if<scenario::NodeKind>(&found);
     for (const auto& warning :
          kind != nullptr ? engine::ignored_keys_of(*kind) : scenario::Errors{})
-      fmt::print(stderr, "{}\n", report::printable(warning.text()));
+      report::print_error("{}\n", report::printable(warning.text()));
     if (kind == nullptr) {
       for (const scenario::Error& error : std::get<scenario::Errors>(found))
-        fmt::print(stderr, "{}\n",
-                   report::printable(error.file.empty() ? error.message : error.text()));
+        report::print_error("{}\n",
+                            report::printable(error.file.empty() ? error.message : error.text()));
       exit_code = engine::kUsage;
     } else if (!verify) {
       page.print((source == sources.front() ? "" : "\n") + kind_text(*kind));

@@ -18,6 +18,7 @@
 #include "orchestrator/report/logs/tail.h"
 #include "orchestrator/report/logs/timeline.h"
 #include "orchestrator/report/logs/why.h"
+#include "orchestrator/report/terminal.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
 
@@ -31,13 +32,13 @@ constexpr raft::Duration kLatestWrite{300'000};
 constexpr int kLookEvery = 100;  // ms
 
 int usage_error(const std::string& text) {
-  fmt::print(stderr, "squall logs: {}\n", report::printable(text));
+  report::print_error("squall logs: {}\n", report::printable(text));
   return engine::kUsage;
 }
 
 int report_damage(const report::Merge& merge) {
   for (const std::string& damage : merge.damage())
-    fmt::print(stderr, "squall logs: stopped reading a log: {}\n", report::printable(damage));
+    report::print_error("squall logs: stopped reading a log: {}\n", report::printable(damage));
   return engine::kPass;
 }
 
@@ -52,10 +53,10 @@ int explain(const fs::path& folder, const std::string& why, const report::Layout
 }
 
 void warn_of_cap(const evidence::Capped& capped) {
-  fmt::print(stderr,
-             "squall logs: the export lacks some {} messages, because the proxy's log was full; "
-             "'squall run --log-network all' logs them all\n",
-             report::printable(capped.lines));
+  report::print_error(
+      "squall logs: the export lacks some {} messages, because the proxy's log was full; "
+      "'squall run --log-network all' logs them all\n",
+      report::printable(capped.lines));
 }
 
 // The time from which the logs must be read. The minute before the first printed event gives the
@@ -177,8 +178,8 @@ int logs(const LogsOptions& options) {
     return usage_error(fmt::format("cannot read {}: {}", folder.string(), why));
   }
   if (options.run.empty()) {
-    fmt::print(stderr, "{} ({})\n", report::printable(folder.string()),
-               engine::is_live(folder) ? "still running" : "ended");
+    report::print_error("{} ({})\n", report::printable(folder.string()),
+                        engine::is_live(folder) ? "still running" : "ended");
   }
   if (!options.why.empty()) return explain(folder, options.why, layout, page);
   const auto print = [&page](std::string_view text) { return page.print(text); };
@@ -197,7 +198,8 @@ int logs(const LogsOptions& options) {
     timeline.print_until(raft::Time::max());
     tail.release();
   }
-  if (!timeline.has_printed()) fmt::print(stderr, "squall logs: no event matches\n");
+  if (!timeline.has_printed()) report::print_error("squall logs: no event matches\n");
+  warn_of_omissions(run, is_filtered ? from : raft::Time{}, merge);
   return report_damage(merge);
 }
 

@@ -12,6 +12,7 @@
 #include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/evidence/format.h"
 #include "orchestrator/report/listing.h"
+#include "orchestrator/report/terminal.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/text/printable.h"
@@ -26,8 +27,8 @@ std::vector<fs::path> readable_runs(const std::vector<fs::path>& runs) {
   std::vector<fs::path> kept;
   for (const fs::path& folder : runs) {
     if (const auto readable = evidence::format_of(folder).readable(); !readable) {
-      fmt::print(stderr, "squall ls: {}: {}\n", report::printable(folder.string()),
-                 readable.error());
+      report::print_error("squall ls: {}: {}\n", report::printable(folder.string()),
+                          readable.error());
     } else {
       kept.push_back(folder);
     }
@@ -47,7 +48,7 @@ fs::path default_folder(const LsOptions& options) {
   if (fs::is_directory("scenarios", none)) return "scenarios";
   if (!options.tags.empty() || !fs::is_directory("runs", none))
     return scenario::or_shipped("scenarios");
-  fmt::print(stderr, "These are the runs; 'squall ls scenarios' lists the shipped scenarios.\n");
+  report::print_error("These are the runs; 'squall ls scenarios' lists the shipped scenarios.\n");
   return "runs";
 }
 
@@ -58,7 +59,7 @@ int ls(const LsOptions& options) {
   const fs::path folder = options.folder.empty() ? default_folder(options) : options.folder;
   const std::string name = report::printable(folder.string());
   if (!fs::is_directory(folder, none)) {
-    fmt::print(stderr, "squall ls: no such folder: {}\n", name);
+    report::print_error("squall ls: no such folder: {}\n", name);
     return engine::kUsage;
   }
   engine::Page page(options.no_color);
@@ -68,8 +69,8 @@ int ls(const LsOptions& options) {
   const std::string text = runs.empty() ? report::scenario_table(folder, options.tags)
                                         : report::run_table(runs, page.colour());
   if (text.empty())
-    fmt::print(stderr, "no runs and no {}scenarios in {}\n", options.tags.empty() ? "" : "such ",
-               name);
+    report::print_error("no runs and no {}scenarios in {}\n", options.tags.empty() ? "" : "such ",
+                        name);
   page.print(text);
   return runs.empty() && has_only_invalid_scenarios(folder) ? engine::kUsage : engine::kPass;
 }

@@ -12,6 +12,7 @@
 #include "orchestrator/engine/output/report_pages.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/html/page.h"
+#include "orchestrator/report/terminal.h"
 #include "orchestrator/text/printable.h"
 
 namespace commands {
@@ -21,7 +22,7 @@ namespace fs = std::filesystem;
 namespace {
 
 int report_error(std::string_view text, int exit_code) {
-  fmt::print(stderr, "squall report: {}\n", report::printable(text));
+  report::print_error("squall report: {}\n", report::printable(text));
   return exit_code;
 }
 
@@ -52,6 +53,8 @@ int report(const ReportOptions& options) {
     }
     if (!engine::is_open_as(out, STDOUT_FILENO)) page.print(report::printable(out.string()) + '\n');
     return engine::kPass;
+  } catch (const std::bad_alloc& error) {
+    return report_error(error.what(), engine::kHarnessError);
   } catch (const std::exception& error) {
     return report_error(error.what(), failure);
   }

@@ -17,6 +17,7 @@
 #include "node/process/spawn.h"
 #include "orchestrator/commands/test_progress.h"
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/report/terminal.h"
 
 namespace commands {
 namespace {
@@ -79,7 +80,7 @@ int run_ctest(std::vector<std::string> words, const std::filesystem::path& build
   if (WIFEXITED(status) && WEXITSTATUS(status) == node::kNotExecuted) return engine::kHarnessError;
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 } catch (const std::system_error& error) {
-  fmt::print(stderr, "squall: cannot run ctest: {}\n", error.code().message());
+  report::print_error("squall: cannot run ctest: {}\n", error.code().message());
   return engine::kHarnessError;
 }
 
@@ -90,7 +91,7 @@ int test(const TestOptions& options) {
   const auto program = std::filesystem::read_symlink("/proc/self/exe", error);
   const std::filesystem::path build = program.parent_path().parent_path();
   if (error || !std::filesystem::exists(build / "CTestTestfile.cmake", error)) {
-    fmt::print(stderr, "squall: no tests in {}\n", build.string());
+    report::print_error("squall: no tests in {}\n", build.string());
     return engine::kHarnessError;
   }
   std::vector<std::string> words = {"ctest",

@@ -6,8 +6,10 @@
 #include <cstdio>
 #include <cstdlib>
 #include <iostream>
+#include <tuple>
 
 #include <ext/stdio_sync_filebuf.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <unistd.h>
 
@@ -84,6 +86,14 @@ Stream& standard_output() {
 Stream& standard_error() {
   static Stream stream(STDERR_FILENO);
   return stream;
+}
+
+void occupy_closed_streams() {
+  // open() returns the lowest free descriptor.
+  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
+    if (::fcntl(stream, F_GETFD) < 0)
+      std::ignore = ::open("/dev/null", stream == STDERR_FILENO ? O_WRONLY : O_RDONLY);
+  }
 }
 
 bool is_on_github_actions() {

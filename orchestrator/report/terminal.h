@@ -6,6 +6,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
 
 #include "orchestrator/text/workflow_guard.h"
 
@@ -30,6 +33,8 @@ class Stream {
 
   // The errno of the first write that failed, or 0. Everything printed after it is dropped.
   int error() const { return error_; }
+  // The same of another process that writes to this descriptor.
+  void note_error(int error) { error_ = error_ != 0 ? error_ : error; }
   std::size_t kept_bytes() const { return kept_.size(); }
 
  private:
@@ -46,9 +51,20 @@ class Stream {
 Stream& standard_output();
 Stream& standard_error();
 
+// Prints on stderr and waits for the reader. Unlike fmt::print(), it never throws if that fails.
+template <class... Arguments>
+void print_error(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
+  standard_error().print(fmt::format(format, std::forward<Arguments>(arguments)...));
+  standard_error().flush();
+}
+
+// Keeps the next files that squall opens from becoming its standard streams. Output to a closed
+// stdout still counts as lost. Call it first in main().
+void occupy_closed_streams();
+
 bool is_on_github_actions();
-// Guards both streams, and stdout and stderr of C and C++, on which libraries print. Call it first
-// in main().
+// Guards both streams, and stdout and stderr of C and C++, on which libraries print. Call it
+// before anything is printed.
 void guard_workflow();
 
 }  // namespace report

@@ -204,7 +204,7 @@ int play(const PlayOptions& options) {
   const PlayScript script(options);
   const squall::Result<scenario::Scenario> scenario = script.read();
   if (!scenario) {
-    fmt::print(stderr, "squall play: {}\n", scenario.error());
+    report::print_error("squall play: {}\n", scenario.error());
     return engine::kUsage;
   }
   const fs::path file = new_play_file(options.out, script.text());

@@ -25,7 +25,7 @@ int announce_and_wait(const std::string& text) {
 int serve(const ServeOptions& options) {
   const std::string name = report::printable(options.runs.string());
   if (std::error_code none; !std::filesystem::is_directory(options.runs, none)) {
-    fmt::print(stderr, "squall serve: no such folder: {}; 'squall run' makes one\n", name);
+    report::print_error("squall serve: no such folder: {}; 'squall run' makes one\n", name);
     return engine::kUsage;
   }
   const cluster::Interrupts interrupts;  // limits the time that the server takes to stop

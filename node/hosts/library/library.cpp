@@ -148,6 +148,9 @@ void guarded(const char* function, const std::function<void()>& call) {
   set_running(function);
   try {
     call();
+  } catch (const std::bad_alloc&) {  // the memory is squall's too
+    set_running(nullptr);
+    throw;
   } catch (const std::exception& error) {
     set_running(nullptr);
     throw KindCrashed(fmt::format("the kind threw in {}(): {}", function, error.what()));

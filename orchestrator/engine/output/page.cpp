@@ -65,7 +65,7 @@ int with_output_written(int exit_code) {
     error = errno != 0 ? errno : EIO;
   }
   if (error == 0) return exit_code;
-  if (error != EPIPE) fmt::print(stderr, "squall: stdout: {}\n", std::strerror(error));
+  if (error != EPIPE) report::print_error("squall: stdout: {}\n", std::strerror(error));
   if (exit_code != kPass) return exit_code;
   return error == EPIPE ? kSignalled + SIGPIPE : kHarnessError;
 }

@@ -60,6 +60,7 @@ struct WorkerReport {
   RunRecord run;
   std::string out{};
   std::string errors{};
+  int output_error = 0;  // of a worker that has printed on squall's own stdout
 
   auto texts() {
     std::vector<std::string*> all{&run.run_again,  &run.check,         &run.message, &run.folder,
@@ -81,6 +82,7 @@ struct WorkerReport {
     const auto put = [&bytes](const auto& value) {
       bytes.append(reinterpret_cast<const char*>(&value), sizeof value);
     };
+    put(output_error);
     put(run.seed);
     put(run.figures);
     put(run.broken.size());
@@ -103,7 +105,7 @@ struct WorkerReport {
       bytes.remove_prefix(size);
       return true;
     };
-    if (!get(&run.seed, sizeof run.seed)) return false;
+    if (!get(&output_error, sizeof output_error) || !get(&run.seed, sizeof run.seed)) return false;
     std::size_t rules = 0;
     if (!get(&run.figures, sizeof run.figures) || !get(&rules, sizeof rules)) return false;
     run.broken.resize(rules);
@@ -290,12 +292,15 @@ RunRecord run_in_worker(const Suite& suite, const report::ConsoleStyle& style) {
     WorkerReport worker{suite.perform(task, nullptr)};
     report::standard_output().flush();
     report::standard_error().flush();
+    worker.output_error = report::standard_output().error();
     return worker.encode();
   });
   workers.start(0);
   const Workers::Done done = workers.wait();
   report::ConsoleLog console(style);
-  return report_of(done, suite, workers.signal(), console).run;
+  WorkerReport worker = report_of(done, suite, workers.signal(), console);
+  report::standard_output().note_error(worker.output_error);
+  return std::move(worker.run);
 }
 
 SuiteResult run_suite(const Suite& suite, const RunOptions& options,
