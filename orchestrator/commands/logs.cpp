@@ -42,6 +42,24 @@ int report_damage(const report::Merge& merge) {
   return engine::kPass;
 }
 
+// A log may have been cut before `from`, in the part that the search has skipped.
+void warn_of_omissions(const evidence::RunFolder& run, raft::Time from,
+                       const report::Merge& merge) {
+  report::Omissions omissions = merge.omissions();
+  std::error_code none;
+  const bool has_programs = fs::exists(run.provenance(), none);
+  for (const raft::NodeId node : run.logged_hosts()) {
+    if (!has_programs || from == raft::Time{}) break;
+    evidence::each_event<evidence::NodeEvent>(run.root, evidence::file_of(node),
+                                              [&](const evidence::NodeEvent& event) {
+                                                omissions.add(event);
+                                                return event.at < from;
+                                              });
+  }
+  for (const std::string& sentence : omissions.sentences())
+    report::print_error("squall logs: {}\n", sentence);
+}
+
 int explain(const fs::path& folder, const std::string& why, const report::Layout& layout,
             engine::Page& page) {
   const auto question = report::read_question(why);

@@ -281,7 +281,7 @@ class ProgramHost final : public ReportingHost {
   // Returns false if stderr has no more bytes for the log.
   bool log_errors() {
     std::string bytes;
-    if (transcript_.is_full() || !program_.read_errors(bytes)) return false;
+    if (transcript_.is_closed() || !program_.read_errors(bytes)) return false;
     log_printed(bytes);
     return true;
   }

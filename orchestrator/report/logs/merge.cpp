@@ -45,6 +45,8 @@ std::optional<LogEvent> Merge::next(raft::Time until) {
         },
         any);
   }
+  if (const auto* of_node = first ? std::get_if<const evidence::NodeEvent*>(&*first) : nullptr)
+    omissions_.add(**of_node);
   return first;
 }
 

@@ -13,6 +13,7 @@
 
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/report/logs/event.h"
+#include "orchestrator/report/logs/omissions.h"
 
 namespace report {
 
@@ -40,6 +41,8 @@ class Merge {
   std::string_view line() const;
   // For each file that could not be read to its end: where and why.
   std::vector<std::string> damage() const;
+  // Among the events that next() has returned.
+  const Omissions& omissions() const { return omissions_; }
 
  private:
   template <class Event>
@@ -56,6 +59,7 @@ class Merge {
                                  Source<evidence::Operation>, Source<evidence::NetworkEvent>>;
 
   raft::Time to_;
+  Omissions omissions_;
   std::deque<AnySource> sources_;  // readers can't be moved
   AnySource* returned_ = nullptr;  // the source of the event that next() returned last
 };

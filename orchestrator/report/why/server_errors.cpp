@@ -166,10 +166,9 @@ struct ServerOutput {
     if (printed == nullptr) return;
     const std::string& text = printed->text;
     const node::LineFacts& facts = printed->facts;
+    if (printed->is_last) lacks_lines = lacks_errors_of_drivers = true;
     if (facts.type == node::LineType::driver_errors_omitted) {
       lacks_errors_of_drivers = true;
-    } else if (printed->is_last) {
-      lacks_lines = lacks_errors_of_drivers = true;
     } else if (event.at > wait.to || facts.is_of_host()) {
       return;
     } else if (facts.type == node::LineType::driver_error) {

@@ -90,6 +90,20 @@ TEST(LogRecord, FieldsNeverLookLikeDamagedEvidence) {
   EXPECT_EQ(read_log_record("a=\xff b=1").fields, "{\"a\":\"\uFFFD\",\"b\":\"1\"}");
 }
 
+TEST(Transcript, AFloodOfOutputOrOfWarningsHidesNoError) {
+  Transcript transcript;
+  const std::string text(400, 'x');
+  while (!transcript.is_full())
+    ASSERT_TRUE(transcript.admit(text));
+  EXPECT_FALSE(transcript.admit("INFO all is well"));
+  int warnings = 0;
+  while (transcript.admit("WARN " + text))
+    ++warnings;
+  EXPECT_GT(warnings, 1000);
+  EXPECT_EQ(transcript.admit("ERROR it broke"), "ERROR it broke");
+  EXPECT_EQ(transcript.admit("db: ERROR it broke"), "db: ERROR it broke");
+}
+
 TEST(Transcript, LongLinesDoNotEndItEarly) {
   Transcript transcript;
   const std::string line(60'000, 'x');
