@@ -51,7 +51,10 @@ bool is_from_own_page(const Request& request) {
 
 // Takes the same time wherever the first difference is.
 bool has_token(const Request& request, const std::string& token) {
-  const std::string given = request.get_header_value("Authorization");
+  // A link cannot set a header.
+  const std::string given = request.has_param("token")
+                                ? "Bearer " + request.get_param_value("token")
+                                : request.get_header_value("Authorization");
   const std::string wanted = "Bearer " + token;
   if (given.size() != wanted.size()) return false;
   int difference = 0;
@@ -95,6 +98,7 @@ void protect(httplib::Server& server) {
     if (response.status == 413) refuse(response, 413, kBodyTooLarge);
   }));
   server.set_default_headers({{"Cache-Control", "no-store"},
+                              {"Referrer-Policy", "same-origin"},
                               {"X-Content-Type-Options", "nosniff"},
                               {"X-Frame-Options", "DENY"}});
   server.set_pre_routing_handler([](const Request& request, Response& response) {
@@ -112,23 +116,31 @@ void protect(httplib::Server& server) {
   });
 }
 
-// Returns the token.
-std::string add_live_routes(httplib::Server& server, const LiveCluster& live) {
+std::string new_token() {
   std::random_device random;
-  std::string token =
-      fmt::format("{:08x}{:08x}{:08x}{:08x}", random(), random(), random(), random());
-  server.Get("/play\\.json",
-             [live](const Request&, Response& response) { answer(response, live.state(), kJson); });
-  server.Post("/play/([a-z]{1,10})", [live, token](const Request& request, Response& response) {
-    if (!has_token(request, token)) {
-      return refuse(response, 401, "wrong token: open the address that `squall play` printed");
-    }
-    if (request.body.size() > kMaxBodyBytes) return refuse(response, 413, kBodyTooLarge);
-    const squall::Result<void> done = live.act(request.matches[1], request.body);
-    answer(response, done ? "ok" : done.error(), "text/plain; charset=utf-8");
-    response.status = done ? 200 : 422;
-  });
-  return token;
+  return fmt::format("{:08x}{:08x}{:08x}{:08x}", random(), random(), random(), random());
+}
+
+// Every user of the machine can reach the port.
+httplib::Server::Handler behind(const std::string& token, httplib::Server::Handler handler) {
+  return [token, handler = std::move(handler)](const Request& request, Response& response) {
+    if (has_token(request, token)) return handler(request, response);
+    refuse(response, 401, "wrong token: open the address that squall printed");
+  };
+}
+
+void add_live_routes(httplib::Server& server, const LiveCluster& live, const std::string& token) {
+  server.Get("/play\\.json", behind(token, [live](const Request&, Response& response) {
+               answer(response, live.state(), kJson);
+             }));
+  server.Post("/play/([a-z]{1,10})",
+              behind(token, [live](const Request& request, Response& response) {
+                if (request.body.size() > kMaxBodyBytes)
+                  return refuse(response, 413, kBodyTooLarge);
+                const squall::Result<void> done = live.act(request.matches[1], request.body);
+                answer(response, done ? "ok" : done.error(), "text/plain; charset=utf-8");
+                response.status = done ? 200 : 422;
+              }));
 }
 
 }  // namespace
@@ -142,23 +154,24 @@ WebServer::WebServer(const fs::path& runs, std::uint16_t port, const LiveCluster
     : listener_(std::make_unique<Listener>()) {
   httplib::Server& server = listener_->server;
   protect(server);
+  const std::string token = new_token();
   server.Get(live.state ? "/|/play" : "/", [](const Request&, Response& response) {
     answer(response, report::html_page({}), kHtml);
   });
-  server.Get("/runs\\.json", [runs](const Request&, Response& response) {
-    answer(response, engine::runs_json(runs), kJson);
-  });
-  server.Get("/report", [runs](const Request& request, Response& response) {
-    answer_report(runs, request, response);
-  });
-  const std::string path = live.state ? "play#token=" + add_live_routes(server, live) : "";
+  server.Get("/runs\\.json", behind(token, [runs](const Request&, Response& response) {
+               answer(response, engine::runs_json(runs), kJson);
+             }));
+  server.Get("/report", behind(token, [runs](const Request& request, Response& response) {
+               answer_report(runs, request, response);
+             }));
+  if (live.state) add_live_routes(server, live, token);
   const int bound = port == 0                                ? server.bind_to_any_port("127.0.0.1")
                     : server.bind_to_port("127.0.0.1", port) ? port
                                                              : -1;
   if (bound < 0) {
     throw std::runtime_error(fmt::format("cannot listen on port {}; try another --port", port));
   }
-  url_ = fmt::format("http://127.0.0.1:{}/{}", bound, path);
+  url_ = fmt::format("http://127.0.0.1:{}/{}#token={}", bound, live.state ? "play" : "", token);
   const proxy::BlockedSignals blocked;
   listener_->listening =
       std::async(std::launch::async, [&server] { return server.listen_after_bind(); });

@@ -5,7 +5,10 @@
 //   GET  /runs.json             the runs in the folder
 //   GET  /report?run=A[&run=B]  the report of a run that runs.json names, or a comparison
 //   GET  /play.json             the interactive cluster
-//   POST /play/VERB             acts on it; needs the header "Authorization: Bearer TOKEN"
+//   POST /play/VERB             acts on it
+//
+// All but the page, which has no data, need the header "Authorization: Bearer TOKEN" or the
+// parameter token=TOKEN.
 //
 // Any site that the user visits can send requests to 127.0.0.1, also under a name of its own (DNS
 // rebinding). So the server refuses every request whose Host is not loopback, or whose Origin is
@@ -35,7 +38,7 @@ class WebServer {
   WebServer(const std::filesystem::path& runs, std::uint16_t port, const LiveCluster& live = {});
   ~WebServer();
 
-  // The address for the user. With a live cluster it contains the token.
+  // The address for the user. It contains the token.
   const std::string& url() const { return url_; }
 
  private:

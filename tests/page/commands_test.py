@@ -34,10 +34,11 @@ class InFolder(unittest.TestCase):
         self.server = subprocess.Popen([SQUALL, *words], stdout=subprocess.PIPE, text=True)
         self.addCleanup(self.server.communicate)
         self.addCleanup(self.server.terminate)
-        url = re.match(r"http://127.0.0.1:(\d+)/(?:play#token=(\w+))?", next(self.server.stdout))
+        url = re.match(r"http://127.0.0.1:(\d+)/(?:play)?#token=(\w+)", next(self.server.stdout))
         self.port, self.token = url.groups()
 
     def ask(self, path, body=None, **headers):
+        headers.setdefault("Authorization", "Bearer " + self.token)
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)
         # The server may refuse a request, and hang up, before all of it is sent.
         with contextlib.suppress(BrokenPipeError, ConnectionResetError):
@@ -183,6 +184,9 @@ class Serve(InFolder):
         self.start("serve")
         [run] = json.loads(self.ask("/runs.json")[1])["runs"]
         self.assertIn('"verdict":"pass"', self.ask("/report?run=" + run["run"])[1])
+        for path in "/runs.json?", f"/report?run={run['run']}&":
+            for token, status in ("", 401), ("token=" + "0" * 32, 401), ("token=" + self.token, 200):
+                self.assertEqual(self.ask(path + token, Authorization="")[0], status)
         for name in "../private/latest", os.path.abspath("private/latest"), "link", "":
             self.assertEqual(self.ask("/report?run=" + name)[0], 404)
         self.assertEqual(self.ask("/runs.json", Host="evil.example:" + self.port)[0], 403)
@@ -211,7 +215,6 @@ class Serve(InFolder):
 
 class Play(InFolder):
     def act(self, verb, argument="", status=200, **headers):
-        headers["Authorization"] = "Bearer " + self.token
         answer = self.ask("/play/" + verb, argument, **headers)
         self.assertEqual(answer[0], status, answer[1])
         return answer[1]
@@ -259,7 +262,8 @@ class Play(InFolder):
     def test_a_stopped_cluster_refuses_bad_requests_steps_and_obeys_a_signal(self):
         self.start("play", "--simulate", "--rate", "0")
         self.act("speed", "0")
-        self.assertEqual(self.ask("/play/finish", "")[0], 401)
+        self.assertEqual(self.ask("/play/finish", "", Authorization="")[0], 401)
+        self.assertEqual(self.ask("/play.json", Authorization="")[0], 401)
         self.assertEqual(self.ask("/play/finish", "", Authorization="Bearer " + "0" * 32)[0], 401)
         self.act("do", iter([b"x" * 4097]), 413)
         self.act("speed", iter([b"0"]))

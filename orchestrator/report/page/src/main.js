@@ -7,13 +7,14 @@ import {showPlay} from "./play.js";
 import {showReport} from "./report.js";
 import {showRuns} from "./runs.js";
 import {startTheme} from "./theme.js";
+import {token} from "./token.js";
 
 // A seed has 64 bits, more than a number holds.
 const parse = (text) => JSON.parse(text.replace(/"seed":(\d+)/, '"seed":"$1"'));
 
 async function start(main) {
   startTheme(document.querySelector("#theme"));
-  if (["/play", "/report"].includes(location.pathname)) document.querySelector("h1").after(element("a", {href: "/"}, "Runs"));
+  if (["/play", "/report"].includes(location.pathname)) document.querySelector("h1").after(element("a", {href: `/#token=${token()}`}, "Runs"));
   const runs = [...document.querySelectorAll("script[type='application/json']")].map(({textContent}) => new Run(parse(textContent)));
   const panels = await (runs.length ? showReport(runs, main) : location.pathname === "/play" ? showPlay(main) : showRuns(main));
   requestAnimationFrame(() => window.squall = {panels, shownAfter: performance.now()});  // for the browser's console, and for tests

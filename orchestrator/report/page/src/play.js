@@ -6,6 +6,7 @@ import {badge, button, copyButton, element, fill, scrolling} from "./dom.js";
 import {kRoles, Run} from "./model.js";
 import {Panel} from "./panel.js";
 import {reportLink} from "./runs.js";
+import {ask} from "./token.js";
 import {clock} from "./view.js";
 
 const kWindow = 2.5e6;  // microseconds on the timeline at normal speed
@@ -35,7 +36,6 @@ function nodeCard(node, act) {
 }
 
 class Play {
-  #token = new URLSearchParams(location.hash.slice(1)).get("token");
   #last = "";
 
   constructor(main, state) {
@@ -76,13 +76,13 @@ class Play {
   }
 
   async #act(verb, argument = "") {
-    const response = await fetch(`/play/${verb}`, {method: "POST", headers: {Authorization: `Bearer ${this.#token}`}, body: String(argument)});
+    const response = await ask(`/play/${verb}`, {method: "POST", body: String(argument)});
     fill(this.error, !response.ok && await response.text());
     return response.ok;
   }
 
   async #poll() {
-    const text = await fetch("/play.json").then((response) => response.text()).catch(() => null);
+    const text = await ask("/play.json").then((response) => response.text()).catch(() => null);
     if (text === null) {
       this.controls.disabled = true;
       return fill(this.error, "squall has ended.");
@@ -123,7 +123,12 @@ class Play {
 export async function showPlay(main) {
   document.title = "Play · squall";
   for (;;) {
-    const state = await (await fetch("/play.json")).json();
+    const response = await ask("/play.json");
+    if (!response.ok) {
+      main.append(element("p.note", {role: "alert"}, await response.text()));
+      return [];
+    }
+    const state = await response.json();
     if (state.data.nodes) return [new Play(main, state).panel];
     await new Promise((resolve) => setTimeout(resolve, 100));
   }

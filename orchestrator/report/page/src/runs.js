@@ -2,6 +2,7 @@
 // The page of `squall serve`: the runs of a folder, and how often each commit has failed.
 
 import {badge, button, element, fill, grouped, scrolling} from "./dom.js";
+import {ask, token} from "./token.js";
 
 const kMostRows = 500;
 const kVerdicts = ["all", "fail", "unknown", "pass"];
@@ -29,7 +30,7 @@ function timeOf(folder) {
   const parts = /(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z[^/]*$/.exec(folder);
   return parts ? `${parts.slice(1, 4).join("-")} ${parts.slice(4).join(":")}` : "";
 }
-export const reportLink = (...folders) => `/report?${new URLSearchParams(folders.map((folder) => ["run", folder]))}`;
+export const reportLink = (...folders) => `/report?${new URLSearchParams([...folders.map((folder) => ["run", folder]), ["token", token()]])}`;
 const table = (heads, rows) => element("table.list", element("thead", element("tr", heads.map((head) => element("th", head)))),
   element("tbody", rows.map((cells) => element("tr", cells.map((cell) => element("td", cell))))));
 
@@ -80,8 +81,10 @@ export async function showRuns(main) {
     note.textContent = !shown.length ? "There is no such run yet." : shown.length > kMostRows ? `The newest ${kMostRows} runs are shown.` : "";
   }
   async function refresh() {
-    const text = await fetch("/runs.json").then((response) => response.text(), () => null);
-    if (text === null) return fill(note, "squall has ended.");
+    const response = await ask("/runs.json").catch(() => null);
+    if (response === null) return fill(note, "squall has ended.");
+    const text = await response.text();
+    if (!response.ok) return fill(note, text);
     setTimeout(refresh, 3000);
     if (text === last) return;
     last = text;
