@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """soak, merge, shrink and confirm, as their user runs them."""
+import json
 import os
 import pty
 import re
@@ -102,11 +103,20 @@ class Campaigns(Case):
 
     def test_a_failure_survives_a_new_soak_and_a_damaged_file(self):
         self.squall(FAIL, *FAILING, "--no-shrink")
-        self.squall(FAIL, *FAILING, "--no-shrink", says="An earlier soak failed")
+        self.squall(FAIL, *FAILING, "--no-shrink")
         file, = self.folder.glob("runs/*.old")
         self.squall(FAIL, "merge", file)
         file.write_text(file.read_text().replace('"fail"', '"fall"'))
         self.squall(USAGE, "merge", file, says="groups are impossible")
+
+    def test_no_soak_overwrites_the_record_of_another(self):
+        for seeds in 4, 3, 2:
+            self.squall(PASS, *SOAK, "--seeds", seeds)
+        self.squall(PASS, *SOAK, "--seeds", 5, "--resume")
+        seeds = {file.name.partition(".")[2]: json.loads(file.read_text())["seeds"]
+                 for file in self.folder.glob("runs/campaign*")}
+        self.assertEqual(seeds, {"json.old": 4, "json.2.old": 3, "json": 5})
+        self.squall(PASS, "merge", "runs")
 
     def test_a_wrong_path_shows_before_the_first_seed(self):
         self.assertNotIn("seed", self.squall(HARNESS_ERROR, *FAILING, "--coverage", "."))

@@ -22,6 +22,7 @@
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/campaign/calibration.h"
+#include "orchestrator/search/campaign/campaign_file.h"
 #include "orchestrator/search/campaign/failure.h"
 #include "orchestrator/search/campaign/soak_glance.h"
 #include "orchestrator/search/campaign/soak_grammar.h"
@@ -115,7 +116,6 @@ class Soak {
     }
     if (const int exit_code = prepare_reports(options_.reports, console_)) return exit_code;
     if (options_.resume && !resume()) return engine::kUsage;
-    if (!options_.resume) set_failures_aside();
     campaign_.planned = options_.seeds.value_or(0);
     outcome_.title = fmt::format(
         "soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
@@ -310,15 +310,16 @@ class Soak {
     return exit_code_;
   }
 
-  std::filesystem::path file() const {
+  CampaignFile& file() {
+    if (file_) return *file_;
     const Shard& shard = options_.shard;
     const std::string part =
         shard.count == 1 ? "" : fmt::format("-{}-of-{}", shard.index, shard.count);
-    return options_.out / fmt::format("campaign-{}{}.json", campaign_.id, part);
+    return file_.emplace(options_.out / fmt::format("campaign-{}{}.json", campaign_.id, part));
   }
 
   bool resume() {
-    const auto text = engine::text_of_file(file());
+    const auto text = file().resume();
     if (!text) {
       console_.warn(
           "No earlier soak has these options and this commit, so this one starts from scratch.");
@@ -326,7 +327,7 @@ class Soak {
     }
     const auto earlier = campaign_from(*text);
     if (!earlier) {
-      console_.warn(fmt::format("cannot resume {}: {}", file().string(), earlier.error()));
+      console_.warn(fmt::format("cannot resume {}: {}", file().path().string(), earlier.error()));
       return false;
     }
     campaign_ = *earlier;
@@ -370,17 +371,8 @@ class Soak {
     if (std::ssize(to_shrink_) < kGroupsShrunk) to_shrink_.emplace_back(scenario, trial);
   }
 
-  // A soak of one seed repeats a failure. It must not overwrite the campaign that found it.
+  // A soak of one seed repeats a failure. It must not displace the campaign that found it.
   bool is_saved() const { return options_.seeds != 1 || options_.shard.count > 1; }
-
-  void set_failures_aside() {
-    const auto earlier = campaign_from(engine::text_of_file(file()).value_or(""));
-    if (!is_saved() || !earlier || earlier->count(TrialVerdict::fail) == 0) return;
-    std::error_code error;
-    std::filesystem::rename(file(), file().string() + ".old", error);
-    if (!error)
-      console_.warn(fmt::format("An earlier soak failed; its file is now {}.old", file().string()));
-  }
 
   // A kill loses about one second of work.
   void save() {
@@ -388,9 +380,9 @@ class Soak {
     campaign_.seconds = elapsed();
     if (!is_saved()) return;
     try {
-      std::filesystem::create_directories(options_.out);
-      evidence::write_file(file().string() + ".new", to_json(campaign_));
-      std::filesystem::rename(file().string() + ".new", file());
+      // CI jobs pass it on to `merge`.
+      if (const auto earlier = file().save(to_json(campaign_)))
+        console_.warn("The record of an earlier soak is now " + earlier->string());
     } catch (const std::exception& error) {
       if (!std::exchange(warned_, true))
         console_.warn(fmt::format("warning: the campaign was not saved: {}", error.what()));
@@ -622,6 +614,7 @@ class Soak {
   raft::Time began_ = proxy::monotonic_now();
   raft::Time saved_at_ = began_;
   NamedFaults named_;
+  std::optional<CampaignFile> file_;
   Campaign campaign_;
   SoakOutcome outcome_{campaign_, ""};
   std::optional<bool> reports_written_;      // nothing before the attempt

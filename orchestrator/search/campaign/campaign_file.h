@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// The file in which a soak keeps its state. No soak overwrites the record of another one, whether
+// that has ended or still runs.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include <sys/types.h>
+
+namespace search {
+
+class CampaignFile {
+ public:
+  // `path` belongs to the newest soak with these options.
+  explicit CampaignFile(std::filesystem::path path) : path_(std::move(path)) {}
+
+  const std::filesystem::path& path() const { return path_; }
+  // The text of the present file, which save() will then replace.
+  std::optional<std::string> resume();
+  // Returns the new name of an earlier soak's file, if one was in the way. Throws if it cannot
+  // write.
+  std::optional<std::filesystem::path> save(std::string_view text);
+
+ private:
+  std::filesystem::path path_;
+  std::optional<ino_t> own_;  // the file that this soak has written last, or has resumed
+};
+
+}  // namespace search
