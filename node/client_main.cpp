@@ -4,12 +4,18 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <string>
+#include <vector>
 
 #include "node/client/client_loop.h"
+#include "proxy/edge/arguments.h"
 
 int main(int argc, char** argv) try {
   if (argc < 2) throw std::runtime_error("squall starts this program itself");
-  node::client::serve({argv[1], argc > 2 ? argv[2] : ""}, {argv + std::min(argc, 3), argv + argc});
+  const std::vector<std::string> words(argv + 1, argv + argc);
+  proxy::erase_arguments({argv + 1, argv + argc});  // they have the headers
+  node::client::serve({words[0], argc > 2 ? words[1] : ""},
+                      {words.begin() + std::min(argc - 1, 2), words.end()});
   return EXIT_SUCCESS;
 } catch (const std::exception& error) {
   std::fprintf(stderr, "squall-client: %s\n", error.what());

@@ -125,6 +125,8 @@ int main(int argc, char** argv) {
     proxy::diagnostics::fatal(read.error());
     return node::kBadArguments;
   }
+  // A server's spec has its variables and headers, and any user can read a command line.
+  if (settings.kind.speaks.is_binary()) proxy::erase_arguments({dashes, argv + argc});
   auto read = node::read_settings(settings_json, server);
   if (!read) {
     proxy::diagnostics::fatal("--settings: " + read.error());

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/page.h"
 #include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/evidence/look_up.h"
@@ -203,7 +204,11 @@ int logs(const LogsOptions& options) {
   const auto print = [&page](std::string_view text) { return page.print(text); };
   if (const auto format = report::export_from(options.format)) {
     request->filter.messages = true;
-    report::write_export(*format, *request, merge, print, warn_of_cap);
+    const report::Secrets secrets = engine::secrets_of_run(folder);
+    report::write_export(
+        *format, *request, merge,
+        [&](std::string_view text) { return print(secrets.masked(text)); }, warn_of_cap);
+    warn_of_omissions(run, from, merge);
     return report_damage(merge);
   }
   if (!options.json) page.print(layout.heading());

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/search/campaign/shards.h"
@@ -36,6 +37,9 @@ int merge(const MergeOptions& options) {
     if (shard == shards->end() || !shard->second.finished) open.push_back(index);
   }
   all.mark_known(options.known);
+  // The records of earlier releases have the values of variables.
+  for (const auto& group : all.groups)
+    engine::secrets_of_command().add_credentials_in(group.run_again);
   search::SoakOutcome outcome{all, fmt::format("{} of {} shards of campaign {}", shards->size(),
                                                first.shard.count, first.id)};
   console.prose(report::indented(fmt::format("{}, commit {}", outcome.title, first.commit), 0));

@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "orchestrator/engine/kinds/ignored_keys.h"
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/suite/commands_again.h"
 #include "orchestrator/engine/suite/suite.h"
@@ -138,8 +139,8 @@ int write_junit(const fs::path& file, const engine::SuiteResult& result,
                 const std::vector<engine::SkippedScenario>& skipped, report::ConsoleLog& console,
                 const std::string& summary = {}) {
   if (file.empty()) return result.exit_code;
-  const squall::Result<void> written =
-      engine::write_output(file, engine::junit_xml(result.runs, skipped, summary));
+  const squall::Result<void> written = engine::write_output(
+      file, engine::for_sharing(engine::junit_xml(result.runs, skipped, summary)));
   if (!written) console.warn("--junit: " + written.error());
   return written || result.exit_code != engine::kPass ? result.exit_code : engine::kHarnessError;
 }
@@ -192,13 +193,13 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
     const std::string html = engine::summary_page(
         summary, options.out,
         {engine::setting_text("", options.simulate), options.commit, began, took.count()});
-    if (engine::write_output(page, html) && !options.quiet)
+    if (engine::write_output(page, engine::for_sharing(html)) && !options.quiet)
       console.prose("all rules and scenarios: " + report::printable(page.string()) + '\n');
   }
   if (!options.markdown.empty()) {
     engine::make_folder_among_runs(options.markdown, options.out);
-    const squall::Result<void> written =
-        engine::write_output(options.markdown, engine::summary_markdown(summary));
+    const squall::Result<void> written = engine::write_output(
+        options.markdown, engine::for_sharing(engine::summary_markdown(summary)));
     if (!written) console.warn("--markdown: " + written.error());
     if (!written && result.exit_code == engine::kPass) result.exit_code = engine::kHarnessError;
   }
@@ -255,7 +256,7 @@ int run(engine::RunOptions options) {
   if (options.annotate) {
     report::Stream& out = options.json ? report::standard_error() : report::standard_output();
     for (const engine::RunRecord& record : result.runs)
-      out.print_workflow_command(engine::github_annotation(record));
+      out.print_workflow_command(engine::for_sharing(engine::github_annotation(record)));
   }
   engine::make_folder_among_runs(options.junit,
                                  options.out);  // a run removes its folder if it is empty

@@ -23,6 +23,7 @@
 #include "orchestrator/engine/monitor/full_disk.h"
 #include "orchestrator/engine/monitor/resource_recorder.h"
 #include "orchestrator/engine/monitor/watcher.h"
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/report_pages.h"
 #include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/engine/suite/known_failures.h"
@@ -252,6 +253,8 @@ FinishedRun run_once(const ResolvedScenario& resolved, const ScenarioRunOptions&
     if (logs == Logs::in_files) {
       size = check_room(scenario, options.out);
       run.folder = evidence::make_run_folder(options.out, scenario.name, scenario.seed, wall_now());
+      // It is still empty. Its files will quote the kind, the scenario and the nodes' variables.
+      if (needs_private_copies(options.out)) fs::permissions(run.folder, fs::perms::owner_all);
     }
     console.begin(resolved.scaled, setting_text(resolved.system, options.simulate));
     if (!size.empty()) console.prose(size);

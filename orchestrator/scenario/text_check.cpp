@@ -40,7 +40,7 @@ SourceText::SourceText(std::string_view text) : text_(text), lines_{0} {
   }
 }
 
-std::optional<SourceText::Problem> SourceText::problem() const {
+std::optional<SourceText::Problem> SourceText::problem(std::size_t max_brackets) const {
   std::size_t brackets = 0;
   std::size_t open = 0;
   bool indentation = true;
@@ -68,8 +68,8 @@ std::optional<SourceText::Problem> SourceText::problem() const {
       return Problem{position(at),
                      fmt::format("maps and lists are nested more than {} levels deep", kMaxDepth)};
     }
-    if (brackets > kMaxBrackets) {
-      return Problem{position(at), fmt::format("more than {} lists and maps", kMaxBrackets)};
+    if (brackets > max_brackets) {
+      return Problem{position(at), fmt::format("more than {} lists and maps", max_brackets)};
     }
     at += c.bytes;
   }

@@ -25,7 +25,7 @@ class SourceText {
   };
   // The first reason not to parse the text: invalid UTF-8, a control character, a tab in the
   // indentation, or too many brackets.
-  std::optional<Problem> problem() const;
+  std::optional<Problem> problem(std::size_t max_brackets) const;
 
   // Offsets beyond the end give the position of the end.
   Position position(std::size_t offset) const;

@@ -5,8 +5,11 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 #include <map>
 #include <memory>
+#include <mutex>
+#include <set>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -267,25 +270,14 @@ Document failed(std::string_view file, std::string message) {
   return {.errors = {{std::string(file), {1, 1}, std::move(message)}}};
 }
 
-}  // namespace
-
-std::string Error::text() const {
-  return fmt::format("{}:{}:{}: {}", file, at.line, at.column, message);
-}
-
-const YamlNode* YamlNode::find(std::string_view child) const {
-  const auto at_child = std::find_if(children.begin(), children.end(),
-                                     [&](const YamlNode& node) { return node.key == child; });
-  return at_child == children.end() ? nullptr : &*at_child;
-}
-
-Document parse_yaml(std::string_view text, std::string_view file) {
-  if (text.size() > kMaxFileBytes) {
-    return failed(file, fmt::format("the file is larger than {} MiB", kMaxFileBytes >> 20));
+Document parse_within(std::size_t growth, std::string_view text, std::string_view file) {
+  if (text.size() > growth * kMaxFileBytes) {
+    return failed(file,
+                  fmt::format("the file is larger than {} MiB", growth * kMaxFileBytes >> 20));
   }
   const SourceText source(text);
   Document document;
-  if (const auto problem = source.problem()) {
+  if (const auto problem = source.problem(growth * kMaxBrackets)) {
     document.errors.push_back({std::string(file), problem->at, problem->message});
     return document;
   }
@@ -306,6 +298,67 @@ Document parse_yaml(std::string_view text, std::string_view file) {
   return document;
 }
 
+// For each private file that was read, the innermost part of its path that keeps other users out.
+struct Barriers {
+  std::mutex mutex;
+  std::set<std::filesystem::path> paths;
+};
+
+Barriers& barriers() {
+  static Barriers all;
+  return all;
+}
+
+void note_barrier_of(const std::filesystem::path& file) {
+  using std::filesystem::perms;
+  std::error_code gone;
+  perms needed = perms::group_read | perms::others_read;
+  for (std::filesystem::path part = std::filesystem::canonical(file, gone);
+       part.has_relative_path(); part = part.parent_path()) {
+    if ((std::filesystem::status(part, gone).permissions() & needed) != needed) {
+      const std::lock_guard lock(barriers().mutex);
+      barriers().paths.insert(part);
+      return;
+    }
+    needed = perms::group_exec | perms::others_exec;
+  }
+}
+
+bool is_in_folder_of_run(const std::filesystem::path& path) {
+  std::error_code unreadable;
+  return std::filesystem::exists(path.parent_path() / "faults.jsonl", unreadable);
+}
+
+}  // namespace
+
+std::string Error::text() const {
+  return fmt::format("{}:{}:{}: {}", file, at.line, at.column, message);
+}
+
+const YamlNode* YamlNode::find(std::string_view child) const {
+  const auto at_child = std::find_if(children.begin(), children.end(),
+                                     [&](const YamlNode& node) { return node.key == child; });
+  return at_child == children.end() ? nullptr : &*at_child;
+}
+
+Document parse_yaml(std::string_view text, std::string_view file) {
+  return parse_within(1, text, file);
+}
+
+Document parse_stored_yaml(std::string_view text, std::string_view file) {
+  return parse_within(kStoredGrowth, text, file);
+}
+
+bool has_read_file_more_private_than(const std::string& place) {
+  std::error_code unreadable;
+  const std::filesystem::path real =
+      std::filesystem::weakly_canonical(std::filesystem::absolute(place, unreadable), unreadable);
+  const std::lock_guard lock(barriers().mutex);
+  return std::ranges::any_of(barriers().paths, [&real](const std::filesystem::path& barrier) {
+    return !(real.native() + '/').starts_with(barrier.native() + '/');
+  });
+}
+
 Document parse_yaml_file(const std::string& path) {
   struct stat status {};
   if (::stat(path.c_str(), &status) != 0) {
@@ -315,13 +368,17 @@ Document parse_yaml_file(const std::string& path) {
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rb"),
                                                              std::fclose);
   if (!file) return failed(path, fmt::format("cannot read the file: {}", std::strerror(errno)));
+  note_barrier_of(path);
+  const std::size_t growth = is_in_folder_of_run(path) ? kStoredGrowth : 1;
+  const std::size_t most = growth * kMaxFileBytes;
   // One byte more than is allowed shows that the file is too large, however large it is.
-  std::string text(kMaxFileBytes + 1, '\0');
+  const auto size = std::clamp(static_cast<std::size_t>(status.st_size), kMaxFileBytes, most);
+  std::string text(size + 1, '\0');
   text.resize(std::fread(text.data(), 1, text.size(), file.get()));
   if (std::ferror(file.get()) != 0) {
     return failed(path, fmt::format("cannot read the file: {}", std::strerror(errno)));
   }
-  return parse_yaml(text.size() > kMaxFileBytes ? text : as_utf8_lines(text), path);
+  return parse_within(growth, text.size() > most ? text : as_utf8_lines(text), path);
 }
 
 }  // namespace scenario

@@ -60,6 +60,9 @@ struct YamlNode {
 inline constexpr std::size_t kMaxFileBytes = std::size_t{1} << 20;
 inline constexpr std::size_t kMaxDepth = 32;          // nesting of maps and lists
 inline constexpr std::size_t kMaxBrackets = 100'000;  // the number of '[' and '{' in a file
+// A run's folder has the scenario with its includes and all defaults, so the limits on bytes and
+// brackets are this many times higher there.
+inline constexpr std::size_t kStoredGrowth = 64;
 
 struct Document {
   YamlNode root{};
@@ -73,5 +76,12 @@ Document parse_yaml(std::string_view text, std::string_view file);
 
 // A file that cannot be read, or is too large, gives an error at 1:1.
 Document parse_yaml_file(const std::string& path);
+
+// With the limits of a file in a run's folder.
+Document parse_stored_yaml(std::string_view text, std::string_view file);
+
+// Whether parse_yaml_file() has read a file whose mode keeps other users out, or that of a folder
+// which does not also contain `place`.
+bool has_read_file_more_private_than(const std::string& place);
 
 }  // namespace scenario

@@ -8,13 +8,17 @@
 
 #include <fmt/format.h>
 #include <poll.h>
+#include <sys/stat.h>
 
 #include "orchestrator/cluster/interrupts.h"
+#include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/report/html/page_data.h"
 #include "orchestrator/report/logs/merge.h"
+#include "orchestrator/report/terminal.h"
 #include "orchestrator/run/player.h"
 #include "orchestrator/scenario/writer.h"
 #include "orchestrator/text/printable.h"
@@ -207,6 +211,9 @@ int play(const PlayOptions& options) {
     report::print_error("squall play: {}\n", scenario.error());
     return engine::kUsage;
   }
+  engine::prepare_kinds(*scenario);
+  // The script names the kind with its variables, and is written anew after each step.
+  if (engine::needs_private_copies(options.out)) ::umask(S_IRWXG | S_IRWXO);
   const fs::path file = new_play_file(options.out, script.text());
   BrowserPlayer player(options, file);
   const WebServer server(options.out, options.port,

@@ -2,6 +2,7 @@
 #include "proxy/edge/arguments.h"
 
 #include <algorithm>
+#include <cstring>
 #include <system_error>
 
 #include <fmt/format.h>
@@ -63,6 +64,11 @@ std::string usage(std::string_view program, std::string_view purpose,
     text += fmt::format("  {:<22} {}{}\n", option.name + value, option.help, note);
   }
   return text;
+}
+
+void erase_arguments(std::span<char*> arguments) {
+  for (char* argument : arguments)
+    std::memset(argument, 0, std::strlen(argument));
 }
 
 }  // namespace proxy

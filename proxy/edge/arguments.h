@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <span>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -52,5 +53,8 @@ squall::Result<void> read_arguments(const std::vector<std::string>& arguments,
 // The text for --help.
 std::string usage(std::string_view program, std::string_view purpose,
                   const std::vector<Option>& options);
+
+// Overwrites these arguments of main(), which `ps` shows to every user.
+void erase_arguments(std::span<char*> arguments);
 
 }  // namespace proxy

@@ -11,6 +11,7 @@
 #include "node/hosts/binary/lifecycle/server_machine.h"
 #include "orchestrator/engine/kinds/ignored_variables.h"
 #include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/look_up.h"
@@ -95,10 +96,17 @@ void show_nodes_the_kept_paths(const evidence::Provenance& kept, const evidence:
 
 void prepare_kinds(const scenario::Scenario& scenario) {
   static std::set<std::string> prepared;
+  static std::set<std::string> sources;
+  add_secrets_of_commands(scenario, secrets_of_command());
   for (const scenario::NodeKind* kind : foreign_kinds_of(scenario)) {
     version_of_kind(*kind);
     files_of_kind(*kind);
     text_of_kind(*kind);
+    if (sources.insert(kind->source).second) {
+      add_secrets_of_kind(kind->source, text_of_kind(*kind), secrets_of_command());
+      for (const auto& [name, value] : inherited_by(*kind))
+        secrets_of_command().add_variable(name, value);
+    }
     if (!prepared.insert(kind->file).second) continue;
     const std::vector<std::string> names = ignored_variables(*kind, node::exported_variables());
     report::standard_error().print((names.empty() ? "" : notice_of_ignored(*kind, names)) +

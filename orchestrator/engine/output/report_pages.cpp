@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/judge.h"
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/html/page.h"
@@ -84,7 +85,9 @@ std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
     std::ranges::copy(report::server_errors(folder), std::back_inserter(quotes));
     data.quote(quotes);
     data.plot(evidence::read_resources(folder));
-    all.push_back(data.json(merge.damage()));
+    const report::Secrets secrets = secrets_of_run(folder);
+    data.mask_tables(secrets);
+    all.push_back(secrets.masked(data.json(merge.damage())));
   }
   return all;
 }

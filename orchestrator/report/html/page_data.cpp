@@ -320,6 +320,14 @@ void PageData::write_terms(proxy::JsonLine& json) const {
   json.end_object();
 }
 
+void PageData::mask_tables(const Secrets& secrets) {
+  if (secrets.empty()) return;
+  for (EventRow& row : events_)
+    row.text = secrets.masked(row.text);
+  for (OperationRow& row : operations_)
+    row.text = secrets.masked(row.text);
+}
+
 std::string PageData::json(const std::vector<std::string>& damage) const {
   const bool packed =
       !options_.plain && events_.size() + messages_.size() + operations_.size() > kMostPlainRows;

@@ -22,6 +22,7 @@
 #include "orchestrator/report/html/node_picture.h"
 #include "orchestrator/report/logs/narrator.h"
 #include "orchestrator/report/logs/wire_roles.h"
+#include "orchestrator/text/secrets.h"
 #include "orchestrator/workloads/record.h"
 
 namespace report {
@@ -49,6 +50,8 @@ class PageData {
   // Sentences for the head of the page, see server_errors.h.
   void quote(std::vector<std::string> server_errors) { server_errors_ = std::move(server_errors); }
   void plot(evidence::ResourceSamples resources) { resources_ = std::move(resources); }
+  // Large tables are packed, so nobody can mask their texts in the result of json().
+  void mask_tables(const Secrets& secrets);
   // `damage` names the logs that could not be read to their ends.
   std::string json(const std::vector<std::string>& damage = {}) const;
 

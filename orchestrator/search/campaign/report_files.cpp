@@ -5,6 +5,7 @@
 #include <system_error>
 #include <tuple>
 
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/search/campaign/soak_reports.h"
 #include "proxy/edge/descriptor.h"
@@ -71,9 +72,10 @@ bool write_reports(const ReportFiles& files, const SoakOutcome& outcome,
     are_written = false;
   };
   if (!files.junit.empty())
-    note("--junit: ", engine::write_output(files.junit, soak_junit(outcome)));
+    note("--junit: ", engine::write_output(files.junit, engine::for_sharing(soak_junit(outcome))));
   if (!files.markdown.empty())
-    note("--markdown: ", write_markdown(files.markdown, soak_markdown(outcome)));
+    note("--markdown: ",
+         write_markdown(files.markdown, engine::for_sharing(soak_markdown(outcome))));
   return are_written;
 }
 

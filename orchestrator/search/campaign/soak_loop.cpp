@@ -12,6 +12,7 @@
 #include "orchestrator/engine/kinds/ignored_keys.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/kinds/surveyed_kind.h"
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/describe.h"
@@ -381,7 +382,7 @@ class Soak {
     if (!is_saved()) return;
     try {
       // CI jobs pass it on to `merge`.
-      if (const auto earlier = file().save(to_json(campaign_)))
+      if (const auto earlier = file().save(engine::for_sharing(to_json(campaign_))))
         console_.warn("The record of an earlier soak is now " + earlier->string());
     } catch (const std::exception& error) {
       if (!std::exchange(warned_, true))

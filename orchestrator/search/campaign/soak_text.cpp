@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/describe.h"
@@ -468,7 +469,8 @@ int summarize(const Campaign& campaign, const std::filesystem::path& coverage,
   console.json(totals_json(campaign));
   const int verdict = exit_code_of(campaign);
   if (coverage.empty()) return verdict;
-  const squall::Result<void> written = engine::write_output(coverage, coverage_json(campaign));
+  const squall::Result<void> written =
+      engine::write_output(coverage, engine::for_sharing(coverage_json(campaign)));
   if (!written) console.warn("--coverage: " + written.error());
   return written || verdict != engine::kPass ? verdict : engine::kHarnessError;
 }

@@ -62,6 +62,9 @@ fs::path root_of_project(const fs::path& folder) {
 ProjectCopy::ProjectCopy(const fs::path& folder, const fs::path& to, fs::path runs)
     : root_(root_of_project(folder)), to_(to / root_.filename()), runs_(std::move(runs)) {
   list({});
+  // The project may lie in a private folder, or have one.
+  fs::create_directories(to);
+  fs::permissions(to, fs::perms::owner_all);
   for (const Entry& entry : entries_) {
     if (entry.type == Entry::Type::folder) fs::create_directories(to_ / entry.path);
     if (entry.type == Entry::Type::link) fs::create_symlink(entry.target, to_ / entry.path);

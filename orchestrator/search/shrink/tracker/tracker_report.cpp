@@ -12,6 +12,7 @@
 #include "node/hosts/binary/packets/packet.h"
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -224,7 +225,11 @@ std::string TrackerReport::text() const {
       fmt::format("# {}\n{}\n## Steps\n\n{}\n## Expected\n\n{}\n{}{}", without_markup(title, 160),
                   setup_section(scenario), plain_steps(scenario), expected_by(*rule), results(),
                   how_to_repeat());
-  return without_local_paths(whole, scenario, inquiry_.folder());
+  std::string shared = engine::for_sharing(whole);
+  if (shared != whole)
+    shared += fmt::format("\n`{}` stands for a value that may be secret. Use one of your own.\n",
+                          report::Secrets::kMask);
+  return without_local_paths(shared, scenario, inquiry_.folder());
 }
 
 // Without a run of the shrunk scenario, the original one is all the evidence there is.

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/output/known_secrets.h"
+
+#include <cstdlib>
+#include <vector>
+
+#include "node/hosts/program/environment.h"
+#include "node/output/crash_identity.h"
+#include "node/protocol/server_spec.h"
+#include "orchestrator/engine/output/output_file.h"
+#include "orchestrator/evidence/provenance.h"
+#include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/scenario/kinds/typed_paths.h"
+#include "orchestrator/scenario/yaml_tree.h"
+
+namespace engine {
+namespace {
+
+void add_word_of_command(std::string_view word, report::Secrets& secrets) {
+  if (!node::is_assignment(word)) return secrets.add_credentials_in(word);
+  secrets.add_variable(word.substr(0, word.find('=')), word.substr(word.find('=') + 1));
+}
+
+std::vector<std::string> words_of_line(std::string_view line) {
+  const auto words = scenario::words_in(line);
+  return words ? *words : std::vector{std::string(line)};
+}
+
+bool is_standard_header(std::string_view name) {
+  return node::matches_variable({"[Cc]ontent-*", "[Aa]ccept*"}, std::string(name));
+}
+
+void add_secrets_in_keys(const scenario::YamlNode& node, report::Secrets& secrets) {
+  const bool has_variables = node.key == "environment" || node.key == "headers";
+  for (const scenario::YamlNode& child : node.children) {
+    if (!has_variables) add_secrets_in_keys(child, secrets);
+    if (has_variables && !is_standard_header(child.key))
+      secrets.add_variable(child.key, child.text);
+  }
+  // A script may begin with an assignment, and is then no variable as a whole.
+  if (node.text.find(' ') == std::string::npos) return add_word_of_command(node.text, secrets);
+  if (node.key != "description") secrets.add_credentials_in(node.text);
+}
+
+// A stored scenario may need files that this machine lacks, so only its YAML is read.
+void add_secrets_of_stored_commands(const scenario::YamlNode& node, bool is_command,
+                                    report::Secrets& secrets) {
+  is_command = is_command || node.key == "tests" || node.key == "command" || node.key == "run";
+  for (const scenario::YamlNode& child : node.children)
+    add_secrets_of_stored_commands(child, is_command, secrets);
+  if (!is_command) return;
+  for (const std::string& word : words_of_line(node.text))
+    add_word_of_command(word, secrets);
+}
+
+// The identity of a crash quotes the server, with N in place of each number.
+report::Secrets also_in_crashes(const report::Secrets& secrets) {
+  return secrets.with_spelling(node::without_values);
+}
+
+}  // namespace
+
+void add_secrets_of_kind(const std::string& source, std::string_view text,
+                         report::Secrets& secrets) {
+  const scenario::YamlNode file = scenario::parse_yaml(text, "").root;
+  const bool is_shipped = !source.starts_with('/');
+  if (!is_shipped) add_secrets_in_keys(file, secrets);
+  const scenario::YamlNode* options = file.find("options");
+  // The path may have colons too.
+  for (std::size_t colon = 0; (colon = source.find(':', colon)) != std::string::npos;) {
+    for (const std::string& word : words_of_line(source.substr(++colon))) {
+      if (options == nullptr || options->find(word) == nullptr) add_word_of_command(word, secrets);
+    }
+  }
+}
+
+void add_secrets_of_commands(const scenario::Scenario& scenario, report::Secrets& secrets) {
+  const auto add = [&secrets](const std::vector<std::string>& words) {
+    for (const std::string& word : words)
+      add_word_of_command(word, secrets);
+  };
+  if (scenario.tests) {
+    for (const scenario::TestCommand& test : scenario.tests->commands)
+      add(test.words);
+  }
+  for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
+    if (const auto* run = std::get_if<scenario::RunStep>(&step->action)) add(run->command);
+  }
+}
+
+report::Secrets secrets_of_run(const std::filesystem::path& folder) {
+  const evidence::RunFolder run{folder};
+  report::Secrets secrets;
+  const auto provenance = evidence::decode_provenance(text_of_file(run.provenance()).value_or(""));
+  if (!provenance) return secrets;
+  for (const auto& [name, kind] : provenance->kinds)
+    add_secrets_of_kind(kind.source, kind.text, secrets);
+  for (const std::string& name : provenance->variables) {
+    if (const char* value = std::getenv(name.c_str())) secrets.add_variable(name, value);
+  }
+  add_secrets_of_stored_commands(scenario::parse_yaml_file(run.scenario()).root, false, secrets);
+  return also_in_crashes(secrets);
+}
+
+report::Secrets& secrets_of_command() {
+  static report::Secrets secrets;
+  return secrets;
+}
+
+std::string for_sharing(std::string_view text) {
+  return also_in_crashes(secrets_of_command()).masked(text);
+}
+
+bool needs_private_copies(const std::filesystem::path& out) {
+  return !secrets_of_command().empty() || scenario::has_read_file_more_private_than(out);
+}
+
+}  // namespace engine

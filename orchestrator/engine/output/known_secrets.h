@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Collects the secrets (orchestrator/text/secrets.h) of kinds, scenarios and kept runs.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+
+#include "orchestrator/scenario/scenario.h"
+#include "orchestrator/text/secrets.h"
+
+namespace engine {
+
+// `source` is the kind as a scenario names it, and `text` that of its file.
+void add_secrets_of_kind(const std::string& source, std::string_view text,
+                         report::Secrets& secrets);
+// Those in its tests and its `run` steps.
+void add_secrets_of_commands(const scenario::Scenario& scenario, report::Secrets& secrets);
+
+// The folder has no value of an inherited variable, so that is taken from this process.
+report::Secrets secrets_of_run(const std::filesystem::path& folder);
+
+// Those of all scenarios that this command has prepared (prepare_kinds).
+report::Secrets& secrets_of_command();
+// The text without them.
+std::string for_sharing(std::string_view text);
+
+// Whether this command has a secret, or has read a file that fewer users can reach than `out`.
+// Nobody else may then read the copies that it makes there.
+bool needs_private_copies(const std::filesystem::path& out);
+
+}  // namespace engine

@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Nothing of the user's leaks into a report or to another user, and reading executes nothing."""
+import json
+import os
+import shutil
+import stat
+from unittest import mock
+
+from kit import FAIL, PASS, USAGE, Case, needs_namespaces
+
+SERVES = "echo up; exec sleep 600"
+ONLY_CRASHES = "checks: [no_crash]\nfinish: {converge: false}"
+ON_FILES = {"read": {"command": ["cat", "{state}/{key}"], "missing": {"$status": 1}},
+            "write": {"command": ["awk", 'BEGIN { printf "%s", "{value}" > "{state}/{key}" }']}}
+
+
+@needs_namespaces
+class Server(Case):
+    def server(self, script=SERVES, **keys):
+        return self.kind(speaks="ip", command=["sh", "-c", script], ready={"text": "up"},
+                         time_scale=1, **keys)
+
+    def alone(self, kind, steps="sleep: 300ms", rest=ONLY_CRASHES):
+        return self.scenario(json.dumps(kind), steps, rest, "nodes: 1")
+
+    def text(self, name):
+        return (self.folder / name).read_text()
+
+
+class Sharing(Server):
+    def test_no_report_has_a_secret_that_the_server_prints(self):
+        # With so many lines, the page packs its tables.
+        script = ('echo up; seq 30000 | sed "s/$/ $IN_FILE/"; '
+                  'echo "panic: $IN_FILE $GIVEN $EXPORTED $MODE"; sleep 0.2; exit 2')
+        kind = self.server(script, inherits=["EXPORTED"], files={"db.conf": "password: made-up-4"},
+                           environment={"IN_FILE": "made-up-<1>", "MODE": "never_sync"})
+        scenario = self.alone(kind + ":GIVEN=made-up_2", "sleep: 1s")
+        with mock.patch.dict(os.environ, EXPORTED="made-up-3"):
+            self.squall(FAIL, "run", "--simulate", scenario, "--junit", "a.xml", "--markdown", "a.md")
+            shared = {name: self.text(name) for name in ("a.xml", "a.md", "runs/latest/report.html")}
+            shared["export"] = self.lines("logs", "--format", "sqlite")
+            shared["data"] = self.lines("report", "--json")
+            self.squall(None, "shrink", "--jobs", 1, "--shrink-for", "1s", "runs/latest")
+            shared["issue"] = self.text("runs/latest/issue.md")
+        for name, text in shared.items():
+            self.assertNotIn("made-up", text, name)
+            self.assertIn("REDACTED", text, name)
+        self.assertIn("MODE=never_sync", shared["issue"])
+        self.assertEqual(json.loads(shared["data"])["result"]["verdict"], "fail")
+
+    def test_no_command_line_has_a_header(self):
+        client = ON_FILES | {"headers": {"Authorization": "Bearer made-up"}}
+        look = "run: {command: [sh, -c, '! grep -as \"made[-]up\" /proc/$PPID/cmdline'], assert: true}"
+        self.squall(PASS, "run", self.alone(self.server(client=client), look))
+
+
+class Copies(Server):
+    def mode_of_run(self, kind, *flags):
+        self.squall(PASS, "run", "--simulate", self.alone(kind), *flags)
+        return stat.S_IMODE((self.folder / "runs/latest").stat().st_mode)
+
+    def test_a_run_is_as_private_as_its_input(self):
+        self.addCleanup(os.umask, os.umask(0o022))
+        kind = self.server()
+        self.assertEqual(self.mode_of_run(kind + ":API_TOKEN=made-up"), 0o700)
+        for file in kind, "s.yaml":
+            (self.folder / file).chmod(0o640)
+            self.assertEqual(self.mode_of_run(kind), 0o700)
+            (self.folder / file).chmod(0o644)
+        (self.folder / "closed").mkdir(0o700)
+        shutil.copy(self.folder / kind, self.folder / "closed")
+        self.assertEqual(self.mode_of_run("closed/" + kind), 0o700)
+        # Only the folder of this test protects the input now, and it protects the run as well.
+        self.assertEqual(self.mode_of_run(kind), 0o755)
+
+    def test_only_its_owner_can_enter_the_copy_of_a_project(self):
+        (self.folder / "project").mkdir()
+        self.squall(None, "run", "--simulate", self.alone(self.server(), rest=""),
+                    "--test", "SQUALL_PROJECT=project stat -c mode=%a ..")
+        self.assertIn("mode=700", self.text("runs/latest/nodes/client.stderr"))
+
+
+class Code(Server):
+    def test_commands_that_read_execute_nothing(self):
+        kind = self.server(version_command=["sh", "-c", "touch {here}/ran; echo 1.2"],
+                           thresholds={"--batch": {"values": [1, 2], "since": "1.0"}},
+                           client=ON_FILES)
+        self.squall(PASS, "run", "--simulate", self.alone(kind))
+        (self.folder / "ran").unlink()
+        self.write("g.yaml", "grammar: g\nextends: servers\nscenario: {cluster: {kind: kind.yaml}}")
+        for words in (["validate", "g.yaml", "s.yaml", kind], ["kinds", kind], ["ls", "."],
+                      ["check"], ["logs"], ["report"]):
+            self.squall(PASS, *words)
+            self.assertFalse((self.folder / "ran").exists(), words)
+
+    def test_any_key_and_value_survive_a_script(self):
+        value = json.dumps(f'" system("touch {self.folder}/ran") " ')
+        steps = f"put: {{key: ../a b, value: {value}}}, get: {{key: ../a b, value: {value}}}, put: {{key: k}}"
+        self.squall(PASS, "run", "--simulate",
+                    self.alone(self.server(client=ON_FILES), steps, "workload: {rate: 5, clients: 1, mix: {read: 50, put: 50}}"))
+        self.assertFalse((self.folder / "ran").exists())
+
+
+class Bodies(Case):
+    def test_a_number_that_json_lacks_is_refused(self):
+        for number, exit_code in (".inf", USAGE), ("1e999", USAGE), ("'.inf'", PASS):
+            kind = self.write("k.yaml", "name: k\nspeaks: ip\ncommand: [db]\nready: {port: 1}\n"
+                              "client: {read: {http: GET /}, "
+                              f"write: {{http: PUT /, body: {{a: [{number}]}}}}}}")
+            self.squall(exit_code, "validate", kind)

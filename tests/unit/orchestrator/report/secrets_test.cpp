@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/text/secrets.h"
+
+#include <gtest/gtest.h>
+
+namespace report {
+namespace {
+
+std::string masked_with(std::string_view name, std::string_view value, std::string_view text) {
+  Secrets secrets;
+  secrets.add_variable(name, value);
+  return secrets.masked(text);
+}
+
+TEST(Secrets, any_opaque_value_is_masked_whatever_its_name) {
+  for (const char* value : {"made-up-value", "Zm9vYmFy", "/Zm9vYmFyZm9vYmFy+/=", "two Long words"})
+    EXPECT_EQ(masked_with("X", value, std::string("<") + value + ">"), "<REDACTED>");
+}
+
+TEST(Secrets, a_setting_stays) {
+  for (const char* value : {"1", "64mb", "100000000", "longer_log_wins", "/usr/lib/jvm",
+                            "{state}/Data-Folder", "http://{address}:2379"})
+    EXPECT_EQ(masked_with("MODE", value, std::string("MODE=") + value),
+              std::string("MODE=") + value);
+  EXPECT_EQ(masked_with("AUTH", "on", "AUTH=on"), "AUTH=on");
+}
+
+TEST(Secrets, a_short_credential_is_masked_only_after_its_name) {
+  EXPECT_EQ(masked_with("DB_PASSWORD", "n1", R"(n1: DB\_PASSWORD=n1 "DB_PASSWORD":"n1")"),
+            R"(n1: DB\_PASSWORD=REDACTED "DB_PASSWORD":"REDACTED")");
+  EXPECT_EQ(masked_with("PIN", "123456", R"({"at":123456,"text":"PIN=123456"})"),
+            R"({"at":123456,"text":"PIN=REDACTED"})");
+  EXPECT_EQ(masked_with("API_KEY", "leader", R"({"leader":"it is leader"})"),
+            R"({"leader":"it is REDACTED"})");
+}
+
+TEST(Secrets, the_parts_that_a_server_may_print_are_masked) {
+  EXPECT_EQ(masked_with("Authorization", "Bearer abcdefg", "bad token abcdefg"),
+            "bad token REDACTED");
+  EXPECT_EQ(masked_with("URL", "db://me:made-up-1@{address}/x", "denied: made-up-1"),
+            "denied: REDACTED");
+}
+
+TEST(Secrets, no_escape_wrap_or_cut_hides_one) {
+  for (const char* spelling :
+       {R"(a_b<c"d'e-long-secret)", R"(a\_b\<c"d'e-long-secret)", R"(a_b\u003cc\"d'e-long-secret)",
+        "a_b&lt;c&quot;d&apos;e-long-secret", R"(a_b<c"d'\''e-long-secret)",
+        R"(a_b<c"d''e-long-secret)", "a_b%3Cc%22d%27e-long-secret", "a_b<c\"d'e-lo\n   ng-secret",
+        R"(a_b<c"d'e-long-s)"})
+    EXPECT_EQ(masked_with("X", R"(a_b<c"d'e-long-secret)", std::string(spelling) + '.'),
+              "REDACTED.")
+        << spelling;
+}
+
+TEST(Secrets, credentials_are_found_in_commands_and_files) {
+  Secrets secrets;
+  secrets.add_credentials_in(
+      "curl -H 'Authorization: Bearer first-one' --password=second-one\n"
+      "requirepass third-one\nGET key fourth-one\nkey={key} token=$TOKEN");
+  EXPECT_EQ(secrets.masked("first-one second-one third-one fourth-one key={key} $TOKEN"),
+            "REDACTED REDACTED REDACTED fourth-one key={key} $TOKEN");
+}
+
+}  // namespace
+}  // namespace report
