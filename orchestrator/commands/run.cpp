@@ -10,6 +10,7 @@
 #include "orchestrator/engine/kinds/ignored_keys.h"
 #include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
+#include "orchestrator/engine/stored/as_written.h"
 #include "orchestrator/engine/suite/commands_again.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
@@ -227,6 +228,12 @@ int run(engine::RunOptions options) {
   if (!files) {
     report::standard_error().print(files.error());
     return engine::kUsage;
+  }
+  for (const engine::ScenarioFile& file : *files) {
+    if (const std::string why = engine::why_not_storable(file.scenario); !why.empty()) {
+      console.warn(fmt::format("{}: {}", file.path, why));
+      return engine::kUsage;
+    }
   }
   const bool is_suite =
       files->size() + skipped.size() > (engine::has_other_kind(options) ? 1 : kMaxListed);

@@ -7,6 +7,7 @@
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/kinds/ignored_keys.h"
 #include "orchestrator/engine/kinds/kind_review.h"
+#include "orchestrator/engine/stored/as_written.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -51,6 +52,8 @@ Validated validated(const std::filesystem::path& file, const scenario::Overrides
   const scenario::ReadResult result = scenario::read_scenario(file, overrides);
   const auto* valid = std::get_if<scenario::Scenario>(&result);
   if (valid == nullptr) return {.errors = std::get<scenario::Errors>(result)};
+  if (const std::string why = engine::why_not_storable(*valid); !why.empty())
+    return {.errors = {{file, {1, 1}, why}}};
   for (const scenario::NodeKind* kind : scenario::kinds_of(*valid))
     if (scenario::Errors errors = engine::mistakes_in_schemas(*kind); !errors.empty())
       return {.errors = std::move(errors)};

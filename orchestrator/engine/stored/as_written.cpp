@@ -12,6 +12,7 @@
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/scenario/writer.h"
 
 namespace engine {
 namespace {
@@ -152,6 +153,14 @@ std::string contradiction_in_scenario(const std::filesystem::path& folder) {
   const std::string settings =
       started.is_squall_node() ? contradiction_in_settings(scenario, folder, format) : "";
   return settings.empty() ? contradiction_in_steps(scenario, faults, format) : settings;
+}
+
+std::string why_not_storable(const scenario::Scenario& scenario) {
+  const scenario::Errors errors =
+      scenario::parse_stored_yaml(scenario::write_scenario(scenario), "").errors;
+  if (errors.empty()) return {};
+  return "with its includes and defaults, the scenario does not fit into a run's folder: " +
+         errors.front().message;
 }
 
 }  // namespace engine
