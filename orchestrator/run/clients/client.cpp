@@ -173,10 +173,13 @@ void Client::on_error(raft::NodeId from, const node::ClientReply& reply, raft::T
       break;
   }
   if (state_ != State::waiting || from != target_) return;
-  if (!conduct_.retry) return give_up(now, out);
   const bool redirect = !goes_to_any_node() && reply.leader != raft::NodeId{} &&
                         reply.leader != from && may_ask(reply.leader);
   const bool busy = error == Error::transferring || error == Error::overloaded;
+  if (!conduct_.retry) {
+    if (!busy) redirect ? set_target(reply.leader) : target_next_node();
+    return give_up(now, out);
+  }
   if (redirect && ++redirects_ <= settings_.nodes) {
     set_target(reply.leader);
     return send_request(now, out);
@@ -187,14 +190,9 @@ void Client::on_error(raft::NodeId from, const node::ClientReply& reply, raft::T
 
 void Client::on_wake(raft::Time now, ClientOutput& out) {
   if (idle() || now < *wake_at()) return;
-  if (now >= give_up_at_) {
-    give_up(now, out);
-    return;
-  }
-  if (state_ == State::waiting) {
-    target_next_node();
-    redirects_ = 0;
-  }
+  // Also if the operation ends now: the next one must not wait for the same node.
+  if (state_ == State::waiting) leave_silent_node();
+  if (now >= give_up_at_) return give_up(now, out);
   send_request(now, out);
 }
 
@@ -234,6 +232,13 @@ void Client::target_next_node() {
     round_robin_ = raft::NodeId{round_robin_.value % settings_.nodes + 1};
   } while (!may_ask(round_robin_));
   set_target(round_robin_);
+}
+
+// A redirect may have led to the very node whose turn is next.
+void Client::leave_silent_node() {
+  target_next_node();
+  if (target_ == sent_to_) target_next_node();
+  redirects_ = 0;
 }
 
 void Client::target_first_node() {

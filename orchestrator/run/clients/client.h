@@ -91,6 +91,7 @@ class Client {
   bool goes_to_any_node() const;  // a read with reads_from_any
   void set_target(raft::NodeId node);
   void target_next_node();
+  void leave_silent_node();
   bool may_ask(raft::NodeId node) const;
   void target_first_node();
 

@@ -67,6 +67,20 @@ class ClientTest : public testing::Test {
   Time now_{1'000'000};
 };
 
+TEST_F(ClientTest, the_next_operation_avoids_the_node_that_did_not_answer) {
+  for (std::uint64_t hops = 0; hops < 3; ++hops) {
+    client_ =
+        Client({.name = "c1", .nodes = 3, .request_timeout = kTimeout, .give_up_after = kTimeout});
+    invoke();
+    const NodeId dead{(asked().value - 1 + hops) % 3 + 1};
+    if (hops > 0) reply(asked(), error(ClientError::not_leader, dead));
+    ASSERT_EQ(asked(), dead);
+    stay_silent();
+    invoke();
+    EXPECT_NE(asked(), dead);
+  }
+}
+
 TEST_F(ClientTest, a_large_value_that_a_server_rejects_gets_few_copies) {
   client_ = Client({.name = "c1",
                     .nodes = 3,
@@ -174,7 +188,7 @@ TEST_F(ClientTest, leaves_two_nodes_that_redirect_to_each_other) {
   const NodeId first = asked();
   const NodeId second = other(first);
   std::size_t of_the_third = 0;
-  for (int i = 0; i < 20; ++i) {
+  for (int i = 0; i < 12; ++i) {
     if (asked() == other(second)) ++of_the_third;
     reply(asked(), error(ClientError::not_leader, asked() == first ? second : NodeId{}));
     if (*client_.wake_at() > now_) wake();
