@@ -40,7 +40,17 @@ void resize_for_kind(YamlNode& file, Scenario& scenario, const std::string& name
   scenario = std::move(other);
 }
 
-ReadResult read(Document document, std::string_view file, const Overrides& overrides = {}) {
+// A file that names its kind, and gives it an election timeout that suits it, needs no stretching.
+bool is_written_for_its_kind(const YamlNode& file, const Scenario& scenario) {
+  const YamlNode* cluster = file.find("cluster");
+  const YamlNode* kind = cluster != nullptr ? cluster->find("kind") : nullptr;
+  return kind != nullptr && kind->at.source == 0 && cluster->find("election_timeout") != nullptr &&
+         has_timers_of_its_kinds(scenario);
+}
+
+// The times of a generated scenario are for any kind, even though it names one.
+ReadResult read(Document document, std::string_view file, const Overrides& overrides = {},
+                bool is_generated = false) {
   if (const YamlNode* grammar = document.root.find("grammar")) {
     return Errors{{std::string(file), grammar->key_at,
                    "this file is a grammar of random scenarios: run it with 'squall soak'"}};
@@ -65,6 +75,9 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
   if (reading.errors.empty() && !is_size_given)
     resize_for_kind(document.root, scenario, reading.file);
   if (reading.errors.empty()) fit_to_kinds(document.root, scenario, reading);
+  if (reading.errors.empty() && !is_generated && !scenario.scaled_by &&
+      is_written_for_its_kind(document.root, scenario))
+    scenario.scaled_by = 1;
   if (reading.errors.empty()) return fitted_to_stated_time_scale(std::move(scenario));
   for (Error& error : reading.errors) {
     if (error.at.source != 0) error.file = whole.sources[static_cast<std::size_t>(error.at.source)];
@@ -84,7 +97,7 @@ ReadResult read_scenario(std::string_view text, std::string_view name) {
 }
 
 ReadResult read_scenario_tree(const YamlNode& root, std::string_view name) {
-  return read(Document{.root = root, .complete = true}, name);
+  return read(Document{.root = root, .complete = true}, name, {}, /*is_generated=*/true);
 }
 
 }  // namespace scenario

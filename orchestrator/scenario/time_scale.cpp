@@ -58,6 +58,14 @@ Scenario fitted_to_stated_time_scale(Scenario scenario) {
   return scenario;
 }
 
+bool has_timers_of_its_kinds(const Scenario& scenario) {
+  return std::ranges::all_of(kinds_of(scenario), [&scenario](const NodeKind* kind) {
+    return has(*kind, can::kElectionTimeout) && kind->time_scale &&
+           scenario.cluster.settings.raft.election_timeout_max >=
+               kUsualElectionTimeout * *kind->time_scale;
+  });
+}
+
 unsigned factor_of_limits(const Scenario& scenario) {
   return scenario.time_scale * scenario.scaled_by.value_or(1);
 }

@@ -20,6 +20,10 @@ Scenario fitted_to_time_scale(const Scenario& scenario, unsigned time_scale);
 // The same for the largest time scale that the files of its kinds state, if any does.
 Scenario fitted_to_stated_time_scale(Scenario scenario);
 
+// Whether its kinds run with its election timeout, and that is as long as their time scales ask
+// for.
+bool has_timers_of_its_kinds(const Scenario& scenario);
+
 // The factor for time limits that are not in the file.
 unsigned factor_of_limits(const Scenario& scenario);
 
