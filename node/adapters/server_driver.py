@@ -179,6 +179,9 @@ class Driver:
         """The members and a digest of the local replica. No members: this node has none."""
         raise Failure(NOT_SUPPORTED, "inspect_queue")
 
+    def forget_status(self) -> None:
+        """A condition is about to read the next status, so that must come from no cache."""
+
     async def status(self) -> Json:
         raise Failure(NOT_SUPPORTED, "status")
 
@@ -480,6 +483,8 @@ async def perform(driver: Driver, body: Json, client: str = "") -> Json:
         case "action":
             await driver.action(body["name"])
         case "status":
+            if body.get("fresh"):
+                driver.forget_status()
             async with asyncio.timeout(STATUS_SECONDS):
                 return await driver.status()
         case "change_members":

@@ -101,11 +101,7 @@ void Host::on_control_message(Control& input) {
     cause_ = BeginCause{};
     if (!std::exchange(going_, true)) on_go();
   } else if (const auto* request = std::get_if<StatusRequest>(&input.message)) {
-    Status answer = status_;
-    answer.id = request->id;
-    answer.state_digest = state_digest();
-    add_contents(answer, request->key);
-    out_.replies.push_back(std::move(answer));
+    on_status_request(*request);
   } else if (const auto* change = std::get_if<ChangeMembers>(&input.message)) {
     going_ ? on_change(*change) : Host::on_change(*change);
   } else if (const auto* transfer = std::get_if<TransferLeadership>(&input.message)) {
@@ -128,6 +124,14 @@ void Host::on_control_message(Control& input) {
   } else if (std::holds_alternative<Stop>(input.message)) {
     on_stop_request();
   }
+}
+
+void Host::on_status_request(const StatusRequest& request) {
+  Status answer = status_;
+  answer.id = request.id;
+  answer.state_digest = state_digest();
+  add_contents(answer, request.key);
+  out_.replies.push_back(std::move(answer));
 }
 
 void Host::on_write_done(Written& input) {

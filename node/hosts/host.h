@@ -51,6 +51,7 @@ class Host : public Node {
   virtual void on_written(raft::WriteId /*up_to*/) {}
   virtual void on_change(const ChangeMembers& change);
   virtual void on_transfer(const TransferLeadership& transfer);
+  virtual void on_status_request(const StatusRequest& request);
   virtual void add_contents(Status& /*answer*/, const std::string& /*key*/) const {}
   virtual void on_step_end() {}
   virtual void on_reset(const ResetConnections& /*reset*/) {}

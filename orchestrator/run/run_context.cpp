@@ -315,13 +315,13 @@ bool RunContext::must_guess_leader() const {
   return has_had_time && !wire_->is_complete();
 }
 
-std::uint64_t RunContext::request_status(const std::string& key) {
+std::uint64_t RunContext::request_status(const std::string& key, bool is_fresh) {
   ++last_status_request_;
   asked_.clear();
   for (raft::NodeId node : view_.all()) {
     if (!view_.at(node).ready || faults_.is_paused(node)) continue;
     asked_.push_back(node);
-    send(node, node::StatusRequest{last_status_request_, key});
+    send(node, node::StatusRequest{last_status_request_, key, is_fresh});
   }
   return last_status_request_;
 }

@@ -173,7 +173,8 @@ class RunContext {
   void on_network_totals(const proxy::Totals& totals);
 
   // Asks every node that is ready and not paused for its status. The returned id marks the answers.
-  std::uint64_t request_status(const std::string& key = {});
+  // With `is_fresh`, the host of a server first asks its driver, and does not repeat an old answer.
+  std::uint64_t request_status(const std::string& key = {}, bool is_fresh = false);
   // True once every node that was asked, and is still up, has answered.
   bool all_answered(std::uint64_t request) const;
 

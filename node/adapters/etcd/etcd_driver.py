@@ -281,6 +281,9 @@ class Etcd(Driver):
         self.members_expire = time.monotonic() + MEMBERS_SECONDS
         return self.members
 
+    def forget_status(self) -> None:
+        self.members_expire = 0.0
+
     async def status(self) -> Json:
         """The query costs etcd more than a write. It is not needed if the leader of the same term
         has just served a request."""

@@ -57,6 +57,19 @@ ConditionResult two_leaders(const Facts& facts) {
   return {leaders >= 2, leaders == 0 ? "no node leads" : observed};
 }
 
+// Of a server's members squall believes only the leader. Without one, that list may be out of date.
+std::optional<raft::NodeId> member_with_other_list(const Facts& facts) {
+  const RunContext* run = facts.bound.run;
+  if (run == nullptr || !scenario::offers(run->scenario(), scenario::can::kLeader) ||
+      facts.view.leader())
+    return std::nullopt;
+  for (const raft::NodeId node : facts.connected_members()) {
+    const node::Status* status = facts.status(node);
+    if (status != nullptr && status->configuration != facts.view.configuration()) return node;
+  }
+  return std::nullopt;
+}
+
 // The number of nodes that have applied all commands that this `start` got accepted.
 unsigned applied_commands(const std::string& start, const Facts& facts) {
   const Moment* moment = facts.bound.run->moment(start);
@@ -177,6 +190,10 @@ std::string clause(const scenario::MembersCondition& c, const BoundCondition&) {
 
 ConditionResult judge(const scenario::MembersCondition& c, const Facts& facts) {
   const raft::Configuration& configuration = facts.view.configuration();
+  if (const auto other = member_with_other_list(facts)) {
+    return undecided(fmt::format("no node leads, and {} names other members than the last leader",
+                                 node::node_name(*other)));
+  }
   return {configuration == raft::Configuration{c.voters, {}, c.learners}, describe(configuration)};
 }
 

@@ -19,6 +19,9 @@ ConditionResult judge_each(const scenario::Target* target, const Facts& facts, T
     const std::string name = node::node_name(node);
     if (!facts.view.at(node).up) return {false, name + " is down", Expectation::About::scenario};
     if (!facts.status(node)) return no_answer(node);
+    // Its role and term are then those of an earlier time, unless the wire shows them.
+    if (facts.status(node)->last_known_role && facts.bound.run->wire() == nullptr)
+      return undecided(fmt::format("the driver of {} cannot ask its server", name));
     const ConditionResult one = judge_one(*facts.status(node));
     all.met = all.met && one.met;
     if (!one.met) all.about = one.about;

@@ -31,7 +31,9 @@ class LeaderRequest : public RunningStep {
       resolved_ = true;
       resolve(context);
     }
-    const bool is_moot = no_change_left_ && !is_under_way(context);
+    // A server may say that nothing is left to change before its status shows the change.
+    const bool is_moot =
+        no_change_left_ && !is_under_way(context) && (late || !is_view_behind(context));
     if (!over_ && resolved_ && (is_moot || is_done(context.view()))) {
       on_done(context);
       outcome = StepResult{true, expected(), observed(context.view()), Expectation::About::time};
@@ -107,6 +109,7 @@ class LeaderRequest : public RunningStep {
   virtual void on_accepted(RunContext& /*context*/) {}
   virtual void on_asked(raft::NodeId /*leader*/, bool /*is_repeated*/, RunContext& /*context*/) {}
   virtual bool is_under_way(RunContext& /*context*/) const { return false; }
+  virtual bool is_view_behind(const RunContext& /*context*/) const { return false; }
   virtual void on_done(RunContext& /*context*/) {}
   virtual node::ToNode request(std::uint64_t id) const = 0;
   virtual bool is_done(const ClusterView& view) const = 0;
@@ -254,7 +257,15 @@ class RunningMembers final : public LeaderRequest {
   bool is_done(const ClusterView& view) const override {
     if (!accepted()) return false;
     if (!step_.wait) return true;
-    const raft::Configuration& now = view.configuration();
+    return view.configuration_index() > configuration_before() && has_change(view.configuration());
+  }
+
+  bool is_view_behind(const RunContext& context) const override {
+    return step_.wait && scenario::offers(context.scenario(), scenario::can::kLeader) &&
+           is_observable(context.view()) && !has_change(context.view().configuration());
+  }
+
+  bool has_change(const raft::Configuration& now) const {
     const auto all = [](const Nodes& nodes, const auto& holds) {
       return std::all_of(nodes.begin(), nodes.end(), holds);
     };
@@ -262,8 +273,7 @@ class RunningMembers final : public LeaderRequest {
       return
           [&](raft::NodeId node) { return std::binary_search(nodes.begin(), nodes.end(), node); };
     };
-    return view.configuration_index() > configuration_before() && !now.joint() &&
-           all(voters_, is_in(now.voters)) && all(learners_, is_in(now.learners)) &&
+    return !now.joint() && all(voters_, is_in(now.voters)) && all(learners_, is_in(now.learners)) &&
            all(removed_, [&](raft::NodeId node) { return !now.contains(node); });
   }
 

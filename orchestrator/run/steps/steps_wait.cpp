@@ -2,12 +2,16 @@
 // wait_for, expect and when. They ask all nodes for their status and evaluate the condition on the
 // answers; wait_for and when ask again until the condition holds or its timeout expires. `when`
 // also evaluates it on every report in between, so that its step begins at the very moment.
+#include <algorithm>
+#include <functional>
+
 #include <fmt/format.h>
 
 #include "orchestrator/run/conditions/conditions.h"
 #include "orchestrator/run/steps/catching_up.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
 namespace {
@@ -80,11 +84,12 @@ class RunningWait final : public RunningStep {
       // The clients pause, because members rarely agree on the applied index while writes arrive.
       if (context.workload()) context.workload()->hold();
     }
-    if (!is_local(condition)) ask(context);
+    is_local_ = is_local(condition) && !needs_latest_progress(context);
+    if (!is_local_) ask(context);
   }
 
   bool advance(RunContext& context) override {
-    if (is_local(*bound_.condition)) {
+    if (is_local_) {
       const ConditionResult now = evaluate(bound_, context.view(), kLatestReports);
       next_ask_ = std::min(deadline_, context.now() + kLookInterval);
       return (now.met || context.now() >= deadline_) && finish(now, context);
@@ -120,6 +125,14 @@ class RunningWait final : public RunningStep {
   }
 
  private:
+  // Nodes report their progress with some delay. That misleads no step that waits for more of it.
+  bool needs_latest_progress(const RunContext& context) const {
+    const auto* applied = std::get_if<scenario::AppliedCondition>(bound_.condition);
+    if (applied == nullptr) return false;
+    return applied->exactly ||
+           (patience_.count() == 0 && !evaluate(bound_, context.view(), kLatestReports).met);
+  }
+
   bool finish(const ConditionResult& result, RunContext& context) {
     std::string text = describe(bound_);
     if (patience_.count() > 0)
@@ -187,24 +200,88 @@ class RunningWait final : public RunningStep {
   std::optional<CatchingUp> converging_;  // while the step waits for equal states
   Stuck stuck_{};                         // the state of the leader, and since when it lasts
   raft::Time stuck_since_{};
+  bool is_local_ = false;      // no node is asked
   bool needs_totals_ = false;  // the condition is about the proxy's message counts
   std::optional<std::uint64_t> asked_;
   raft::Time answers_due_{};
   raft::Time next_ask_{};
 };
 
+// The host of a server knows only what its driver said at the last poll, which may be older than
+// the step before. So the drivers are asked first, and then the wait begins.
+class WaitAfterPoll final : public RunningStep {
+ public:
+  WaitAfterPoll(std::function<Running(RunContext&)> begin_wait, RunContext& context)
+      : begin_wait_(std::move(begin_wait)),
+        asked_(context.request_status({}, /*is_fresh=*/true)),
+        // A host may need the time of two polls.
+        answers_due_(context.now() + 3 * context.scaled(kAnswerPatience)) {}
+
+  bool advance(RunContext& context) override {
+    if (!wait_) {
+      if (!context.all_answered(asked_) && context.now() < answers_due_) return false;
+      wait_ = begin_wait_(context);
+    }
+    if (!wait_->advance(context)) return false;
+    outcome = wait_->outcome;
+    return true;
+  }
+  std::optional<raft::Time> wake_at() const override {
+    return wait_ ? wait_->wake_at() : answers_due_;
+  }
+  void give_up(RunContext& context) override {
+    if (wait_) wait_->give_up(context);
+  }
+
+ private:
+  std::function<Running(RunContext&)> begin_wait_;
+  std::uint64_t asked_;
+  raft::Time answers_due_;
+  Running wait_;
+};
+
+bool reads_polled_state(const scenario::Condition& condition, bool at_once,
+                        const RunContext& context) {
+  if (!scenario::offers(context.scenario(), scenario::can::kLeader)) return false;
+  if (std::holds_alternative<scenario::MembersCondition>(condition)) return true;
+  if (const auto* count = std::get_if<scenario::CountCondition>(&condition))
+    return needs_leader(count->of);
+  // These wait for a moment, which could pass during the poll. The wire is never out of date.
+  if (std::holds_alternative<scenario::EventCondition>(condition) ||
+      std::holds_alternative<scenario::MessageCondition>(condition) ||
+      (at_once && context.wire() != nullptr))
+    return false;
+  const bool reads_status = !is_local(condition) &&
+                            !std::holds_alternative<scenario::AcknowledgedCondition>(condition) &&
+                            !std::holds_alternative<scenario::ErrorsCondition>(condition) &&
+                            !std::holds_alternative<scenario::MessagesCondition>(condition) &&
+                            !std::holds_alternative<scenario::AffectedCondition>(condition);
+  return reads_status ||
+         std::ranges::any_of(scenario::targets_of(condition),
+                             [](const scenario::Target* target) { return needs_leader(*target); });
+}
+
+Running begin_wait(const scenario::Condition& condition, std::string leader_id,
+                   scenario::Duration patience, bool at_once, bool may_fail, int number,
+                   RunContext& context) {
+  auto wait = [=, &condition](RunContext& then) -> Running {
+    return std::make_unique<RunningWait>(condition, leader_id, patience, at_once, may_fail, number,
+                                         then);
+  };
+  if (!reads_polled_state(condition, at_once, context)) return wait(context);
+  return std::make_unique<WaitAfterPoll>(std::move(wait), context);
+}
+
 }  // namespace
 
 std::unique_ptr<RunningStep> begin(const scenario::WaitForStep& step, int number,
                                    RunContext& context) {
-  return std::make_unique<RunningWait>(step.condition, step.as, step.timeout, false, step.may_fail,
-                                       number, context);
+  return begin_wait(step.condition, step.as, step.timeout, false, step.may_fail, number, context);
 }
 
 std::unique_ptr<RunningStep> begin_when(const scenario::WaitForStep& when, int number,
                                         RunContext& context) {
-  return std::make_unique<RunningWait>(when.condition, when.as, when.timeout, true, when.may_fail,
-                                       number, context);
+  return begin_wait(when.condition, when.as, when.timeout, true, when.may_fail, number, context);
 }
 
 std::unique_ptr<RunningStep> begin(const scenario::ExpectStep& step, int number,
@@ -213,8 +290,7 @@ std::unique_ptr<RunningStep> begin(const scenario::ExpectStep& step, int number,
 }
 
 Running begin_look(const scenario::Condition& condition, int number, RunContext& context) {
-  return std::make_unique<RunningWait>(condition, "", scenario::Duration(0), false, false, number,
-                                       context);
+  return begin_wait(condition, "", scenario::Duration(0), false, false, number, context);
 }
 
 }  // namespace run

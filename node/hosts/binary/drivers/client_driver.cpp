@@ -34,6 +34,8 @@ void ClientDriver::drop() {
   phase_ = Phase::absent;
   process_.reset();
   status_asked_at_.reset();
+  refresh_ = Refresh::none;
+  is_status_overdue_ = false;
   for (FromNode& answer : protocol_.abandon())
     owner_.on_answer(std::move(answer));
 }
@@ -41,6 +43,13 @@ void ClientDriver::drop() {
 void ClientDriver::watch_status(raft::Duration interval) {
   status_interval_ = interval;
   watches_status_ = spec_.tells_leader;
+  ask_status();
+}
+
+// The status of a server that does not answer says so already, and to wait would delay the steps.
+void ClientDriver::refresh_status() {
+  if (!watches_status_ || !serves() || is_status_overdue_) return;
+  refresh_ = Refresh::wanted;
   ask_status();
 }
 
@@ -104,22 +113,32 @@ void ClientDriver::send_line(std::string_view line) {
 }
 
 void ClientDriver::ask_status() {
-  if (!watches_status_ || !serves() || awake_ < status_due_at_) return;
+  if (!watches_status_ || !serves()) return;
+  if (awake_ < status_due_at_ && refresh_ != Refresh::wanted) return;
   if (status_asked_at_) {
     if (awake_ - *status_asked_at_ < kDriverStatusTimeout) return;
+    refresh_ = Refresh::none;
+    is_status_overdue_ = true;
     owner_.on_status({.is_answer = false});
   }
   status_due_at_ = awake_ + status_interval_;
-  if (owner_.skips_poll()) return;
+  const bool is_fresh = refresh_ == Refresh::wanted;
+  if (!is_fresh && owner_.skips_poll()) return;
+  if (is_fresh) refresh_ = Refresh::asked;
   status_asked_at_ = awake_;
-  send_line(protocol_.status());
+  send_line(protocol_.status(is_fresh));
 }
 
 void ClientDriver::on_reply(DriverReply reply) {
   if (const auto* status = std::get_if<DriverStatus>(&reply.content)) {
-    status_asked_at_.reset();
+    const raft::Duration took = awake_ - std::exchange(status_asked_at_, {}).value_or(awake_);
     if (std::exchange(status_error_, reply.error) != reply.error) log_error(reply);
-    return owner_.on_status(*status);
+    // A driver may have a timeout of its own, just below that of its host.
+    is_status_overdue_ = !status->is_answer && 2 * took >= kDriverStatusTimeout;
+    if (refresh_ == Refresh::asked || is_status_overdue_) refresh_ = Refresh::none;
+    owner_.on_status(*status);
+    if (refresh_ == Refresh::wanted) ask_status();
+    return;
   }
   if (const auto* sample = std::get_if<DriverSample>(&reply.content)) {
     if (std::exchange(sample_error_, reply.error) != reply.error) log_error(reply);

@@ -42,6 +42,10 @@ class ClientDriver {
   void drop();
   // From now on it polls the status at this interval, if the kind reports its leader.
   void watch_status(raft::Duration interval);
+  // Polls the status now, or as soon as the open poll is answered, and asks the driver to use no
+  // cache. is_refreshing() holds until the owner has the answer, or knows that none comes in time.
+  void refresh_status();
+  bool is_refreshing() const { return serves() && refresh_ != Refresh::none; }
   // Only these times count towards a timeout, since the time of a pause is not the driver's.
   void on_pulse(raft::Duration elapsed);
   bool needs_pulse() const {
@@ -59,6 +63,7 @@ class ClientDriver {
 
  private:
   enum class Phase : std::uint8_t { absent, starting, serving, ending };
+  enum class Refresh : std::uint8_t { none, wanted, asked };
 
   void send_line(std::string_view line);
   void ask_status();
@@ -75,6 +80,8 @@ class ClientDriver {
 
   Phase phase_ = Phase::absent;
   bool watches_status_ = false;
+  Refresh refresh_ = Refresh::none;
+  bool is_status_overdue_ = false;  // the last poll got no answer in time
   raft::Duration status_interval_{};
   raft::Duration awake_{};  // the sum of the pulses. The next three are on this clock
   raft::Duration status_due_at_{};

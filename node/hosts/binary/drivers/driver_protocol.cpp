@@ -143,9 +143,9 @@ std::string DriverProtocol::request(const ClientRequest& request) {
   return line_for({type, request.client, request.request, op.kind, op.key}, std::move(body));
 }
 
-std::string DriverProtocol::status() {
+std::string DriverProtocol::status(bool is_fresh) {
   status_id_ = last_id_ + 1;
-  return line_for({"status"}, DriverJson::object());
+  return line_for({"status"}, is_fresh ? DriverJson{{"fresh", true}} : DriverJson::object());
 }
 
 std::string DriverProtocol::change_members(const ChangeMembers& change) {

@@ -51,7 +51,8 @@ class DriverProtocol {
   // Each returns a line without its newline.
   std::string init(const AddressBook& addresses = {}, const NodeLayout& layout = {});
   std::string request(const ClientRequest& request);
-  std::string status();  // replaces the previous one, whose reply is then ignored
+  // Replaces the previous one, whose reply is then ignored.
+  std::string status(bool is_fresh = false);
   std::string change_members(const ChangeMembers& change);
   std::string transfer(const TransferLeadership& transfer);
   std::string replica(const SampleReplica& sample);
