@@ -31,6 +31,7 @@ struct NodeDown {
 // get a notice of reset for their packets.
 struct KeepMachineUp {
   Address node{};
+  bool is_up = true;  // false: it goes down after all, and falls silent
   friend bool operator==(const KeepMachineUp&, const KeepMachineUp&) = default;
 };
 struct AddRule {

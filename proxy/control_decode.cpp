@@ -189,6 +189,7 @@ Request read_request(Fields& in) {
   }
   if (type == "node_down") return NodeDown{in.node("node")};
   if (type == "keep_machine_up") return KeepMachineUp{in.node("node")};
+  if (type == "machine_down") return KeepMachineUp{in.node("node"), /*is_up=*/false};
   if (type == "add_rule") return AddRule{in.object("rule", read_rule)};
   if (type == "replace_rule") return AddRule{in.object("rule", read_rule), true};
   if (type == "remove_rule") return RemoveRule{in.text("rule")};

@@ -19,7 +19,7 @@ struct CommandWriter {
     head("node_down").field("node", node_name(down.node));
   }
   void operator()(const KeepMachineUp& keep) const {
-    head("keep_machine_up").field("node", node_name(keep.node));
+    head(keep.is_up ? "keep_machine_up" : "machine_down").field("node", node_name(keep.node));
   }
   void operator()(const AddRule& add) const {
     head(add.replaces ? "replace_rule" : "add_rule").begin_object("rule").field("id", add.rule.id);

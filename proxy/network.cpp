@@ -182,7 +182,7 @@ squall::Result<void> Network::apply_one(const WatchLinks& watch, Time) {
 
 squall::Result<void> Network::apply_one(const KeepMachineUp& keep, Time) {
   if (!exists(keep.node)) return no_node(keep.node);
-  node_at(keep.node).keeps_machine_up = true;
+  node_at(keep.node).keeps_machine_up = keep.is_up;
   reset_connections_of(keep.node);  // the news of its end may have come first
   return {};
 }

@@ -558,6 +558,7 @@ void Interpreter::end(RunEnded::Reason reason) {
   if (phase_ == Phase::over) return;
   record_unclear_replies(true);
   phase_ = Phase::over;
+  context_.is_over = true;
   if (context_.probe()) context_.probe()->set_active(false);
   if (running_) running_->give_up(context_);
   running_.reset();

@@ -184,16 +184,25 @@ const scenario::NodeSettings* RunContext::settings_for_start(raft::NodeId node) 
 }
 
 void RunContext::kill(raft::NodeId node, std::optional<raft::Duration> restart_after,
-                      node::ProcessEnd how) {
+                      node::ProcessEnd how, bool keeps_machine_up) {
+  const bool takes_machine_down = !keeps_machine_up || how == node::ProcessEnd::power_lost;
+  // No fault brings back a machine that is down.
+  if (takes_machine_down || view_.is_running(node)) set_machine_up(node, !takes_machine_down);
   if (view_.at(node).up) {
     view_.on_killed(node);
-    if (restart_after) restart_after_[node] = *restart_after;
+    if (restart_after) restart_after_[node] = std::max(restart_after_[node], *restart_after);
   } else if (restart_after) {
-    restart_at_[node] = now_ + *restart_after;
+    restart_at_[node] = std::max(restart_at_[node], now_ + *restart_after);
   }
   record(NodeKilled{node, view_.at(node).incarnation, how});
   out_.actions.push_back(KillNode{node, how});
   look_for_lost_writes();
+}
+
+void RunContext::set_machine_up(raft::NodeId node, bool is_up) {
+  if (!scenario::kind_of(scenario::settings_of(scenario_.cluster, node)).speaks.has_own_network)
+    return;
+  command(proxy::Change{proxy::KeepMachineUp{static_cast<proxy::Address>(node.value), is_up}});
 }
 
 // If the nodes report no entries, the next put of a key would hide that its last write is lost.
@@ -238,6 +247,8 @@ void RunContext::on_ready(raft::NodeId node) {
 }
 
 void RunContext::on_exited(raft::NodeId node) {
+  const bool has_stopped_itself = !view_.at(node).ending;
+  if (has_stopped_itself && !is_over) set_machine_up(node, true);
   view_.on_exited(node);
   if (wire_) wire_->on_exited(node);
   faults_.on_exited(node);

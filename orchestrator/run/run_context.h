@@ -116,6 +116,8 @@ class RunContext {
   const scenario::Step* latest_step = nullptr;
   // So many more steps may begin before the cluster and signals get their turn.
   unsigned turns_left = 0;
+  // The cluster is shutting down, and its proxy takes no more commands.
+  bool is_over = false;
 
   void record(RunEvent event);
   void send(raft::NodeId node, node::ToNode message);
@@ -140,8 +142,10 @@ class RunContext {
   // started while its old process ends starts as soon as that has exited.
   void start(raft::NodeId node);
   void start_client_host() { out_.actions.emplace_back(StartNode{node::kClientHost, 1}); }
-  // The node starts again `restart_after` its exit, unless it was started by then.
-  void kill(raft::NodeId node, std::optional<raft::Duration> restart_after, node::ProcessEnd how);
+  // The node starts again `restart_after` its exit, unless it was started by then. An earlier
+  // `restart_after` that lasts longer stays in force.
+  void kill(raft::NodeId node, std::optional<raft::Duration> restart_after, node::ProcessEnd how,
+            bool keeps_machine_up = true);
   // `may_not_match` concerns the effects of a PowerLoss or a CorruptFile.
   void order_disk(raft::NodeId node, const node::DiskOrder& order, bool may_not_match = false);
   // Calls `change` and tells the hosts, unless the scenario leaves all addresses as they are.
@@ -211,6 +215,7 @@ class RunContext {
   const scenario::NodeSettings* settings_for_start(raft::NodeId node);
   void sample_replicas();
   bool must_guess_leader() const;
+  void set_machine_up(raft::NodeId node, bool is_up);
 
   struct SpecialStart {
     node::StartAs as;

@@ -143,14 +143,13 @@ void kill_fields(Form& f, KillFault& kill) {
   f.check(kill.address != Address::swapped || kill.how.nodes != Nodes::one_by_one, {"address"},
           "only nodes that are down together can swap their addresses");
   if (kill.address != Address::same) check_own_network(f, "address", "address");
-  if (kill.how.nodes != Nodes::target || node::changes_disk(kill.how.end)) return;
-  Value machine = word<bool>(kill.keeps_machine_up, {{"down", false}, {"up", true}});
-  // The key is about servers, so the files of other kinds stay without it.
-  if (!kill.keeps_machine_up) machine.write = [] { return std::nullopt; };
-  f.optional("machine", machine);
-  f.check(!kill.keeps_machine_up || !f.has("process"), {"machine"},
-          "with 'process' the machine stays up anyway; leave out 'machine'");
-  if (kill.keeps_machine_up) check_own_network(f, "machine", "machine: up");
+  if (kill.how.end == node::ProcessEnd::power_lost) return;
+  f.optional("machine", maybe<bool>(kill.keeps_machine_up, [](bool& is_up) {
+               return word<bool>(is_up, {{"down", false}, {"up", true}});
+             }));
+  f.check(!kill.keeps_machine_up.has_value() || !f.has("process"), {"machine"},
+          "with 'process' the machine always stays up; leave out 'machine'");
+  if (kill.keeps_machine_up == true) check_own_network(f, "machine", "machine: up");
 }
 
 void reset_fields(Form& f, ResetFault& reset) {

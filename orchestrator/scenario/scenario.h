@@ -132,7 +132,9 @@ struct KillFault {
   std::optional<node::DiskPoint> point{};
   std::optional<Target> by{};  // without it: the target
   Duration timeout{10'000'000};
-  bool keeps_machine_up = false;  // its kernel refuses connections while the server is down
+  // Whether the kernel outlives the server, closes its sockets and refuses new connections. It does
+  // unless this is false, or the power is lost.
+  std::optional<bool> keeps_machine_up{};
   enum class Address : std::uint8_t { same, fresh, swapped };
   Address address = Address::same;  // of the next start
   friend bool operator==(const KillFault&, const KillFault&) = default;

@@ -57,8 +57,9 @@ workloads:
       remove_peer: {one_of: [0, 3]}
 
 rules:
-  # The commonest crash leaves the machine up, so that its peers' connections are refused.
-  _kill: {fault: kill, machine: {one_of: [up, up, ~]}}
+  # The commonest crash leaves the machine up, so that its peers' connections are refused. A machine
+  # that is down leaves them waiting.
+  _kill: {fault: kill, machine: {one_of: [~, ~, down]}}
   depose:
     one_of:
       - {weight: 3, value: $cut_the_leader}
@@ -231,7 +232,7 @@ upgrade:
     - sleep: 5T
   node:
     - {name: upgrade, set: {target: $next, kind: $newer}}
-    - {fault: {one_of: [terminate, terminate, kill]}, machine: up, target: $next}
+    - {fault: {one_of: [terminate, terminate, kill]}, target: $next}
     - sleep: 1ms..3T
     - restart: all
     - {one_of: [~, $settle]}

@@ -44,6 +44,10 @@ class Refusals(ToyCase, Operations):
         kill = "sleep: 1s, {fault: kill, target: n2, machine: %s}, sleep: 1s"
         self.assertEqual(self.after(kill % "up", "--simulate"), refused)
         self.assertEqual(self.after(kill % "down", "--simulate"), {})
+        plain = "sleep: 1s, {fault: %s, target: n2, may_not_match: true}, sleep: 1s"
+        self.assertEqual(self.after(plain % "kill", "--simulate"), refused)
+        self.assertEqual(self.after(plain % "wipe", "--simulate"), refused)
+        self.assertEqual(self.after(plain % "power_loss", "--simulate"), {})
         self.assertEqual(
             self.after("sleep: 1s, {fault: partition, isolate: n2}, " + kill % "up", "--simulate"),
             {})

@@ -94,9 +94,7 @@ void ProcessTermination::end_next(RunContext& context) {
   });
   for (const raft::NodeId node : nodes) {
     ended_[node] = context.view().at(node).incarnation;
-    if (fault_.keeps_machine_up)
-      context.command(proxy::Change{proxy::KeepMachineUp{static_cast<proxy::Address>(node.value)}});
-    context.kill(node, restart_after, how.end);
+    context.kill(node, restart_after, how.end, fault_.keeps_machine_up.value_or(true));
   }
   give_up(context);  // the points of the other disks
   context.faults().begin({step_.id, std::string(how.name), nodes}, {}, {});

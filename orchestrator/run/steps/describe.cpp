@@ -105,7 +105,8 @@ std::string words(const scenario::KillFault& f, const Vocabulary& v) {
         v.say(" {} call {} of type {} on {}{}", f.point->after ? "after" : "before", f.point->nth,
               v.say(text_of(f.point->call)), f.point->file, f.by ? " by " + v.nodes(*f.by) : "");
   }
-  if (f.keeps_machine_up) text += ", machine stays up";
+  if (f.keeps_machine_up.has_value())
+    text += *f.keeps_machine_up ? ", machine stays up" : ", machine goes down";
   if (f.restart_after) text += fmt::format(", restart after {}", duration_text(*f.restart_after));
   return text;
 }

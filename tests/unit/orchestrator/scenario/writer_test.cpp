@@ -111,7 +111,7 @@ TEST(Writer, random_scenarios_read_back_equal_in_a_sample) {
 
 TEST(Writer, random_scenarios_use_every_key) {
   std::string all;
-  for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 1500; ++seed) {
     all += write_scenario(random_scenario(seed));
   }
   for (const Word& word : all_words().words) {
