@@ -82,6 +82,9 @@ class Network {
   bool has_notices() const { return !notices_.empty(); }
   std::vector<Envelope> pop_notices() { return std::exchange(notices_, {}); }
 
+  // Of the last message that has entered.
+  const std::vector<std::string_view>& further_holders() const { return rules_.further_holders(); }
+
   std::uint64_t in_flight() const { return in_flight_; }  // messages
   Sums sums() const;
 

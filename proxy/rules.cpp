@@ -12,7 +12,7 @@
 namespace proxy {
 namespace {
 
-constexpr std::size_t kLongestId = 64;  // bytes
+constexpr std::size_t kLongestId = 68;  // bytes: the id of a step, and the number of its round
 
 bool allows(const std::vector<Address>& nodes, Address node) {
   return nodes.empty() || std::find(nodes.begin(), nodes.end(), node) != nodes.end();
@@ -154,6 +154,7 @@ const std::vector<RuleSet::Touch>& RuleSet::judge(const Envelope& envelope, std:
                                                   Time now) {
   touches_.clear();
   touching_.clear();
+  further_holders_.clear();
   if (in_force_.empty()) return touches_;
   const MessageSet message = set_of(envelope);
   bool dropped = false;
@@ -177,6 +178,7 @@ const std::vector<RuleSet::Touch>& RuleSet::judge(const Envelope& envelope, std:
       touches_.clear();
       touching_.clear();
     }
+    if (effect.holds && held) further_holders_.push_back(rule.id);
     if ((effect.holds && std::exchange(held, true)) ||
         (effect.damage != 0 && std::exchange(damaged, true))) {
       continue;

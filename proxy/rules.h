@@ -52,6 +52,8 @@ class RuleSet {
   // which they were added; if one drops the message, that one alone. The reference is valid until
   // the next call. Precondition: the link is one of the cluster.
   const std::vector<Touch>& judge(const Envelope& envelope, std::uint64_t bytes, Time now);
+  // The hold rules that selected the last judged message, after the one that has touched it.
+  const std::vector<std::string_view>& further_holders() const { return further_holders_; }
   // Judges a message that has been in flight: returns the first partition that cuts it now, or an
   // empty text. This counts a match only for partitions that began after the message entered; an
   // earlier one would have dropped it.
@@ -112,6 +114,7 @@ class RuleSet {
   std::uint64_t version_ = 1;      // counts the changes of in_force_
   std::vector<Route> routes_;      // by link_index
   std::vector<Touch> touches_;     // the result of judge()
+  std::vector<std::string_view> further_holders_;
   std::vector<Record*> touching_;  // their rules
 };
 

@@ -56,14 +56,9 @@ class Traffic {
     if (const auto* release = std::get_if<Release>(&change)) {
       let_go(waiting(release->rule), release->places, now);
     } else if (const auto* removed = std::get_if<RemoveRule>(&change)) {
-      let_go(waiting(removed->id), {}, now);
+      end_hold(removed->id, {}, now);
     } else if (const auto* added = std::get_if<AddRule>(&change)) {
-      std::vector<std::size_t> freed = waiting(added->rule.id);
-      std::erase_if(freed, [&](std::size_t index) {
-        const Envelope& envelope = held_[index].packet.flight.envelope;
-        return std::ranges::count(added->rule.match.links, Link{envelope.src, envelope.dst}) > 0;
-      });
-      let_go(freed, {}, now);
+      end_hold(added->rule.id, added->rule.match.links, now);
     } else if (std::holds_alternative<HealAll>(change)) {
       let_go(waiting({}), {}, now);
     }
@@ -112,6 +107,7 @@ class Traffic {
     std::string_view rule;  // empty once the message has left
     Time due{};             // if only the other rules counted
     Packet packet;
+    std::vector<std::string_view> further_rules;  // that keep it when `rule` ends
   };
 
   template <class MakeContent>
@@ -126,7 +122,7 @@ class Traffic {
     if (decision.held_by.empty()) {
       queue_.push(due, Packet{flight, content()});
     } else {
-      held_.push_back({decision.held_by, due, {flight, content()}});
+      held_.push_back({decision.held_by, due, {flight, content()}, network_.further_holders()});
     }
   }
 
@@ -143,6 +139,25 @@ class Traffic {
       if (rule.empty() || held_[i].rule == rule) indexes.push_back(i);
     }
     return indexes;
+  }
+
+  // The rule holds no more messages, except on these links. Another one may still hold them.
+  void end_hold(std::string_view rule, const std::vector<Link>& except, Time now) {
+    std::vector<std::size_t> freed;
+    for (std::size_t i = 0; i < held_.size(); ++i) {
+      Held& held = held_[i];
+      const Envelope& envelope = held.packet.flight.envelope;
+      if (std::ranges::count(except, Link{envelope.src, envelope.dst}) > 0) continue;
+      std::erase(held.further_rules, rule);
+      if (held.rule != rule) continue;
+      if (held.further_rules.empty()) {
+        freed.push_back(i);
+      } else {
+        held.rule = held.further_rules.front();
+        std::erase(held.further_rules, held.rule);
+      }
+    }
+    let_go(freed, {}, now);
   }
 
   // Lets the messages at these places of the list go on, from 1; all if there are no places.

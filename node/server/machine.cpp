@@ -19,8 +19,14 @@ void Machine::begin(const SlowDown& slow, raft::Time /*now*/) {
 }
 
 void Machine::begin(const SetClock& clock, raft::Time now) {
-  error_ = error_at(now) + std::max(clock.skew - clock_.skew, raft::Duration::zero());
-  since_ = now;
+  // A jump or skew that begins or ends does not restart the drift of another fault.
+  const bool drifts_on = clock.drift > raft::Duration::zero() && clock.drift == clock_.drift &&
+                         clock.rate == clock_.rate;
+  if (!drifts_on) {
+    error_ = error_at(now);
+    since_ = now;
+  }
+  error_ += std::max(clock.skew - clock_.skew, raft::Duration::zero());
   clock_ = clock;
 }
 

@@ -18,11 +18,24 @@ class TimeEstimate {
         heartbeat_(of(cluster.settings.raft.heartbeat_interval)) {}
 
   double of(const scenario::Scenario& whole) const {
-    return std::min(election_ + of(whole.steps) + 2 * heartbeat_, of(whole.time_limit));
+    double elapsed = 0;
+    double faults_end = 0;  // the run waits for them
+    for (const scenario::Step& step : whole.steps) {
+      faults_end = std::max(faults_end, elapsed + length_of_fault(step));
+      elapsed += of(step);
+    }
+    return std::min(election_ + std::max(elapsed, faults_end) + 2 * heartbeat_,
+                    of(whole.time_limit));
   }
 
  private:
   static double of(scenario::Duration time) { return squall::in_seconds(time); }
+  static double length_of_fault(const scenario::Step& step) {
+    const auto* fault = std::get_if<scenario::FaultStep>(&step.action);
+    if (fault == nullptr) return 0;
+    const auto* kill = std::get_if<scenario::KillFault>(&fault->fault);
+    return of((kill ? kill->restart_after : fault->duration).value_or(scenario::Duration{}));
+  }
   double of(const std::vector<scenario::Step>& steps) const {
     double sum = 0;
     for (const scenario::Step& step : steps)

@@ -43,6 +43,7 @@ Interpreter::Interpreter(const scenario::Scenario& scenario, Origin origin)
 
 void Interpreter::keep_open(bool open) {
   open_ = open;
+  is_played_ = true;
   // The player's steps may have any condition.
   context_.measurements().set_needed();
   context_.failed_operations().set_needed();
@@ -157,6 +158,12 @@ raft::Duration Interpreter::time_to_form() const {
                          phase_ == Phase::joining || phase_ == Phase::forming);
   const unsigned turns = starts() == node::Starts::together ? 1 : scenario_.cluster.nodes;
   return is_forming ? turns * (ready_timeout_ + *forming_limit_) : context_.formed.took;
+}
+
+raft::Time Interpreter::time_is_up_at() const {
+  const raft::Duration for_tests =
+      context_.tests() ? context_.tests()->time_without_steps() : raft::Duration{};
+  return started_at_ + time_to_form() + for_tests + scenario_.time_limit;
 }
 
 Counts Interpreter::counts() {
@@ -333,6 +340,10 @@ void Interpreter::advance() {
   // A test can fail on a fault that is not confirmed yet. Wait, so that the fault gets logged.
   if (scenario_.tests && context_.tests()->has_failed() && context_.faults().is_settled(""))
     return end(RunEnded::Reason::violation);
+  // A pause that ends now has held its node up until now.
+  for (auto& [node, since] : starting_) {
+    if (context_.faults().is_paused(node)) since = context_.now();
+  }
   context_.run_due();
   for (raft::NodeId node : context_.view().all()) {
     const NodeView& view = context_.view().at(node);
@@ -392,11 +403,27 @@ bool Interpreter::advance_phase() {
   return false;
 }
 
+// What follows the steps heals all faults and starts all nodes. A fault that the file gives a time
+// lasts that long first. If the time_limit does not allow that, the run cannot pass.
+bool Interpreter::awaits_timed_faults() {
+  const std::optional<raft::Time> end = context_.end_of_timed_faults();
+  if (!end) return false;
+  if (*end < time_is_up_at()) return true;
+  const auto rest = std::chrono::ceil<std::chrono::milliseconds>(*end - context_.now());
+  record_outcome(impossible(fmt::format("the faults end within the time_limit, {}",
+                                        scenario::duration_text(scenario_.time_limit)),
+                            fmt::format("one would last for {} after the last step; raise "
+                                        "time_limit, or leave out its duration or restart_after",
+                                        scenario::duration_text(rest))),
+                 context_);
+  return false;
+}
+
 bool Interpreter::advance_strike() {
-  if (!running_->advance(context_)) return false;
+  if (running_ && !running_->advance(context_)) return false;
   const Running over = std::move(running_);
-  if (over->outcome) conclude(*over->outcome);
-  if (phase_ == Phase::over) return false;
+  if (over && over->outcome) conclude(*over->outcome);
+  if (phase_ == Phase::over || awaits_timed_faults()) return false;
   context_.faults().heal_all();
   phase_ = Phase::booting;
   return true;
@@ -519,6 +546,8 @@ bool Interpreter::advance_step() {
     return false;
   }
   if (phase_ == Phase::stepping) {
+    // A player who asks for the finish wants it now.
+    if (!is_played_ && awaits_timed_faults()) return false;
     phase_ = Phase::finishing;
     if (context_.probe()) context_.probe()->set_active(false);
     context_.latest_step = nullptr;

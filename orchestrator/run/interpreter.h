@@ -48,10 +48,8 @@ class Interpreter {
 
   // The time that the scenario's time_limit does not count: its limit until the cluster has formed.
   raft::Duration time_to_form() const;
-  // The same for the user's tests.
-  raft::Duration time_for_tests() const {
-    return context_.tests() ? context_.tests()->time_without_steps() : raft::Duration{};
-  }
+  // When the run has used up its time_limit. The time for the user's tests does not count either.
+  raft::Time time_is_up_at() const;
 
   const ClusterView& view() const { return context_.view(); }
   // The outcomes of the workload's operations so far.
@@ -98,6 +96,7 @@ class Interpreter {
   bool advance_forming();
   bool advance_preparing();
   bool advance_step();
+  bool awaits_timed_faults();
   void begin_stepping();
   void check_invariants();
   void check_readiness() const;
@@ -120,6 +119,7 @@ class Interpreter {
   bool going_ = false;                               // the nodes have got their first `go`
   std::map<raft::NodeId, std::uint32_t> was_ready_;  // the latest such incarnation
   bool open_ = false;
+  bool is_played_ = false;
   std::optional<raft::Time> idle_since_;
   std::map<raft::NodeId, raft::Time> starting_;  // start times of the nodes that are not ready yet
   raft::Time next_steps_at_{};                   // no step begins or ends before

@@ -231,6 +231,7 @@ void RunContext::on_disk_report(raft::NodeId node, const node::DiskReport& repor
   if (report.effect == Effect::outside && !scenario_.log_disk) return;
   if (report.effect == Effect::halted) view_.set_disk_halted(node, true);
   if (report.effect == Effect::failed || report.effect == Effect::full) view_.on_disk_error(node);
+  if (report.effect == Effect::failed && !is_over) faults_.on_failed_call(node);
   const bool missed = node::is_miss(report.effect);
   record(evidence::DiskEvent{node, report, missed && disk_may_not_match_.contains(node)});
 }
@@ -294,6 +295,15 @@ std::optional<raft::Time> RunContext::wake_at() const {
   for (const auto& [node, at] : restart_at_)
     next = std::min(next.value_or(at), at);
   return next;
+}
+
+std::optional<raft::Time> RunContext::end_of_timed_faults() const {
+  std::optional<raft::Time> last = faults_.last_end();
+  for (const auto& [node, after] : restart_after_)
+    last = std::max(last, std::optional(now_ + after));
+  for (const auto& [node, at] : restart_at_)
+    last = std::max(last, std::optional(at));
+  return last;
 }
 
 std::uint64_t RunContext::command(proxy::Request request) {

@@ -162,6 +162,8 @@ class RunContext {
   // Faults that end and nodes that start by themselves do so while other steps run.
   void run_due();
   std::optional<raft::Time> wake_at() const;
+  // When the last of them does; nullopt if there is none. The time may still move back a little.
+  std::optional<raft::Time> end_of_timed_faults() const;
 
   // Sends a command to the proxy and returns its id. It is in effect once the proxy has confirmed
   // it.

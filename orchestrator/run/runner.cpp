@@ -79,8 +79,7 @@ void Runner::flush_evidence() {
 }
 
 void Runner::handle_next_event() {
-  const raft::Time limit =
-      began_ + interpreter_.time_to_form() + interpreter_.time_for_tests() + scenario_.time_limit;
+  const raft::Time limit = interpreter_.time_is_up_at();
   const raft::Time wanted = std::min(limit, interpreter_.wake_at().value_or(limit));
   if (fork_ && cluster_.now() >= began_ + fork_->at) {
     cluster_.reseed(fork_->seed);

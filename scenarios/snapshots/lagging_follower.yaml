@@ -13,7 +13,7 @@ steps:
   - wait_for: {leader: stable}
   - {name: a follower crashes, fault: kill, id: down, target: n3}
   - {wait_for: {snapshot: {of: leader, log_index: 300}, timeout: 10s}, if_supported: true}
-  - {name: chunks are slow, fault: delay, latency: 2ms, dst: down, messages: [install_snapshot], duration: 20s}
+  - {name: chunks are slow, fault: delay, latency: 2ms, dst: down, messages: [install_snapshot]}
   - include: parts/fall_behind.yml
   - heal: snapshot
   - {name: the follower has the state, wait_for: {snapshot: {of: down, log_index: 300}}, if_supported: true}

@@ -10,7 +10,7 @@ cluster: {nodes: 3, election_timeout: {min: 2s, max: 3s}}
 workload: {clients: 4, rate: 150}
 steps:
   - wait_for: {leader: stable, timeout: 15s}
-  - {name: start of the measurement, fault: delay, id: mark, latency: 1ms, duration: 10s}
+  - {name: start of the measurement, fault: delay, id: mark, latency: 1ms}
   - transfer: {to: n1, timeout: 950ms}
   - transfer: {to: n2, timeout: 950ms}
   - transfer: {to: n3, timeout: 950ms}

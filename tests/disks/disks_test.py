@@ -58,8 +58,8 @@ class Verdicts(Case):
                           "affected no call")
 
     def test_a_fault_gets_no_credit_for_the_file_of_another(self):
-        self.simulate(UNKNOWN, "{fault: slow_disk, target: n2, file: wal, latency: 1ms}, "
-                               "{fault: slow_disk, id: idle, target: n2, file: db}, heal: idle, "
+        self.simulate(UNKNOWN, "{fault: slow_disk, id: idle, target: n2, file: db}, heal: idle, "
+                               "{fault: slow_disk, target: n2, file: wal, latency: 1ms}, "
                                + SOME_ENTRIES, "'idle' affected no call")
 
     def test_the_files_of_a_snapshot_can_be_slow_alone(self):

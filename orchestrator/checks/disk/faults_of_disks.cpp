@@ -31,6 +31,14 @@ bool may_cause(const evidence::FaultStarted& fault, const evidence::DiskEvent& d
       *fault.machine);
 }
 
+// Such faults on one node are one fault to its disk, which reports their effect once.
+bool act_together(const evidence::FaultStarted& one, const evidence::FaultStarted& other) {
+  const auto* slow = std::get_if<node::SlowDisk>(&one.machine.value());
+  const auto* also = std::get_if<node::SlowDisk>(&other.machine.value());
+  if (slow == nullptr || also == nullptr) return one.machine == other.machine;
+  return slow->calls == also->calls && slow->file == also->file;
+}
+
 class DiskFaultsTookEffect final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
@@ -40,6 +48,9 @@ class DiskFaultsTookEffect final : public Check {
       if (node::changes_disk(killed->how)) impacts_[killed->node].push_back({event.at});
     } else if (const auto* started = std::get_if<evidence::FaultStarted>(&event.detail)) {
       on_start(*started);
+    } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
+      for (Lasting& one : lasting_)
+        one.has_ended = one.has_ended || one.fault.id == ended->id;
     } else if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
       on_effect(*disk);
     }
@@ -57,6 +68,7 @@ class DiskFaultsTookEffect final : public Check {
   struct Lasting {
     evidence::FaultStarted fault;
     bool had_effect = false;
+    bool has_ended = false;
   };
   // The effect of a power_loss or corrupt_file on one node.
   struct Impact {
@@ -85,7 +97,12 @@ class DiskFaultsTookEffect final : public Check {
     const auto latest = std::find_if(lasting_.rbegin(), lasting_.rend(), [&](const Lasting& one) {
       return may_cause(one.fault, disk);
     });
-    if (latest != lasting_.rend()) latest->had_effect = true;
+    if (latest == lasting_.rend()) return;
+    latest->had_effect = true;
+    for (Lasting& one : lasting_) {
+      if (!one.has_ended && may_cause(one.fault, disk) && act_together(one.fault, latest->fault))
+        one.had_effect = true;
+    }
   }
 
   // The report that shows that the fault hit no node's data. A node may be idle because it lags, or
@@ -135,7 +152,7 @@ class DiskFaultsTookEffect final : public Check {
       if (miss == nullptr || miss->may_not_match || !missed_.empty()) continue;
       missed_ = miss->sentence() + " (is the node's data outside its state folder?)";
     }
-    for (const auto& [fault, had_effect] : lasting_) {
+    for (const auto& [fault, had_effect, has_ended] : lasting_) {
       effective += had_effect ? 1 : 0;
       if (had_effect) ++effects[fault.fault];
       if (had_effect || fault.may_not_match || !missed_.empty()) continue;

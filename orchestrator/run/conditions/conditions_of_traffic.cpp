@@ -58,9 +58,12 @@ std::string clause(const scenario::AffectedCondition& c, const BoundCondition&) 
 
 ConditionResult judge(const scenario::AffectedCondition& c, const Facts& facts) {
   if (!facts.view.network_totals()) return {false, "the proxy did not answer"};
-  std::uint64_t number = 0;
+  std::map<std::string_view, std::uint64_t> by_round;  // the latest rule of each id counts
   for (const proxy::RuleSum& sum : facts.view.network_totals()->rules)
-    if (sum.rule == c.by) number = sum.affected;
+    if (is_round_of(sum.rule, c.by)) by_round[sum.rule] = sum.affected;
+  std::uint64_t number = 0;
+  for (const auto& [id, affected] : by_round)
+    number += affected;
   return {is_within(number, c), fmt::format("it affected {}", number)};
 }
 

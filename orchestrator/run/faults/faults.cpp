@@ -21,6 +21,9 @@ std::vector<proxy::Address> addresses(const Faults::Nodes& nodes) {
   return all;
 }
 
+// A server does all its work by its clock, so that cannot stand still.
+constexpr node::SetClock kClockOfFrozenServer{squall::Rate{100'000}};
+
 Nodes except_for(Nodes nodes, const Nodes& healed) {
   std::erase_if(nodes, [&](raft::NodeId node) { return contains(healed, node); });
   return nodes;
@@ -53,14 +56,71 @@ proxy::Match match_of(const scenario::LinkSelector& link,
   return match;
 }
 
+bool is_round_of(std::string_view id, std::string_view id_of_step) {
+  if (!id.starts_with(id_of_step)) return false;
+  const std::string_view rest = id.substr(id_of_step.size());
+  return rest.empty() ||
+         (rest[0] == '.' && rest.find_first_not_of("0123456789", 1) == std::string_view::npos);
+}
+
 void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration) {
+  const bool is_freeze = fault.machine && is_freeze_of_server(*fault.machine);
+  begin(std::move(fault), std::move(isolated), duration,
+        is_freeze ? MachineFaults::Origin::freeze : MachineFaults::Origin::step);
+}
+
+void Faults::begin_as_means(FaultStarted fault) {
+  begin(std::move(fault), {}, std::nullopt, MachineFaults::Origin::means);
+}
+
+bool Faults::is_freeze_of_server(const node::MachineFault& fault) const {
+  return run_.wire() != nullptr && std::holds_alternative<node::FreezeTimers>(fault);
+}
+
+std::string Faults::conflict_with(const node::MachineFault& fault, raft::NodeId node,
+                                  const std::string& replaced) const {
+  return machines_.conflict_with(is_freeze_of_server(fault) ? kClockOfFrozenServer : fault, node,
+                                 replaced);
+}
+
+bool Faults::is_timed(const std::string& id) const {
+  const auto found = active_.find(id);
+  if (found == active_.end()) return false;
+  const Active& active = found->second;
+  // A pause has ended with the processes that it had stopped.
+  if (!active.of_network && active.fault.targets.empty()) return false;
+  return active.duration || active.fault.swizzle_phase > 0;
+}
+
+std::vector<std::string> Faults::rounds_of(const std::string& id_of_step) const {
+  std::vector<std::string> ids;
+  for (const auto& [id, active] : active_) {
+    if (is_round_of(id, id_of_step)) ids.push_back(id);
+  }
+  return ids;
+}
+
+std::optional<raft::Time> Faults::last_end() const {
+  std::optional<raft::Time> last;
+  for (const auto& [id, active] : active_) {
+    if (!is_timed(id)) continue;
+    // A swizzle may end with its next phase, and an unconfirmed fault has all its time ahead.
+    raft::Time end =
+        active.ends_at.value_or(run_.now() + active.duration.value_or(raft::Duration{}));
+    if (active.fault.swizzle_phase > 0) end = std::min(end, active.changes_at.value_or(end));
+    last = std::max(last, std::optional(end));
+  }
+  return last;
+}
+
+void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration,
+                   MachineFaults::Origin origin) {
   heal(fault.id);
   const bool freezes = fault.machine && std::holds_alternative<node::FreezeTimers>(*fault.machine);
   if (run_.wire() && freezes) {
-    // A server does all its work by its clock, so that cannot stand still.
     fault.fault = node::SetClock::kName;
     fault.is_freeze = true;
-    fault.machine = node::SetClock{squall::Rate{100'000}};
+    fault.machine = kClockOfFrozenServer;
   }
   if (!fault.process.empty()) return begin_for_process(std::move(fault), duration);
   if (fault.machine && std::holds_alternative<node::Pause>(*fault.machine)) {
@@ -76,7 +136,7 @@ void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Durat
   if (fault.rule) return add_rule(std::move(fault), std::move(isolated));
   Change change{fault.id, fault, {}};
   if (fault.machine) {
-    machines_.begin(fault.id, *fault.machine, fault.targets);
+    machines_.begin(fault.id, *fault.machine, fault.targets, origin);
     for (const raft::NodeId node : fault.targets)
       update_machine(node, change.awaited);
     const auto* slow = std::get_if<node::SlowDown>(&*fault.machine);
@@ -210,13 +270,20 @@ bool Faults::disturbs(raft::NodeId one, raft::NodeId other) const {
 }
 
 bool Faults::is_settled(const std::string& id) const {
-  return std::none_of(changes_.begin(), changes_.end(),
-                      [&](const Change& change) { return id.empty() || change.id == id; });
+  return std::none_of(changes_.begin(), changes_.end(), [&](const Change& change) {
+    return id.empty() || is_round_of(change.id, id);
+  });
 }
 
 void Faults::on_confirmed(std::uint64_t id) {
   starting_.erase(id);
   confirm([id](const Confirmation& awaited) { return awaited.id == id; });
+}
+
+void Faults::on_failed_call(raft::NodeId node) {
+  machines_.on_failed_call(node);
+  for (const node::DiskOrder& order : machines_.update_disk(node))
+    run_.order_disk(node, order);
 }
 
 // The new process learns of its machine's faults before it gets any other message.
@@ -360,8 +427,7 @@ bool Faults::move_to(const std::string& id, Nodes nodes) {
   if (!is_active(id)) return false;
   FaultStarted& fault = active_.at(id).fault;
   fault.targets = std::move(nodes);
-  machines_.end(id);
-  machines_.begin(id, *fault.machine, fault.targets);
+  machines_.move(id, fault.targets);
   if (std::holds_alternative<node::Pause>(*fault.machine)) run_.view().isolate(id, fault.targets);
   Change change{id, FaultEnded{id}, {}};
   for (const raft::NodeId node : run_.view().all())

@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "orchestrator/run/faults/machine_faults.h"
@@ -28,6 +29,10 @@ proxy::Match match_of(const scenario::LinkSelector& link,
 // Whether it is a kill or terminate of one process. Like that of a node, no `heal` undoes it.
 bool ends_process(const FaultStarted& fault);
 
+// A step in a loop may begin its fault again while that of an earlier round lasts. The later ones
+// then have the ids `id.2`, `id.3` and so on. The id of the step refers to all.
+bool is_round_of(std::string_view id, std::string_view id_of_step);
+
 class Faults {
  public:
   using Nodes = std::vector<raft::NodeId>;
@@ -38,6 +43,12 @@ class Faults {
   // a partition cuts off. The fault ends by itself `duration` after its confirmed beginning.
   // A fault with neither a rule nor a machine fault is a kill; its nodes must have got the signal.
   void begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration);
+  // The same for a fault that squall needs for a step such as `elect`. It lasts until it is healed.
+  void begin_as_means(FaultStarted fault);
+  // The id of an active fault on this node with which `fault` cannot combine; empty if there is
+  // none. The fault `replaced` does not count.
+  std::string conflict_with(const node::MachineFault& fault, raft::NodeId node,
+                            const std::string& replaced) const;
   // The next phase of an active fault of the network: other links are cut under the same id.
   void go_on(FaultStarted fault, Nodes isolated);
   // Calls `act` at this time if the fault is still active and was not replaced. A later call for
@@ -57,6 +68,12 @@ class Faults {
   bool lacks_process(raft::NodeId node) const;
   bool is_starting_process(raft::NodeId node) const;
   bool is_active(const std::string& id) const { return active_.contains(id); }
+  // Whether it is active, and will end by itself.
+  bool is_timed(const std::string& id) const;
+  // The ids of the active faults of a step.
+  std::vector<std::string> rounds_of(const std::string& id_of_step) const;
+  // When the last timed fault ends, at the earliest; nullopt if there is none.
+  std::optional<raft::Time> last_end() const;
   bool freezes(raft::NodeId node) const;  // its timers
   // A fault drops every message on every link.
   bool loses_everything() const;
@@ -73,6 +90,7 @@ class Faults {
 
   // `id` is that of a command to the proxy or of a change of a machine.
   void on_confirmed(std::uint64_t id);
+  void on_failed_call(raft::NodeId node);  // of its disk
   void on_ready(raft::NodeId node);
   void on_exited(raft::NodeId node);
 
@@ -102,6 +120,9 @@ class Faults {
     std::vector<Confirmation> awaited;
   };
 
+  void begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration,
+             MachineFaults::Origin origin);
+  bool is_freeze_of_server(const node::MachineFault& fault) const;
   // Begins one phase of the duty cycle of `cpu_percent`. The other phase follows after `length`.
   void throttle(const std::string& id, bool stopped, raft::Duration length);
   void reconnect(const Active& partition, const Nodes& nodes);

@@ -26,9 +26,8 @@ void mute(raft::NodeId node, Faults& faults) {
 void let_lease_expire(raft::NodeId node, Faults& faults) {
   mute(node, faults);
   if (faults.is_active(thaw_of(node))) return;
-  faults.begin(
-      {thaw_of(node), std::string(node::SetClock::kName), {node}, {}, true, node::SetClock{}}, {},
-      {});
+  faults.begin_as_means(
+      {thaw_of(node), std::string(node::SetClock::kName), {node}, {}, true, node::SetClock{}});
 }
 
 }  // namespace

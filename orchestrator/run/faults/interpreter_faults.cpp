@@ -97,8 +97,49 @@ class RunningFault final : public RunningStep {
     std::sort(targets_.begin(), targets_.end());
     targets_.erase(std::unique(targets_.begin(), targets_.end()), targets_.end());
     std::erase(targets_, raft::NodeId{});  // the clients
+    if (!choose_id(context)) return;
     if (!step_.process.empty()) return start_for_process(context);
     std::visit([&](const auto& fault) { start(fault, resolved, context); }, step_.fault);
+  }
+
+  // The fault of an earlier round of this step lasts as long as the file says, and the processes
+  // that it has ended stay down. Without a duration it gives way to this one.
+  bool choose_id(RunContext& context) {
+    constexpr unsigned kMaxRounds = 200;  // each message passes the rules of all of them
+    const Faults& faults = context.faults();
+    const bool ends_processes = std::holds_alternative<scenario::KillFault>(step_.fault);
+    unsigned round = 1;
+    while (faults.is_timed(id_) || (ends_processes && faults.is_active(id_)))
+      id_ = fmt::format("{}.{}", step_.id, ++round);
+    if (round > kMaxRounds) {
+      met_nobody(fmt::format("at most {} rounds of the fault '{}' overlap", kMaxRounds, step_.id),
+                 "so many are active; shorten its duration");
+      return false;
+    }
+    if (faults.is_active(id_) && !step_.duration)
+      context.record(evidence::Decided{number_, "replaces the fault of its previous round"});
+    return true;
+  }
+
+  // Leaves out the nodes on which the fault would cancel another one.
+  Nodes without_conflicts(const node::MachineFault& fault, RunContext& context) {
+    Nodes free;
+    for (const raft::NodeId node : targets_) {
+      const std::string other = context.faults().conflict_with(fault, node, id_);
+      if (other.empty()) {
+        free.push_back(node);
+        continue;
+      }
+      const std::string name = node::node_name(node);
+      if (!step_.may_not_match) {
+        outcome = impossible(fmt::format("the fault '{}' combines with those of {}", id_, name),
+                             fmt::format("it contradicts '{}'; heal that first", other));
+        return {};
+      }
+      context.record(evidence::Decided{
+          number_, fmt::format("leaves out {}, where it would contradict '{}'", name, other)});
+    }
+    return free;
   }
 
   void met_nobody(std::string text, const std::string& observed) {
@@ -126,9 +167,6 @@ class RunningFault final : public RunningStep {
                         describe(targets_) + " had not started all processes");
     }
     const auto* kill = std::get_if<scenario::KillFault>(&step_.fault);
-    // The processes that an earlier round of this step has ended must stay down.
-    for (unsigned round = 2; kill != nullptr && context.faults().is_active(id_); ++round)
-      id_ = fmt::format("{}.{}", step_.id, round);
     const auto* how = node::fault_of_one_process(kill ? kill->how.name : node::Pause::kName);
     context.faults().begin(
         {.id = id_, .fault = std::string(how->name), .targets = nodes, .process = step_.process},
@@ -147,7 +185,7 @@ class RunningFault final : public RunningStep {
   }
 
   void partition(const std::vector<Nodes>& resolved, RunContext& context) {
-    std::optional<Nodes> nodes = start_partition(step_, resolved, number_, context);
+    std::optional<Nodes> nodes = start_partition(step_, id_, resolved, number_, context);
     if (!nodes) return met_nobody("the partition cuts a link", "it cuts none");
     targets_ = std::move(*nodes);
   }
@@ -155,9 +193,9 @@ class RunningFault final : public RunningStep {
   void start(const scenario::LinkFault& fault, const std::vector<Nodes>& resolved,
              RunContext& context) {
     const auto as_fault = [](const auto& effect) -> proxy::Fault { return effect; };
-    proxy::Rule rule{step_.id, match_of(fault.link, resolved), std::visit(as_fault, fault.effect)};
+    proxy::Rule rule{id_, match_of(fault.link, resolved), std::visit(as_fault, fault.effect)};
     if (std::holds_alternative<proxy::Duplicate>(fault.effect)) spare_clients(rule.match, context);
-    context.faults().begin({step_.id, std::string(squall::name_of(fault.effect)), targets_,
+    context.faults().begin({id_, std::string(squall::name_of(fault.effect)), targets_,
                             std::move(rule), step_.may_not_match},
                            {}, step_.duration);
   }
@@ -205,9 +243,11 @@ class RunningFault final : public RunningStep {
         squall::traits_of(fault.effect).acts_on != squall::ActsOn::process;
     if (!outlives_process) running_targets(context);
     if (outcome) return;
-    context.faults().begin({step_.id,
+    const Nodes nodes = without_conflicts(fault.effect, context);
+    if (nodes.empty()) return;
+    context.faults().begin({id_,
                             std::string(squall::name_of(fault.effect)),
-                            targets_,
+                            nodes,
                             {},
                             outlives_process && step_.may_not_match,
                             fault.effect},
@@ -251,7 +291,12 @@ class RunningHeal final : public RunningStep {
   RunningHeal(const scenario::HealStep& step, RunContext& context) : confirming_(step.id, context) {
     if (step.id.empty()) {
       context.faults().heal_all();
-    } else if (!context.faults().heal(step.id)) {
+      return;
+    }
+    const std::vector<std::string> rounds = context.faults().rounds_of(step.id);
+    for (const std::string& id : rounds)
+      context.faults().heal(id);
+    if (rounds.empty()) {
       outcome =
           impossible(fmt::format("the fault '{}' is active", step.id), "it has ended already");
     }
@@ -268,12 +313,14 @@ class RunningHeal final : public RunningStep {
 // Lets held messages go. The step is over when the proxy has confirmed it.
 class RunningRelease final : public RunningStep {
  public:
-  RunningRelease(const scenario::ReleaseStep& step, RunContext& context)
-      : command_(context.command(proxy::Change{proxy::Release{step.id, step.order}})) {}
+  RunningRelease(const scenario::ReleaseStep& step, RunContext& context) {
+    for (const std::string& id : context.faults().rounds_of(step.id))
+      command_ = context.command(proxy::Change{proxy::Release{id, step.order}});
+  }
   bool advance(RunContext& context) override { return context.is_in_effect(command_); }
 
  private:
-  std::uint64_t command_;
+  std::uint64_t command_ = 0;
 };
 
 class RunningSleep final : public RunningStep {

@@ -3,6 +3,9 @@
 
 #include <algorithm>
 
+#include "orchestrator/run/faults/combined.h"
+#include "raft/assert.h"
+
 namespace run {
 namespace {
 
@@ -18,10 +21,31 @@ bool is_pause(const node::MachineFault& fault) {
   return std::holds_alternative<node::Pause>(fault);
 }
 
+// Jumps may cancel out, but only until one of them ends.
+node::MachineFault at_its_worst(node::MachineFault fault) {
+  if (auto* clock = std::get_if<node::SetClock>(&fault))
+    clock->jump = std::chrono::abs(clock->jump);
+  return fault;
+}
+
 }  // namespace
 
-void MachineFaults::begin(const std::string& id, const node::MachineFault& fault, Nodes nodes) {
-  active_.push_back({id, fault, std::move(nodes)});
+void MachineFaults::begin(const std::string& id, const node::MachineFault& fault, Nodes nodes,
+                          Origin origin) {
+  active_.push_back({id, fault, std::move(nodes), origin});
+}
+
+std::string MachineFaults::conflict_with(const node::MachineFault& fault, raft::NodeId node,
+                                         const std::string& replaced) const {
+  std::optional<node::MachineFault> all = at_its_worst(fault);
+  for (const Active& active : active_) {
+    if (active.fault.index() != fault.index() || active.origin == Origin::means ||
+        active.id == replaced || !active.affects(node))
+      continue;
+    all = combined(at_its_worst(active.fault), *all);
+    if (!all) return active.id;
+  }
+  return {};
 }
 
 MachineFaults::Nodes MachineFaults::end(const std::string& id) {
@@ -31,6 +55,25 @@ MachineFaults::Nodes MachineFaults::end(const std::string& id) {
   Nodes nodes = std::move(found->nodes);
   active_.erase(found);
   return nodes;
+}
+
+void MachineFaults::move(const std::string& id, Nodes nodes) {
+  const auto found = std::ranges::find(active_, id, &Active::id);
+  RAFT_ASSERT(found != active_.end());
+  found->nodes = std::move(nodes);
+  std::rotate(found, found + 1, active_.end());
+}
+
+void MachineFaults::on_failed_call(raft::NodeId node) {
+  for (Active& active : active_) {
+    const auto* failing = std::get_if<node::FailingDisk>(&active.fault);
+    if (failing != nullptr && failing->nth > 0 && active.affects(node))
+      active.spent.push_back(node);
+  }
+}
+
+bool MachineFaults::Active::affects(raft::NodeId node) const {
+  return std::ranges::count(nodes, node) > 0 && std::ranges::count(spent, node) == 0;
 }
 
 MachineFaults::Nodes MachineFaults::throttle(const std::string& id, bool stopped) {
@@ -88,14 +131,32 @@ node::SlowDisk MachineFaults::slow_disk_of(raft::NodeId node) const {
 
 MachineFaults::State MachineFaults::wanted(raft::NodeId node) const {
   State state = without_faults();
-  bool throttled = false;
+  const State healthy = state;
+  bool throttled = false;  // by the fault with the lowest cpu_percent
+  bool has_rate_of_step = false;
+  std::optional<squall::Rate> rate_of_means;
   for (const Active& active : active_) {
-    const bool affected =
-        std::find(active.nodes.begin(), active.nodes.end(), node) != active.nodes.end();
-    if (!affected) continue;
-    state[active.fault.index()] = active.fault;
-    if (std::holds_alternative<node::SlowDown>(active.fault)) throttled = active.throttles;
+    if (!active.affects(node)) continue;
+    node::MachineFault& so_far = state[active.fault.index()];
+    if (const auto* clock = std::get_if<node::SetClock>(&active.fault)) {
+      if (active.origin == Origin::means) {
+        rate_of_means = clock->rate;
+        continue;
+      }
+      if (active.origin == Origin::freeze) rate_of_means.reset();
+      has_rate_of_step |= active.origin == Origin::step && clock->rate != squall::Rate{};
+    }
+    const auto* slow = std::get_if<node::SlowDown>(&active.fault);
+    if (slow && slow->cpu_percent < std::get<node::SlowDown>(so_far).cpu_percent)
+      throttled = active.throttles;
+    const std::optional<node::MachineFault> both =
+        so_far == healthy[active.fault.index()] ? active.fault : combined(so_far, active.fault);
+    RAFT_ASSERT(both.has_value());
+    so_far = *both;
   }
+  if (rate_of_means && !has_rate_of_step)
+    std::get<node::SetClock>(state[node::MachineFault(node::SetClock{}).index()]).rate =
+        *rate_of_means;
   const node::MachineFault stopped = node::Pause::begun();
   if (throttled) state[stopped.index()] = stopped;
   return state;

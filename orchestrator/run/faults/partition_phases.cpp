@@ -7,14 +7,14 @@
 namespace run {
 namespace {
 
-FaultStarted started(const scenario::FaultStep& step, const Cut& cut,
+FaultStarted started(const scenario::FaultStep& step, const std::string& id, const Cut& cut,
                      std::size_t swizzle_phase = 0) {
   const auto* partition = std::get_if<scenario::PartitionFault>(&step.fault);
   proxy::Fault effect = partition ? partition->effect : proxy::Partition{};
   const auto* swizzling = std::get_if<scenario::SwizzleFault>(&step.fault);
   if (swizzling && swizzling->clog) effect = proxy::Hold{};
-  FaultStarted fault{step.id, std::string(squall::name_of(effect)), cut.nodes,
-                     proxy::Rule{step.id, {.links = cut.links}, effect}, step.may_not_match};
+  FaultStarted fault{id, std::string(squall::name_of(effect)), cut.nodes,
+                     proxy::Rule{id, {.links = cut.links}, effect}, step.may_not_match};
   fault.swizzle_phase = swizzle_phase;
   return fault;
 }
@@ -34,10 +34,11 @@ Nodes isolated_by(const scenario::PartitionFault& fault, const Cut& cut) {
 
 // After each interval resolves the targets and draws the shape anew. If a target has no nodes, such
 // as `leader` while there is none, the links stay as they are.
-void draw_again_later(const scenario::FaultStep& step, int number, RunContext& context) {
+void draw_again_later(const scenario::FaultStep& step, const std::string& id, int number,
+                      RunContext& context) {
   const auto& fault = std::get<scenario::PartitionFault>(step.fault);
   if (!fault.interval) return;
-  context.faults().call_at(context.now() + *fault.interval, step.id, [&, number](RunContext& then) {
+  context.faults().call_at(context.now() + *fault.interval, id, [&, id, number](RunContext& then) {
     std::vector<Nodes> targets;
     for (const scenario::Target* target : targets_of(fault))
       targets.push_back(then.resolve(*target, number));
@@ -45,10 +46,10 @@ void draw_again_later(const scenario::FaultStep& step, int number, RunContext& c
                                         [](const Nodes& nodes) { return nodes.empty(); });
     const Cut cut = all_found ? draw(fault, targets, then) : Cut{};
     if (!cut.links.empty()) {
-      then.faults().go_on(started(step, cut), isolated_by(fault, cut));
+      then.faults().go_on(started(step, id, cut), isolated_by(fault, cut));
       then.remember(step.id, cut.nodes);
     }
-    draw_again_later(step, number, then);
+    draw_again_later(step, id, number, then);
   });
 }
 
@@ -59,19 +60,18 @@ Cut cut_off(const Nodes& nodes, const RunContext& context) {
 
 // Phase `next` of the swizzle begins after its interval. The last phase cuts no node off and ends
 // the fault.
-void go_on_later(const scenario::FaultStep& step, std::vector<Nodes> phases, std::size_t next,
-                 RunContext& context) {
+void go_on_later(const scenario::FaultStep& step, const std::string& id, std::vector<Nodes> phases,
+                 std::size_t next, RunContext& context) {
   const raft::Time at = context.now() + std::get<scenario::SwizzleFault>(step.fault).interval;
-  context.faults().call_at(
-      at, step.id, [&step, phases = std::move(phases), next](RunContext& then) {
-        const Nodes& nodes = phases[next];
-        if (nodes.empty()) {
-          then.faults().heal(step.id);
-          return;
-        }
-        then.faults().go_on(started(step, cut_off(nodes, then), next + 1), nodes);
-        go_on_later(step, phases, next + 1, then);
-      });
+  context.faults().call_at(at, id, [&step, id, phases = std::move(phases), next](RunContext& then) {
+    const Nodes& nodes = phases[next];
+    if (nodes.empty()) {
+      then.faults().heal(id);
+      return;
+    }
+    then.faults().go_on(started(step, id, cut_off(nodes, then), next + 1), nodes);
+    go_on_later(step, id, phases, next + 1, then);
+  });
 }
 
 // Without a target, a random number of random members.
@@ -85,22 +85,22 @@ Nodes to_swizzle(const std::vector<Nodes>& targets, RunContext& context) {
 
 }  // namespace
 
-std::optional<Nodes> start_partition(const scenario::FaultStep& step,
+std::optional<Nodes> start_partition(const scenario::FaultStep& step, const std::string& id,
                                      const std::vector<Nodes>& targets, int number,
                                      RunContext& context) {
   if (const auto* fault = std::get_if<scenario::PartitionFault>(&step.fault)) {
     const Cut cut = draw(*fault, targets, context);
     if (cut.links.empty()) return std::nullopt;
-    context.faults().begin(started(step, cut), isolated_by(*fault, cut), step.duration);
-    draw_again_later(step, number, context);
+    context.faults().begin(started(step, id, cut), isolated_by(*fault, cut), step.duration);
+    draw_again_later(step, id, number, context);
     return cut.nodes;
   }
   const Nodes nodes = to_swizzle(targets, context);
   std::vector<Nodes> phases = swizzle(nodes, context.random());
   const Cut first = cut_off(phases.front(), context);
   if (first.links.empty()) return std::nullopt;
-  context.faults().begin(started(step, first, 1), phases.front(), step.duration);
-  go_on_later(step, std::move(phases), 1, context);
+  context.faults().begin(started(step, id, first, 1), phases.front(), step.duration);
+  go_on_later(step, id, std::move(phases), 1, context);
   return nodes;
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "orchestrator/run/faults/partitions.h"
@@ -13,8 +14,8 @@ namespace run {
 
 // `step` holds a partition or a swizzle, is step `number` of the scenario, and outlives the run.
 // `targets` are its resolved targets. Returns the nodes that the fault's id refers to, or nullopt
-// if the partition cuts no link; then nothing has begun.
-std::optional<Nodes> start_partition(const scenario::FaultStep& step,
+// if the partition cuts no link; then nothing has begun. `id` is that of this round of the step.
+std::optional<Nodes> start_partition(const scenario::FaultStep& step, const std::string& id,
                                      const std::vector<Nodes>& targets, int number,
                                      RunContext& context);
 

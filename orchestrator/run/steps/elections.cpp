@@ -23,7 +23,7 @@ std::vector<raft::NodeId> rivals_of(raft::NodeId node, const ClusterView& view) 
 // These faults are a means to an election, so they need not hit any message.
 void begin_until_healed(evidence::FaultStarted fault, RunContext& context) {
   fault.may_not_match = true;
-  context.faults().begin(std::move(fault), /*isolated=*/{}, /*duration=*/std::nullopt);
+  context.faults().begin_as_means(std::move(fault));
 }
 
 // Makes a chosen node of an unmodified server the leader: by a transfer if the kind has one, and

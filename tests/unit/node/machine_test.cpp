@@ -43,6 +43,15 @@ TEST(Machine, a_repaired_fast_clock_keeps_its_error) {
   EXPECT_EQ(machine.when(31s), 30s);
 }
 
+TEST(Machine, a_jump_does_not_restart_a_drift) {
+  Machine drifting;
+  drifting.apply(SetClock{2'000'000, 0s, 0s, 10s}, 0s);
+  Machine jumped = drifting;
+  jumped.apply(SetClock{2'000'000, 1h, 0s, 10s}, 5s);
+  EXPECT_EQ(jumped.at(20s, kOffset).mono, drifting.at(20s, kOffset).mono);
+  EXPECT_EQ(jumped.at(20s, kOffset).wall, drifting.at(20s, kOffset).wall + 1h);
+}
+
 TEST(Machine, a_jump_changes_the_wall_clock_only) {
   Machine machine;
   machine.apply(SetClock{1'000'000, -1h}, 10s);

@@ -313,7 +313,7 @@ TEST(RuleSet, refuses_invalid_rules) {
   constexpr double kNan = std::numeric_limits<double>::quiet_NaN();
   const std::vector<Rule> wrong = {
       loss("", 10),
-      loss(std::string(65, 'x'), 10),
+      loss(std::string(69, 'x'), 10),
       loss("a", -1),
       loss("a", 100.1),
       loss("a", kNan),

@@ -111,6 +111,15 @@ TEST_F(HoldTest, the_end_of_the_fault_releases_the_rest) {
   EXPECT_THAT(arrivals(Time(8)), ElementsAre("b", "a", "c", "d"));
 }
 
+TEST_F(HoldTest, a_second_rule_keeps_its_messages_when_the_first_ends) {
+  must(AddRule{{"also", {}, Hold{}}}, Time(1));
+  EXPECT_THAT(send("of both", Time(1)), IsEmpty());
+  must(RemoveRule{"held"}, Time(2));
+  EXPECT_THAT(arrivals(Time(2)), ElementsAre("a", "b", "c", "d"));
+  must(RemoveRule{"also"}, Time(3));
+  EXPECT_THAT(arrivals(Time(3)), ElementsAre("of both"));
+}
+
 TEST_F(HoldTest, healing_releases_all_messages) {
   must(HealAll{}, Time(8));
   EXPECT_THAT(arrivals(Time(8)), ElementsAre("a", "b", "c", "d"));

@@ -83,7 +83,7 @@ TEST(MachineFaults, slow_processors_and_wrong_clocks_outlast_a_restart) {
   EXPECT_FALSE(cluster.interpreter().view().is_isolated(n(1)));
 }
 
-TEST(MachineFaults, the_latest_of_several_faults_applies) {
+TEST(MachineFaults, the_times_of_two_slow_faults_add_up) {
   const auto slow = [](const std::string& id, scenario::Duration cost) {
     return step(scenario::FaultStep{
         scenario::MachineFault{node_target(1), node::SlowDown{cost}}, id, {}, false});
@@ -94,7 +94,7 @@ TEST(MachineFaults, the_latest_of_several_faults_applies) {
   cluster.boot();
   cluster.pass(ms(50));
   EXPECT_THAT(cluster.machine_changes(),
-              ElementsAre(Pair(n(1), node::SlowDown{ms(2)}), Pair(n(1), node::SlowDown{ms(5)}),
+              ElementsAre(Pair(n(1), node::SlowDown{ms(2)}), Pair(n(1), node::SlowDown{ms(7)}),
                           Pair(n(1), node::SlowDown{ms(2)}), Pair(n(1), node::SlowDown{})));
 }
 

@@ -188,6 +188,7 @@ void ScriptedCluster::act(const StartNode& start) {
 
 void ScriptedCluster::act(const KillNode& kill) {
   Node& node = nodes_.at(kill.node);
+  if (!node.up && node::changes_disk(kill.how)) return;
   EXPECT_TRUE(node.up);
   node.up = false;
   soon(cluster::NodeExited{kill.node, node.incarnation, true, -1, 9, ""});
