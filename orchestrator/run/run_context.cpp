@@ -342,7 +342,10 @@ std::uint64_t RunContext::request_status(const std::string& key, bool is_fresh) 
   for (raft::NodeId node : view_.all()) {
     if (!view_.at(node).ready || faults_.is_paused(node)) continue;
     asked_.push_back(node);
-    send(node, node::StatusRequest{last_status_request_, key, is_fresh});
+    // The wire shows all but a leader's resignation and its members. The poll of any other node
+    // would only cost time, and a server without a leader may not answer at all.
+    const bool must_poll = is_fresh && (wire() == nullptr || contains(view_.leading(), node));
+    send(node, node::StatusRequest{last_status_request_, key, must_poll});
   }
   return last_status_request_;
 }
