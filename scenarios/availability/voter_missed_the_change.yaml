@@ -9,7 +9,8 @@ points: [members.new_quorum]
 cluster: {nodes: 4, voters: [n1, n2, n3]}
 steps:
   - elect: n1
-  - {fault: kill, target: n3}
+  # A server may refuse a change of members while it knows that one is down.
+  - {fault: kill, target: n3, machine: down}
   - {add: n4, premise: true}
   - {remove: n2, premise: true}
   - {fault: kill, target: [n1, n2]}
