@@ -92,6 +92,7 @@ std::string encode_one(const StatusRequest& request) {
   Writer writer("status_request");
   writer.field("id", request.id);
   if (!request.key.empty()) writer.field("key", request.key);
+  if (request.is_fresh) writer.field("fresh", true);
   return writer.finish();
 }
 
@@ -383,7 +384,8 @@ ToNode read_to_node(Reader& in) {
   if (type == "go") return Go{};
   if (type == "stop") return Stop{};
   if (type == "status_request") {
-    return StatusRequest{in.number("id"), in.has("key") ? in.text("key") : ""};
+    return StatusRequest{in.number("id"), in.has("key") ? in.text("key") : "",
+                         in.has("fresh") && in.flag("fresh")};
   }
   if (type == "request") return read_request(in);
   if (type == "change_members") return read_change_members(in);

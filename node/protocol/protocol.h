@@ -333,7 +333,8 @@ struct Go {};
 struct Stop {};
 struct StatusRequest {
   std::uint64_t id = 0;
-  std::string key{};  // if not empty, the status has its value
+  std::string key{};      // if not empty, the status has its value
+  bool is_fresh = false;  // the host of a server polls its driver before it answers
 };
 struct Ready {
   raft::NodeId node;

@@ -116,6 +116,12 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     guarded([&] { bootstrap_.begin(forms, forms && commands_.members().front() == status_.node); });
   }
 
+  // Answers keep their order, since a later one stands for all before it.
+  void on_status_request(const StatusRequest& request) override {
+    if (request.is_fresh) driver_.refresh_status();
+    status_requests_.push_back(request);
+  }
+
   void add_contents(Status& answer, const std::string& /*key*/) const override {
     answer.awaits = bootstrap_.awaits();
     if (wire_) answer.progress = wire_->progress();
@@ -173,6 +179,10 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     if (!failure_) kind_wake_at_ = needs_pulse() ? std::optional(pulse_at_) : std::nullopt;
     if (!failure_ && pump_.has_deferred()) kind_wake_at_ = now_.mono;
     pump_.flush();
+    if (!driver_.is_refreshing()) {
+      for (const StatusRequest& request : std::exchange(status_requests_, {}))
+        Host::on_status_request(request);
+    }
     // The run asks for these when the node is ready, and then gets the earlier ones too.
     for (; wire_ && reports_wire_ && !wire_->seen().empty(); wire_->seen().pop_front())
       on_answer(wire_->seen().front());
@@ -414,6 +424,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   std::optional<WireLog> wire_;
   std::optional<DialWatch> dials_;
   std::optional<Join> join_if_called_;
+  std::vector<StatusRequest> status_requests_;        // not answered yet
   std::set<std::uint64_t> orders_to_end_;             // whose processes still run
   std::pair<raft::NodeId, raft::Term> named_leader_;  // the last one in the log
   raft::Configuration named_members_;
