@@ -148,7 +148,7 @@ struct Printed {  // a line of a program's stderr
   std::string text;
   std::string full_text{};  // if `text` is cut
   node::LineFacts facts{};
-  bool is_last = false;  // the log has no further stderr or messages of this process
+  bool is_last = false;  // the log is full: from here on it has only warnings and errors
 };
 struct MessageSent {         // by a program
   std::string to;            // a node or a client

@@ -291,7 +291,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     }
     log_output(transcript_, text, prefix);
     text = squall::first_bytes(text, prefix + Transcript::kShownBytes);
-    if (reports_output_ && !transcript_.is_full())
+    if (reports_output_ && !transcript_.is_closed())
       on_answer(Logged{std::string(kPrinted), std::string(text)});
   }
 
