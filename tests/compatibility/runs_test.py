@@ -60,7 +60,8 @@ def served(runs):
     """Yields a function that returns the status and the body of a path."""
     def get(path):
         try:
-            with opener.open(url + path) as response:
+            request = urllib.request.Request(url + path, headers={"Authorization": "Bearer " + token})
+            with opener.open(request) as response:
                 return response.status, response.read().decode()
         except urllib.error.HTTPError as error:
             return error.code, error.read().decode()
@@ -69,7 +70,7 @@ def served(runs):
     with subprocess.Popen([SQUALL, "serve", "--port", "0", runs], text=True,
                           stdout=subprocess.PIPE) as server:
         try:
-            url = server.stdout.readline().split()[0]
+            url, token = server.stdout.readline().split()[0].split("#token=")
             yield get
         finally:
             server.terminate()
