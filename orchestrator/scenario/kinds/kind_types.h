@@ -33,6 +33,7 @@ struct ProcessTraits {
   Words inherits{};     // patterns of variables
   Words warns_about{};  // patterns of variables that it ignores, though a user may expect otherwise
   Words version_command{};
+  std::string available{};  // "majority" or "all"; empty: the former if it reports a leader
   bool sysmon_doze = true;  // see supervisor/serial/idle_waits.h
   std::chrono::microseconds stop_timeout = std::chrono::seconds(30);  // from SIGTERM to SIGKILL
 
@@ -115,7 +116,6 @@ struct ServerKind {
   node::Promises promises{};
   // False: a scenario with registers holds the kind to every promise, unless it says otherwise.
   bool promises_by_default = true;
-  std::string available{};      // "majority" or "all"; empty: the former if it reports a leader
   Words tolerated_clocks{};     // the wrong clocks under which it keeps its promises: jump, rate
   Words tolerated_network{};    // new_address, swapped_addresses, dns
   bool survives_posix = false;  // it keeps its promises under that model of a power loss

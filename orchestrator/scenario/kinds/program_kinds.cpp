@@ -55,6 +55,9 @@ void program_fields(Form& f, ProgramKind& program) {
   if (!program.clerks.empty()) program.hears_losses = true;  // or a lost call would block forever
   f.optional("names_leader", flag(program.names_leader));
   f.optional("disk_faults", flag(program.has_disk));
+  f.optional("promises", map("promises", [&program](Form& inside) {
+               inside.optional("available", word(program.process.available, {"majority", "all"}));
+             }));
   f.optional("build", command_value(program.build));
   f.optional("argument", text(program.argument, kMaxProgramWordLength));
   f.check(program.argument.empty() || !program.build.empty(), {"argument"},

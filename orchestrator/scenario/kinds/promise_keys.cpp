@@ -55,7 +55,7 @@ void fields_of_promises(Form& f, ServerKind& kind) {
   f.optional("network",
              any_of_words(kind.tolerated_network, {"new_address", "swapped_addresses", "dns"}));
   f.optional("disk_model", word<bool>(kind.survives_posix, {{"linux", false}, {"posix", true}}));
-  f.optional("available", word(kind.available, {"majority", "all"}));
+  f.optional("available", word(kind.process.available, {"majority", "all"}));
   for (const auto& [key, is_made] : node::kPromisedFlags)
     f.optional(key, flag(promises.*is_made));
   for (const auto& [key, time] : node::kPromisedTimes)
@@ -98,8 +98,9 @@ squall::Result<void> combine_promises(ServerKind& kind, const ServerKind& plain,
   kind.promises_by_default =
       combined([](const ServerKind& one) { return one.promises_by_default; });
   kind.survives_posix = combined([](const ServerKind& one) { return one.survives_posix; });
-  const auto available = changed_values([](const ServerKind& one) { return one.available; });
-  kind.available = available.contains("all") ? "all" : *available.rbegin();
+  const auto available =
+      changed_values([](const ServerKind& one) { return one.process.available; });
+  kind.process.available = available.contains("all") ? "all" : *available.rbegin();
   kind.tolerated_network.clear();
   for (const char* fault : {"new_address", "swapped_addresses", "dns"}) {
     const auto tolerates = [fault](const auto& one) {

@@ -63,12 +63,12 @@ node::Promises promises_of(const Scenario& scenario) {
   // A kind that logs every step has a check of liveness that needs neither.
   if (!offers(scenario, can::kCauses)) {
     weakest.majority_serves = std::ranges::all_of(kinds, [&](const NodeKind* kind) {
-      return kind->server().available.empty() ? reports_roles(*kind) || scenario.fails_over
-                                              : kind->server().available == "majority";
+      return kind->process().available.empty() ? reports_roles(*kind) || scenario.fails_over
+                                               : kind->process().available == "majority";
     });
     weakest.majority_may_serve =
         !weakest.majority_serves && std::ranges::none_of(kinds, [](const NodeKind* kind) {
-          return kind->server().available == "all";
+          return kind->process().available == "all";
         });
     for (const auto& [key, flag] : node::kPromisedFlags) {
       weakest.*flag = std::ranges::all_of(
