@@ -142,6 +142,11 @@ class Soak {
       note_trouble(exit_code_, "A signal interrupted the soak.");
     if (campaign_.finished && campaign_.seeds == 0)
       note_trouble(engine::kUnknown, "This shard has no seeds.");
+    const std::string untested = faults_without_effect_text(campaign_, named_.drawn);
+    if (!untested.empty()) {
+      note_trouble(engine::kUnknown, untested);
+      exit_code_ = engine::worse(exit_code_, engine::kUnknown);
+    }
     for (const auto& [scenario, trial] : to_shrink_) {
       if (exit_code_ >= engine::kSignalled) break;
       report_once();  // shrinking takes minutes, and a job may be killed at its time limit
@@ -151,7 +156,7 @@ class Soak {
     const int verdict = summarize(
         campaign_, options_.coverage, console_,
         {.has_totals = campaign_.seeds > 0 || !is_one_run(), .has_details = options_.details});
-    console_.prose(faults_without_effect_text(campaign_, named_.drawn));
+    if (!untested.empty()) console_.prose(report::indented(untested, 2));
     if (!unchecked.empty()) console_.prose(report::indented(unchecked, 0));
     if (!doubt_.empty()) console_.prose(report::indented(doubt_, 0));
     if (is_one_run() && campaign_.seeds > 0 && verdict != engine::kFail)

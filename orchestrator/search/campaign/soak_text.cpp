@@ -335,8 +335,7 @@ std::string faults_without_effect_text(const Campaign& campaign, std::vector<std
     return !scenario::traits_of_fault(fault) || campaign.recoveries.effects.contains(fault);
   });
   if (faults.empty() || campaign.seeds == 0) return {};
-  return report::indented(
-      fmt::format("warning: {} never took effect; run more seeds", fmt::join(faults, ", ")), 2);
+  return fmt::format("{} never took effect; run more seeds.", fmt::join(faults, ", "));
 }
 
 std::string reading_text(const std::string& folder) {
