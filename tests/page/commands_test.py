@@ -185,8 +185,8 @@ class Serve(InFolder):
         [run] = json.loads(self.ask("/runs.json")[1])["runs"]
         self.assertIn('"verdict":"pass"', self.ask("/report?run=" + run["run"])[1])
         for path in "/runs.json?", f"/report?run={run['run']}&":
-            for token, status in ("", 401), ("token=" + "0" * 32, 401), ("token=" + self.token, 200):
-                self.assertEqual(self.ask(path + token, Authorization="")[0], status)
+            for token, status in ("", 401), ("0" * 32, 401), (self.token, 200):
+                self.assertEqual(self.ask(f"{path}token={token}", Authorization="")[0], status)
         for name in "../private/latest", os.path.abspath("private/latest"), "link", "":
             self.assertEqual(self.ask("/report?run=" + name)[0], 404)
         self.assertEqual(self.ask("/runs.json", Host="evil.example:" + self.port)[0], 403)

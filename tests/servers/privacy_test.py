@@ -2,11 +2,13 @@
 """Nothing of the user's leaks into a report or to another user, and reading executes nothing."""
 import json
 import os
+import pathlib
 import shutil
 import stat
+import subprocess
 from unittest import mock
 
-from kit import FAIL, PASS, USAGE, Case, needs_namespaces
+from kit import FAIL, PASS, SQUALL, USAGE, Case, needs_namespaces
 
 SERVES = "echo up; exec sleep 600"
 ONLY_CRASHES = "checks: [no_crash]\nfinish: {converge: false}"
@@ -27,6 +29,13 @@ class Server(Case):
         return (self.folder / name).read_text()
 
 
+def command_lines_below(pid):
+    for children in pathlib.Path(f"/proc/{pid}/task").glob("*/children"):
+        for child in children.read_text().split():
+            yield pathlib.Path(f"/proc/{child}/cmdline").read_bytes()
+            yield from command_lines_below(child)
+
+
 class Sharing(Server):
     def test_no_report_has_a_secret_that_the_server_prints(self):
         # With so many lines, the page packs its tables.
@@ -36,8 +45,9 @@ class Sharing(Server):
                            environment={"IN_FILE": "made-up-<1>", "MODE": "never_sync"})
         scenario = self.alone(kind + ":GIVEN=made-up_2", "sleep: 1s")
         with mock.patch.dict(os.environ, EXPORTED="made-up-3"):
-            self.squall(FAIL, "run", "--simulate", scenario, "--junit", "a.xml", "--markdown", "a.md")
-            shared = {name: self.text(name) for name in ("a.xml", "a.md", "runs/latest/report.html")}
+            self.squall(FAIL, "run", "--simulate", scenario, "--junit=a.xml", "--markdown=a.md")
+            files = "a.xml", "a.md", "runs/latest/report.html"
+            shared = {name: self.text(name) for name in files}
             shared["export"] = self.lines("logs", "--format", "sqlite")
             shared["data"] = self.lines("report", "--json")
             self.squall(None, "shrink", "--jobs", 1, "--shrink-for", "1s", "runs/latest")
@@ -49,9 +59,18 @@ class Sharing(Server):
         self.assertEqual(json.loads(shared["data"])["result"]["verdict"], "fail")
 
     def test_no_command_line_has_a_header(self):
-        client = ON_FILES | {"headers": {"Authorization": "Bearer made-up"}}
-        look = "run: {command: [sh, -c, '! grep -as \"made[-]up\" /proc/$PPID/cmdline'], assert: true}"
-        self.squall(PASS, "run", self.alone(self.server(client=client), look))
+        client = ON_FILES | {"headers": {"Authorization": "Bearer in-header"}}
+        scenario = self.alone(self.server(client=client), "put: {key: k}, sleep: 1m")
+        with subprocess.Popen([SQUALL, "run", "--json", scenario], cwd=self.folder, text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as squall:
+            try:
+                self.assertTrue(any('"event":"expectation"' in line for line in squall.stdout))
+                lines = b" ".join(command_lines_below(squall.pid))
+            finally:
+                squall.terminate()
+                squall.communicate()
+        self.assertIn(b"squall-client", lines)
+        self.assertNotIn(b"in-header", lines)
 
 
 class Copies(Server):
@@ -95,9 +114,11 @@ class Code(Server):
 
     def test_any_key_and_value_survive_a_script(self):
         value = json.dumps(f'" system("touch {self.folder}/ran") " ')
-        steps = f"put: {{key: ../a b, value: {value}}}, get: {{key: ../a b, value: {value}}}, put: {{key: k}}"
-        self.squall(PASS, "run", "--simulate",
-                    self.alone(self.server(client=ON_FILES), steps, "workload: {rate: 5, clients: 1, mix: {read: 50, put: 50}}"))
+        pair = f"{{key: ../a b, value: {value}}}"
+        steps = f"put: {pair}, get: {pair}, put: {{key: k}}"
+        load = "workload: {rate: 5, clients: 1, mix: {read: 50, put: 50}}"
+        kind = self.server(client=ON_FILES)
+        self.squall(PASS, "run", "--simulate", self.alone(kind, steps, load))
         self.assertFalse((self.folder / "ran").exists())
 
 

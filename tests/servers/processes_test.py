@@ -124,7 +124,7 @@ class Surroundings(ToyCase):
         names = ["http_proxy", "HTTPS_PROXY", "All_Proxy", "no_proxy", "USE_PROXY"]
         code = f"print([name for name in {names} if name in os.environ], flush=True)"
         with unittest.mock.patch.dict(os.environ, dict.fromkeys(names, "http://127.0.0.1:9")):
-            self.play(self.server(code, environment={"no_proxy": "*"}))
+            self.play(self.server(code, inherits=["*"], environment={"no_proxy": "*"}))
         self.assertIn("['no_proxy', 'USE_PROXY']", self.text_of("nodes/n1.stderr"))
 
     def test_an_endless_line_is_cut_with_a_mark(self):
