@@ -33,7 +33,8 @@ for line in sys.stdin:
     op = json.loads(line)["body"]
     if op.get("fresh") and os.path.exists(sys.argv[1] + "/resigned"):
         leader = None
-    reply = {"type": op["type"] + "_ok", "in_reply_to": op["msg_id"], "leader": leader, "value": None}
+    reply = {"type": op["type"] + "_ok", "in_reply_to": op["msg_id"],
+             "leader": leader, "value": None}
     print(json.dumps({"body": reply}), flush=True)
 """
 
