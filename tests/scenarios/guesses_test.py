@@ -4,7 +4,7 @@ import json
 import os
 from unittest import mock
 
-from kit import FAIL, PASS, ROOT, USAGE, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, UNKNOWN, USAGE, Case, needs_namespaces
 
 OWN = "squall-node"
 TOY = ROOT / "tests/servers/toy"
@@ -96,11 +96,11 @@ class Servers(Case):
         self.assertFalse(output.endswith("..."), output)
         self.assertNotIn("log_matching", self.squall(FAIL, "check", says=r"n/a \d+ checks"))
 
-    def test_a_tool_comes_from_the_users_path_or_its_scenario_is_skipped(self):
+    def test_a_tool_comes_from_the_users_path_or_its_scenario_does_not_pass(self):
         steps = "run: {command: [my-tool]}, run: {command: [sh, -c, 'exec my-tool']}"
         scenario = self.scenario(self.toy("inherits: []"), steps, "")
-        self.squall(PASS, "run", "--simulate", scenario, ROOT / "scenarios/first_light.yaml",
-                    says="skipped s.yaml it needs the program my-tool")
+        self.squall(UNKNOWN, "run", "--simulate", scenario, ROOT / "scenarios/first_light.yaml",
+                    says="my-tool")
         (self.folder / self.write("my-tool", "#!/bin/sh\n")).chmod(0o755)
         with mock.patch.dict(os.environ, PATH=f"{os.environ['PATH']}:{self.folder}"):
             self.squall(PASS, "run", "--simulate", scenario)

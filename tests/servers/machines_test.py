@@ -47,14 +47,12 @@ class AnyKernel(ClockCase, ToyCase):
 
 @needs_namespaces
 class Lacks(ToyCase):
-    def test_a_suite_skips_a_server_whose_interpreter_alone_is_installed(self):
+    def test_a_suite_does_not_skip_a_server_whose_interpreter_alone_is_installed(self):
         self.write("own.yaml", "version: 1\nname: own\nsteps: [sleep: 1ms]\n")
-        for keys, skipped in (({"package": "squall-test-db"}, 1), ({}, 0)):
-            self.scenario(self.server(version_command=["false"], **keys), "sleep: 1ms",
-                          ONLY_CRASHES, "nodes: 1")
-            said = self.squall(None, "run", "own.yaml", "s.yaml", "--junit", "all.xml")
-            self.assertEqual(said.count("; 1 skipped"), skipped)
-            self.assertEqual((self.folder / "all.xml").read_text().count("<skipped"), skipped)
+        self.scenario(self.server(version_command=["false"], package="squall-test-db"),
+                      "sleep: 1ms", ONLY_CRASHES, "nodes: 1")
+        self.squall(PASS, "run", "own.yaml", "s.yaml", "--junit", "all.xml")
+        self.assertNotIn("<skipped", (self.folder / "all.xml").read_text())
 
     def test_a_program_that_the_setup_creates_is_not_missing(self):
         kind = self.server(setup=[["ln", "-s", PYTHON[0], "python"]],
