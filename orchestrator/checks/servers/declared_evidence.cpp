@@ -4,14 +4,15 @@
 //
 // This check never fails a run. It makes it `unknown`, or has no result:
 //
-//   `wire`, and no message was decoded                    unknown: the port or the protocol is
-//   wrong `wire`, and some bytes were not decoded               unknown: they may hold any
-//   violation `wire` and durable writes, and no sync can be seen    unknown: the log is elsewhere
-//   `status`, and no node ever said that it leads         unknown: the request or its field is
-//   wrong `terms`, and no leader came with a term               unknown
+//   `wire`, and no message was decoded                   the port or the protocol is wrong
+//   `wire`, and some bytes were not decoded              they may hold any violation
+//   `wire` and durable writes, and no sync can be seen   the log is elsewhere
+//   `status`, and no node ever said that it leads        the request or its field is wrong
+//   `terms`, and no leader came with a term              the same
 #include <fmt/format.h>
 
 #include "orchestrator/checks/servers/from_servers.h"
+#include "orchestrator/policy/shared_rules.h"
 
 namespace checks::from_servers {
 namespace {
@@ -63,7 +64,12 @@ class DeclaredEvidence final : public Check {
   }
 
   std::string lack_of_syncs() const {
-    const bool owes_syncs = has_peers() && run().incidents().promises().survives_power_loss;
+    const node::Promises& promises = run().incidents().promises();
+    const auto departs_from = [&promises](const Rule& rule) {
+      return std::ranges::count(promises.departs_from, rule.id) > 0;
+    };
+    const bool owes_syncs = has_peers() && promises.survives_power_loss &&
+                            !(departs_from(kEarlyAck) && departs_from(kVoteNotDurable));
     if (!owes_syncs || !why_no_syncs_) return {};
     return fmt::format(
         "the kind promises to survive a power loss, but no fsync could be judged{}{}",
