@@ -90,6 +90,13 @@ class Declared(Server):
             with self.subTest(wrong):
                 self.is_unknown("declared_evidence", wrong)
 
+    def test_a_run_that_ends_between_two_polls_has_asked_for_the_status(self):
+        keys = setups.kind("DESIGN=slow_timers")
+        del keys["wire"]
+        scenario = self.write("s.yaml", "version: 1\nname: s\ncluster: {nodes: 1}\nscaled_by: 1\n"
+                                        "steps: [sleep: 1ms]")
+        self.squall(PASS, "run", "--simulate", "--kind", self.kind(**keys), scenario)
+
     def test_a_server_that_writes_no_file_fails_unless_it_says_so(self):
         self.breaks("acknowledged_when_durable.early_ack", setups.kind("BUG=no_files"))
         self.play(PASS, setups.kind("DESIGN=no_disk"), "sleep: 500ms")

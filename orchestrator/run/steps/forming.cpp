@@ -52,6 +52,8 @@ class RunningFormation final : public RunningStep {
   bool advance(RunContext& context) override {
     if (poll_hosts_at_) poll_hosts(context);
     const bool is_formed = !poll_hosts_at_ && has_formed(context);
+    if (is_formed && awaits_status(context)) return false;
+    status_.reset();
     if (is_formed || context.now() >= began_ + limit_) {
       conclude(is_formed, context);
       return true;
@@ -66,6 +68,7 @@ class RunningFormation final : public RunningStep {
   std::optional<raft::Time> wake_at() const override {
     raft::Time next = began_ + limit_;
     if (poll_hosts_at_) return std::min(next, *poll_hosts_at_);
+    if (status_) return status_->due;
     for (const auto& [node, member] : members_) {
       if (!member.serves) next = std::min(next, member.ask_at);
     }
@@ -92,6 +95,10 @@ class RunningFormation final : public RunningStep {
   }
 
  private:
+  struct StatusRequest {
+    std::uint64_t id = 0;
+    raft::Time due{};
+  };
   struct Member {
     raft::Time ask_at{};
     raft::Duration patience = kInitialRequestTimeout;
@@ -101,6 +108,18 @@ class RunningFormation final : public RunningStep {
     bool serves = false;     // it has answered a read
     bool lacks_key = false;  // in its latest answer
   };
+
+  // A short run may end before the next poll, and its status would seem to name no leader.
+  bool awaits_status(RunContext& context) {
+    if (!scenario::offers(context.scenario(), scenario::can::kLeader) ||
+        !context.view().leaders().empty())
+      return false;
+    if (!status_) {
+      status_ = {context.request_status({}, /*is_fresh=*/true),
+                 context.now() + kInitialRequestTimeout};
+    }
+    return !context.all_answered(status_->id) && context.now() < status_->due;
+  }
 
   // A node with local reads answers before it has met any peer.
   static bool has_not_joined(const node::ClientReply& reply, const RunContext& context) {
@@ -233,6 +252,7 @@ class RunningFormation final : public RunningStep {
   std::map<raft::NodeId, Member> members_;
   std::optional<raft::Time> poll_hosts_at_;                   // until none awaits anything
   std::map<std::string, std::vector<raft::NodeId>> awaited_;  // with the nodes that await it
+  std::optional<StatusRequest> status_;
   std::uint64_t requests_ = 0;
   std::optional<raft::Time> written_at_;
   std::size_t leaders_when_written_ = 0;
