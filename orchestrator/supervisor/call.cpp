@@ -184,6 +184,11 @@ void Call::note_sync(const Handle& file, const std::string& path) {
   }
 }
 
+void Call::note_elsewhere(node::FilesElsewhere done) const {
+  if (done > request.listener->elsewhere && caller.name() != "squall-node")
+    request.listener->elsewhere = done;
+}
+
 Answer Call::pass_untracked_write(const InsideFile& file, const char* how) {
   if (request.listener->is_cut_off) return Answer::error(EIO);
   disk.undo().stop_tracking(folder.hold(file.handle), file.path, how);

@@ -128,6 +128,10 @@ struct Call {
   // For a sync that has succeeded: the changes are durable, and it counts if the file is watched.
   void note_sync(const Handle& file, const std::string& path);
 
+  // Notes what the server has done to a file outside the folder. In real time its host runs under
+  // the supervisor too, and has files of its own.
+  void note_elsewhere(node::FilesElsewhere done) const;
+
   // Passes a call after which the file changes in a way that the model cannot follow.
   Answer pass_untracked_write(const InsideFile& file, const char* how);
   // Reports each text once for all processes of the listener.

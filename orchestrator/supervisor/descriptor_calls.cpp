@@ -82,7 +82,7 @@ Answer serve_fsync(Call& call) {
     const std::optional<FileStatus> status = call.caller.status_of(call.integer(0));
     if (!status || !S_ISREG(status->st_mode)) return Answer::pass();
     call.request.listener->synced_outside = status;
-    call.request.listener->elsewhere = node::FilesElsewhere::synced;
+    call.note_elsewhere(node::FilesElsewhere::synced);
     return Answer::pass();
   }
   if ((file->flags & O_PATH) != 0) return Answer::pass();

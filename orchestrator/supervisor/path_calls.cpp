@@ -56,13 +56,13 @@ void note_removal(Call& call, const Name& name) {
 
 // No fault reaches such a file, and all nodes share it.
 Answer pass_write_outside(Call& call, const Place& place) {
-  node::FilesElsewhere& elsewhere = call.request.listener->elsewhere;
-  const bool is_news = call.disk.reports_calls() || elsewhere == node::FilesElsewhere::none;
+  const bool is_news =
+      call.disk.reports_calls() || call.request.listener->elsewhere == node::FilesElsewhere::none;
   if (!is_news || !place.folder || place.error != 0) return Answer::pass();
   const std::string path = std::filesystem::path(place.folder->path()) / place.name;
   const auto holds_it = [&path](const char* own) { return path.starts_with(own); };
   if (std::ranges::any_of(std::array{"/dev/", "/proc/", "/sys/"}, holds_it)) return Answer::pass();
-  elsewhere = std::max(elsewhere, node::FilesElsewhere::written);
+  call.note_elsewhere(node::FilesElsewhere::written);
   if (call.disk.reports_calls())
     call.report_once(node::DiskEffect::outside, path,
                      "write of `" + path + "` is outside its state folder");

@@ -97,6 +97,12 @@ class Declared(Server):
                                         "steps: [sleep: 1ms]")
         self.squall(PASS, "run", "--simulate", "--kind", self.kind(**keys), scenario)
 
+    def test_the_files_of_the_host_are_not_the_servers(self):
+        for bug in ("no_sync", "no_files"):
+            kind = self.kind(**setups.kind(f"BUG={bug}"))
+            self.squall(FAIL, "run", self.scenario(kind, "sleep: 100ms", LIGHT))
+            self.assertIn("acknowledged_when_durable", self.checks("fail"))
+
     def test_a_server_that_writes_no_file_fails_unless_it_says_so(self):
         self.breaks("acknowledged_when_durable.early_ack", setups.kind("BUG=no_files"))
         self.play(PASS, setups.kind("DESIGN=no_disk"), "sleep: 500ms")
