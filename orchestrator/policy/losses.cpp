@@ -2,6 +2,7 @@
 #include "orchestrator/policy/losses.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace checks {
@@ -50,6 +51,8 @@ class LossFinder {
       const bool may_lose = !survives_failover || (!survives_power_loss && outage.has_lost_data);
       if (outage.how == node::ProcessEnd::power_lost && may_lose) {
         add(Cause::power_loss, "the power loss of " + name, outage.where, outage.from, outage.from);
+        losses_.back().spares_later_writes =
+            survives_failover && is_of_calm_minority(losses_.back());
       } else if (outage.process_ended && !survives_failover) {
         add(Cause::failover, "the end of " + name, outage.where, outage.from, outage.from);
       }
@@ -64,6 +67,24 @@ class LossFinder {
   }
 
  private:
+  bool is_of_calm_minority(const PermittedLoss& loss) const {
+    const raft::Time began = loss.from - Incidents::kLogDelay;
+    const bool was_calm = settled_before(began) && !incidents_.promises().members_may_change;
+    std::set<raft::NodeId> losers;
+    for (const Incidents::Outage& outage : incidents_.outages()) {
+      if (outage.has_lost_data && outage.from >= began && outage.from <= loss.until)
+        losers.insert(outage.node);
+    }
+    return was_calm && 2 * losers.size() < incidents_.nodes();
+  }
+
+  bool settled_before(raft::Time at) const {
+    const raft::Time since = at - kTimeToRejoin * incidents_.election_timeout();
+    return incidents_.first_step() <= at && std::ranges::none_of(separations_, [&](const Interval& one) {
+      return one.from < at && one.to > since;
+    });
+  }
+
   // A fault that hits one process of a node may hit the one that names the leader.
   void add_faults_that_hide_failovers() {
     for (const Incidents::Fault& fault : incidents_.faults()) {

@@ -26,6 +26,10 @@ struct PermittedLoss {
   raft::Time deposed_until{};
   raft::Time backed_up = raft::Time::min();  // a recovery keeps the writes that began earlier
 
+  // It has struck a minority of a calm cluster. The others know the term, so no term gets two
+  // leaders, and each later write has a quorum that keeps it.
+  bool spares_later_writes = false;
+
   // The deposed leader also lacks the writes that its successor has accepted meanwhile.
   bool has_deposed(const Involved& answer) const {
     return answer.node == deposed && answer.at <= deposed_until;

@@ -179,7 +179,9 @@ bool Weaknesses::has_outlived(const Violation& violation, const PermittedLoss& l
       loss.cause == PermittedLoss::Cause::power_loss && incidents_.promises().survives_failover &&
       leaderships_->commit_again({violation.missing.value().began, *violation.acknowledged},
                                  {loss.from + Incidents::kLogDelay, violation.seen});
-  return was_read_since || was_committed_since;
+  const bool has_own_quorum = loss.spares_later_writes && violation.acknowledged &&
+                              violation.missing.value().began > loss.from + Incidents::kLogDelay;
+  return was_read_since || was_committed_since || has_own_quorum;
 }
 
 std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) const {

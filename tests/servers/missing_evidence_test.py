@@ -149,6 +149,15 @@ class Losses(Server):
         self.play(PASS, self.weak("no_sync"), steps)
         self.breaks("commit_safety.no_quorum", self.weak("no_sync,commits_alone"), steps)
 
+    def test_one_followers_loss_excuses_no_stale_read_of_a_later_write(self):
+        steps = ("sleep: 1s, {fault: power_loss, target: follower, loses: all, "
+                 "restart_after: 100ms}, {fault: partition, id: cut, isolate: leader}, sleep: 2s, "
+                 "put: {key: x, value: new}, get: {key: x, at: cut, may_fail: true, timeout: 1s}")
+        for setup, verdict in ("", PASS), ("SETUP=local_reads", FAIL):
+            keys = setups.kind(f"BUG=no_sync {setup}") | {"promises": {"survives": ["failover"]}}
+            del keys["wire"]
+            self.play(verdict, keys, steps)
+
 
 class Folders(Case):
     def test_a_scenario_of_the_users_is_not_skipped_for_its_missing_server(self):
