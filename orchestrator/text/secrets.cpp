@@ -17,6 +17,7 @@ constexpr std::size_t kLongestSetting = 32;  // as in BUG=longer_log_wins
 constexpr std::size_t kShortestUnique = 6;   // a shorter credential also occurs by chance
 constexpr std::size_t kShortestUniqueNumber = 12;
 constexpr std::size_t kTellingPrefix = 12;  // of a secret, in a line that was cut
+constexpr std::size_t kShortestCut = 4;     // the same, where the cut is marked
 constexpr std::string_view kAfterName = "=: \"'\\";
 
 bool is_letter_or_digit(char c) {
@@ -124,7 +125,8 @@ std::size_t length_of_spelling(std::string_view text, std::string_view secret) {
     if (length == 0 && !(is_wrapped && wanted == ' ')) break;
     end = at + length;
   }
-  return found == secret.size() || found >= kTellingPrefix ? end : 0;
+  const bool is_cut = found >= kShortestCut && text.substr(end).starts_with("...");
+  return found == secret.size() || found >= kTellingPrefix || is_cut ? end : 0;
 }
 
 bool follows_name(std::string_view before, std::string_view name) {
@@ -168,6 +170,17 @@ void Secrets::add_variable(std::string_view name, std::string_view value) {
 }
 
 void Secrets::add_credentials_in(std::string_view text) {
+  // scheme://user:password@host
+  for (std::size_t at = 0; (at = text.find("://", at)) != text.npos;) {
+    const std::string_view rest = text.substr(at += 3);
+    const std::string_view authority = rest.substr(0, rest.find_first_of("/ \n"));
+    const std::size_t colon = authority.find(':');
+    const std::size_t end = authority.rfind('@');
+    if (end == authority.npos || colon > end) continue;
+    const std::string_view password = authority.substr(colon + 1, end - colon - 1);
+    if (password.find_first_of("{$") == password.npos)
+      add_credential(authority.substr(0, colon), password);
+  }
   for (const std::string_view line : split_at_any(text, "\n")) {
     const std::vector<std::string_view> words = split_at_any(line, " \t=:\"'&?;,");
     for (std::size_t i = 0; i + 1 < words.size(); ++i) {

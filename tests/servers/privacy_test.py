@@ -58,6 +58,18 @@ class Sharing(Server):
         self.assertIn("MODE=never_sync", shared["issue"])
         self.assertEqual(json.loads(shared["data"])["result"]["verdict"], "fail")
 
+    def test_a_secret_may_follow_its_flag_or_lie_in_a_url_or_a_body(self):
+        kind = self.kind(
+            speaks="ip", ready={"text": "up"}, time_scale=1,
+            command=["sh", "-c", 'echo up; sleep 0.2; echo "panic: $* Made-Up-3"; exit 2', "sh",
+                     "--password", "Made-Up-1", "--dsn", "db://app:Made-Up-2@localhost/db"],
+            client={"port": 1, "read": {"line": {"password": "Made-Up-3", "key": "{key}"}},
+                    "write": {"line": {"key": "{key}", "value": "{value}"}}})
+        self.squall(FAIL, "run", "--simulate", self.alone(kind, "sleep: 1s"), "--junit=a.xml")
+        for name in "a.xml", "runs/latest/report.html":
+            self.assertIn("REDACTED", self.text(name))
+            self.assertNotIn("Made-Up", self.text(name))
+
     def test_no_command_line_has_a_header(self):
         client = ON_FILES | {"headers": {"Authorization": "Bearer in-header"}}
         scenario = self.alone(self.server(client=client), "put: {key: k}, sleep: 1m")

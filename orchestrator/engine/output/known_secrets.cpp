@@ -21,6 +21,32 @@ void add_word_of_command(std::string_view word, report::Secrets& secrets) {
   secrets.add_variable(word.substr(0, word.find('=')), word.substr(word.find('=') + 1));
 }
 
+void add_words_of_command(const std::vector<std::string>& words, report::Secrets& secrets) {
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    add_word_of_command(words[i], secrets);
+    const bool is_value_of_flag = i > 0 && words[i - 1].starts_with('-') &&
+                                  words[i - 1].find('=') == std::string::npos &&
+                                  !words[i].starts_with('-');
+    if (is_value_of_flag) secrets.add_credentials_in(words[i - 1] + '=' + words[i]);
+  }
+}
+
+// Any list may be a command.
+void add_values_after_flags(const scenario::YamlNode& node, report::Secrets& secrets) {
+  for (std::size_t i = 1; i < node.children.size(); ++i) {
+    const std::string& flag = node.children[i - 1].text;
+    if (node.kind == scenario::YamlNode::Kind::sequence && flag.starts_with('-'))
+      add_words_of_command({flag, node.children[i].text}, secrets);
+  }
+}
+
+void add_fields_of_body(const scenario::YamlNode& node, report::Secrets& secrets) {
+  for (const scenario::YamlNode& field : node.children) {
+    add_fields_of_body(field, secrets);
+    if (field.key != "key") secrets.add_credentials_in(field.key + '=' + field.text);
+  }
+}
+
 std::vector<std::string> words_of_line(std::string_view line) {
   const auto words = scenario::words_in(line);
   return words ? *words : std::vector{std::string(line)};
@@ -37,6 +63,9 @@ void add_secrets_in_keys(const scenario::YamlNode& node, report::Secrets& secret
     if (has_variables && !is_standard_header(child.key))
       secrets.add_variable(child.key, child.text);
   }
+  add_values_after_flags(node, secrets);
+  if (node.key == "body" || node.key == "line" || node.key == "frame")
+    add_fields_of_body(node, secrets);
   // A script may begin with an assignment, and is then no variable as a whole.
   if (node.text.find(' ') == std::string::npos) return add_word_of_command(node.text, secrets);
   if (node.key != "description") secrets.add_credentials_in(node.text);
@@ -49,8 +78,8 @@ void add_secrets_of_stored_commands(const scenario::YamlNode& node, bool is_comm
   for (const scenario::YamlNode& child : node.children)
     add_secrets_of_stored_commands(child, is_command, secrets);
   if (!is_command) return;
-  for (const std::string& word : words_of_line(node.text))
-    add_word_of_command(word, secrets);
+  add_values_after_flags(node, secrets);
+  add_words_of_command(words_of_line(node.text), secrets);
 }
 
 // The identity of a crash quotes the server, with N in place of each number.
@@ -68,23 +97,21 @@ void add_secrets_of_kind(const std::string& source, std::string_view text,
   const scenario::YamlNode* options = file.find("options");
   // The path may have colons too.
   for (std::size_t colon = 0; (colon = source.find(':', colon)) != std::string::npos;) {
-    for (const std::string& word : words_of_line(source.substr(++colon))) {
-      if (options == nullptr || options->find(word) == nullptr) add_word_of_command(word, secrets);
-    }
+    std::vector<std::string> words = words_of_line(source.substr(++colon));
+    std::erase_if(words, [options](const std::string& word) {
+      return options != nullptr && options->find(word) != nullptr;
+    });
+    add_words_of_command(words, secrets);
   }
 }
 
 void add_secrets_of_commands(const scenario::Scenario& scenario, report::Secrets& secrets) {
-  const auto add = [&secrets](const std::vector<std::string>& words) {
-    for (const std::string& word : words)
-      add_word_of_command(word, secrets);
-  };
   if (scenario.tests) {
     for (const scenario::TestCommand& test : scenario.tests->commands)
-      add(test.words);
+      add_words_of_command(test.words, secrets);
   }
   for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
-    if (const auto* run = std::get_if<scenario::RunStep>(&step->action)) add(run->command);
+    if (const auto* run = std::get_if<scenario::RunStep>(&step->action)) add_words_of_command(run->command, secrets);
   }
 }
 

@@ -17,6 +17,10 @@ TEST(Secrets, any_opaque_value_is_masked_whatever_its_name) {
     EXPECT_EQ(masked_with("X", value, std::string("<") + value + ">"), "<REDACTED>");
 }
 
+TEST(Secrets, the_start_of_a_value_is_masked_before_a_cut) {
+  EXPECT_EQ(masked_with("TOKEN", "made-up-value", "--token=made-up..."), "--token=REDACTED...");
+}
+
 TEST(Secrets, a_setting_stays) {
   for (const char* value : {"1", "64mb", "100000000", "longer_log_wins", "/usr/lib/jvm",
                             "{state}/Data-Folder", "http://{address}:2379"})
