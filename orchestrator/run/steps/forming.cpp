@@ -196,6 +196,14 @@ class RunningFormation final : public RunningStep {
     for (const auto& [text, nodes] : awaited_)
       parts.push_back(fmt::format("on {}, {}", describe(nodes), text));
     if (parts.empty()) parts.push_back(missing_answers());
+    const bool lacks_leader = scenario::offers(context.scenario(), scenario::can::kLeader) &&
+                              !serving().empty() && context.view().leaders().empty();
+    if (lacks_leader) {
+      return fmt::format(
+          "{}. {} served, but no `status` named it as the leader. Is the request right, and the "
+          "field that names the leader?",
+          fmt::join(parts, "; "), describe(serving()));
+    }
     return fmt::format(
         "{}. {}. `ready: {{serves_within: ...}}` in the kind's file gives the "
         "cluster more time",
