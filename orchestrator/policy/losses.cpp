@@ -80,9 +80,9 @@ class LossFinder {
 
   bool settled_before(raft::Time at) const {
     const raft::Time since = at - kTimeToRejoin * incidents_.election_timeout();
-    return incidents_.first_step() <= at && std::ranges::none_of(separations_, [&](const Interval& one) {
-      return one.from < at && one.to > since;
-    });
+    return incidents_.first_step() <= at &&
+           std::ranges::none_of(
+               separations_, [&](const Interval& one) { return one.from < at && one.to > since; });
   }
 
   // A fault that hits one process of a node may hit the one that names the leader.

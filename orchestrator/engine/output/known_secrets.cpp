@@ -111,7 +111,8 @@ void add_secrets_of_commands(const scenario::Scenario& scenario, report::Secrets
       add_words_of_command(test.words, secrets);
   }
   for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
-    if (const auto* run = std::get_if<scenario::RunStep>(&step->action)) add_words_of_command(run->command, secrets);
+    if (const auto* run = std::get_if<scenario::RunStep>(&step->action))
+      add_words_of_command(run->command, secrets);
   }
 }
 
