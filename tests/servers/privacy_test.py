@@ -63,7 +63,8 @@ class Sharing(Server):
             speaks="ip", ready={"text": "up"}, time_scale=1,
             command=["sh", "-c", 'echo up; sleep 0.2; echo "panic: $* Made-Up-3"; exit 2', "sh",
                      "--password", "Made-Up-1", "--dsn", "db://app:Made-Up-2@localhost/db"],
-            client={"port": 1, "read": {"line": {"password": "Made-Up-3", "key": "{key}"}},
+            client={"port": 1, "ok": {"ok": True},
+                    "read": {"line": {"password": "Made-Up-3", "key": "{key}"}},
                     "write": {"line": {"key": "{key}", "value": "{value}"}}})
         self.squall(FAIL, "run", "--simulate", self.alone(kind, "sleep: 1s"), "--junit=a.xml")
         for name in "a.xml", "runs/latest/report.html":
