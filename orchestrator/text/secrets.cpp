@@ -100,7 +100,8 @@ std::size_t length_of_sign(std::string_view text, char sign) {
     if (sign == '\'' && text.starts_with(quote)) return quote.size();
   }
   const std::size_t entity_end = text.substr(0, kLongestEntity).find(';');
-  const bool has_entity = std::string_view("&<>\"'").find(sign) != text.npos;
+  const bool has_entity =
+      std::string_view("&<>\"'").find(sign) != text.npos || text.starts_with("&#");
   if (has_entity && text.starts_with('&') && entity_end != text.npos) return entity_end + 1;
   if (text.starts_with("\\u00")) return std::min(text.size(), kCodePoint.size());
   const std::size_t slashes = std::min(text.find_first_not_of('\\'), text.size());

@@ -21,6 +21,11 @@ TEST(Secrets, the_start_of_a_value_is_masked_before_a_cut) {
   EXPECT_EQ(masked_with("TOKEN", "made-up-value", "--token=made-up..."), "--token=REDACTED...");
 }
 
+TEST(Secrets, any_sign_may_be_a_numeric_entity) {
+  EXPECT_EQ(masked_with("PASSWORD", "a@b!c#d", "a&#64;b&#33;c#d"), "REDACTED");
+  EXPECT_EQ(masked_with("PASSWORD", "*made-up", "&#42;made-up"), "REDACTED");
+}
+
 TEST(Secrets, a_setting_stays) {
   for (const char* value : {"1", "64mb", "100000000", "longer_log_wins", "/usr/lib/jvm",
                             "{state}/Data-Folder", "http://{address}:2379"})
