@@ -53,6 +53,8 @@ class LossFinder {
         add(Cause::power_loss, "the power loss of " + name, outage.where, outage.from, outage.from);
         losses_.back().spares_later_writes =
             survives_failover && is_of_calm_minority(losses_.back());
+        if (survives_failover && outage.restarted_at <= outage.to)
+          losses_.back().shows_from = outage.restarted_at;
       } else if (outage.process_ended && !survives_failover) {
         add(Cause::failover, "the end of " + name, outage.where, outage.from, outage.from);
       }

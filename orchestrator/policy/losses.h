@@ -29,6 +29,8 @@ struct PermittedLoss {
   // It has struck a minority of a calm cluster. The others know the term, so no term gets two
   // leaders, and each later write has a quorum that keeps it.
   bool spares_later_writes = false;
+  // To its peers, a node that has lost its power is like one that was killed, until it is back.
+  raft::Time shows_from{};
 
   // The deposed leader also lacks the writes that its successor has accepted meanwhile.
   bool has_deposed(const Involved& answer) const {

@@ -193,6 +193,7 @@ std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) con
   for (const PermittedLoss& loss : losses_) {
     if (loss.from > violation.seen || (cause && cause->from >= violation.missing->began)) break;
     if (loss.cause == PermittedLoss::Cause::recovery && !rule.permits(by::kRecovery)) continue;
+    if (violation.seen < loss.shows_from) continue;
     const bool is_exact = violation.misses_only_that || !rule.permits(by::kDeposedLeader);
     if (is_exact && violation.missing->began < loss.backed_up) continue;
     const bool can_reach = loss.can_take(*violation.missing) ||

@@ -70,6 +70,9 @@ void Incidents::on_fault(const evidence::FaultEvent& event) {
     if (effect == node::DiskEffect::failed || effect == node::DiskEffect::full)
       begin_outage(
           {{event.at}, event.where, disk->node, /*how=*/std::nullopt, /*process_ended=*/false});
+  } else if (const auto* process = std::get_if<evidence::NodeStarted>(&detail)) {
+    for (const std::size_t outage : open_outages_[process->node])
+      outages_[outage].restarted_at = std::min(outages_[outage].restarted_at, event.at);
   } else if (const auto* ready = std::get_if<evidence::NodeReady>(&detail)) {
     for (const std::size_t outage : std::exchange(open_outages_[ready->node], {}))
       outages_[outage].to = event.at;

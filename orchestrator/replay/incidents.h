@@ -47,6 +47,7 @@ class Incidents {
     std::optional<node::ProcessEnd> how;  // nullopt: no fault ended the process
     bool process_ended = true;
     bool has_lost_data = false;  // by a power loss
+    raft::Time restarted_at = raft::Time::max();
   };
   struct Election {
     raft::Time at{};

@@ -158,6 +158,15 @@ class Losses(Server):
             del keys["wire"]
             self.play(verdict, keys, steps)
 
+    def test_a_loss_excuses_nothing_while_its_node_is_down(self):
+        steps = ("put: {key: x, value: old}, {fault: partition, id: cut, isolate: leader}, "
+                 "sleep: 2s, put: {key: x, value: new}, "
+                 "{fault: power_loss, target: leader, loses: all, restart_after: 1s}, "
+                 "get: {key: x, at: cut, retry: false, may_fail: true, timeout: 500ms}")
+        self.play(PASS, self.weak("no_sync"), steps)
+        self.play(FAIL, setups.kind("BUG=no_sync SETUP=local_reads")
+                  | {"promises": {"survives": ["failover"]}}, steps, "")
+
 
 class Folders(Case):
     def test_a_scenario_of_the_users_is_not_skipped_for_its_missing_server(self):
