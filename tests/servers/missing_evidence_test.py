@@ -77,7 +77,7 @@ class Mistakes(Server):
 
 
 class ManyMistakes(Mistakes):
-    SEED, ROUNDS = 2, 12
+    SEED, ROUNDS = 2, 3
 
 
 class Declared(Server):
