@@ -60,7 +60,8 @@ def served(runs):
     """Yields a function that returns the status and the body of a path."""
     def get(path):
         try:
-            request = urllib.request.Request(url + path, headers={"Authorization": "Bearer " + token})
+            request = urllib.request.Request(url + path,
+                                             headers={"Authorization": "Bearer " + token})
             with opener.open(request) as response:
                 return response.status, response.read().decode()
         except urllib.error.HTTPError as error:

@@ -11,7 +11,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, USAGE, Case, needs_namespaces
+from kit import FAIL, HARNESS_ERROR, PASS, SQUALL, USAGE, Case, needs_namespaces
 from server_kit import DRIVER
 
 PYTHON = ["/usr/bin/python3", "-SB"]

@@ -4,4 +4,5 @@
 
 export const token = () => new URLSearchParams(location.hash.slice(1)).get("token") ?? new URLSearchParams(location.search).get("token") ?? "";
 
+/** @param {string} path @param {RequestInit} [options] */
 export const ask = (path, options = {}) => fetch(path, {...options, headers: {Authorization: `Bearer ${token()}`}});
