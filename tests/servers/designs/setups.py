@@ -50,7 +50,8 @@ def server() -> pathlib.Path:
         changed = max(file.stat().st_mtime for file in HERE.glob("*.go"))
         if not program.exists() or program.stat().st_mtime < changed:
             subprocess.run(["go", "build", "-buildvcs=false", "-o", BUILT / "new"],
-                           cwd=HERE, env={**os.environ, "CGO_ENABLED": "0"}, check=True)
+                           cwd=HERE, check=True,
+                           env={"HOME": str(pathlib.Path.home()), **os.environ, "CGO_ENABLED": "0"})
             (BUILT / "new").replace(program)  # a run may be using the old one
     return program
 
