@@ -117,7 +117,7 @@ void Disk::write_back(Medium& medium) {
 }
 
 void Disk::wiped() {
-  undo_ = {};
+  undo_.clear();
   damaged_ = lost_stale_pages_ = false;
 }
 

@@ -72,6 +72,7 @@ class Disk {
   std::uint64_t watched_syncs() const { return watched_syncs_; }
 
   UndoLog& undo() { return undo_; }
+  const UndoLog& undo() const { return undo_; }
   // Call one of these before a sync: see UndoLog::file_mapped().
   void find_mapped_writes(Medium& medium, FileId file, FileRange range = {});
   void find_all_mapped_writes(Medium& medium);

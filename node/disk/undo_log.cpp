@@ -104,6 +104,7 @@ void keep_with_earlier(const std::vector<NameChange>& names, std::size_t index,
 UnsyncedFile* UndoLog::changing(FileId file, std::string_view path) {
   if (tracking_stopped_ || unseen_.contains(file)) return nullptr;
   write_back_if_large();
+  marks_.data_changed(file);
   UnsyncedFile& unsynced = files_[file];
   unsynced.path = path;
   if (unsynced.number == 0) unsynced.number = ++changed_files_;
@@ -261,6 +262,7 @@ void UndoLog::name_changed(NameChange change) {
   if (change.replaced && mapped_.contains(*change.replaced)) --mapped_.at(*change.replaced).names;
   if (tracking_stopped_) return;
   change.number = ++name_changes_;
+  change.mark = marks_.name_changed(change);
   if (names_.size() == kMaxUndoNames) names_.erase(names_.begin());
   names_.push_back(std::move(change));
 }
@@ -289,11 +291,42 @@ void UndoLog::file_synced(FileId file) {
       tails_[file].synced = true;
     }
   }
+  const bool may_have_unseen_changes =
+      tracking_stopped_ || unseen_.contains(file) || moved_in_.contains(file);
+  if (may_have_unseen_changes) marks_.unseen_change_synced();
+  marks_.file_synced(file);
   forget_changes(file);
   moved_in_.erase(file);
   commit_up_to_last(names_, [=](const NameChange& change) {
     return change.file == file || change.number <= resized_after;
   });
+}
+
+// Linux writes those pages, and the size that they need. A plain append before them becomes a hole.
+// With a change of the size among the others, file systems differ, so all of it is durable.
+void UndoLog::pages_synced(Medium& medium, FileId file, FileRange written) {
+  if (!has_unsynced_data(file) ||
+      std::ranges::any_of(files_.at(file).changes, &FileChange::is_resize))
+    return file_synced(file);
+  const FileRange pages{written.from / kPageBytes * kPageBytes,
+                        (written.to + kPageBytes - 1) / kPageBytes * kPageBytes};
+  const std::uint64_t durable_size = std::min(pages.to, medium.size(file));
+  std::vector<FileChange> rest;
+  for (const FileChange& write : files_.at(file).changes) {
+    const std::uint64_t end = write.offset + write.length;
+    for (const FileRange part : {FileRange{write.offset, std::min(end, pages.from)},
+                                 FileRange{std::max(write.offset, pages.to), end}}) {
+      if (part.from >= part.to) continue;
+      const std::size_t skipped = std::min(part.from - write.offset, write.old_bytes.size());
+      rest.push_back({part.from, part.to - part.from, std::max(write.old_size, durable_size),
+                      write.old_bytes.substr(skipped, part.to - part.from)});
+    }
+  }
+  const std::string path = files_.at(file).path;
+  file_synced(file);
+  for (FileChange& change : rest) {
+    if (UnsyncedFile* unsynced = changing(file, path)) add(*unsynced, std::move(change));
+  }
 }
 
 // Sizes are in the file system's journal, and stay. The writes since the last truncation are lost.
@@ -317,6 +350,7 @@ void UndoLog::file_sync_failed(Medium& medium, FileId file) {
 }
 
 std::vector<NameChange> UndoLog::folder_synced(FileId folder) {
+  if (tracking_stopped_) marks_.unseen_change_synced();
   commit_up_to_last(names_, [folder](const NameChange& change) {
     return is_in_folder(change, folder) || change.file == folder;
   });
@@ -328,10 +362,28 @@ std::vector<NameChange> UndoLog::folder_synced(FileId folder) {
   std::vector<NameChange> durable;
   std::ranges::copy_if(names_, std::back_inserter(durable), &NameChange::durable_in_posix);
   std::erase_if(names_, [](const NameChange& change) { return change.durable_in_posix; });
+  for (const NameChange& change : durable) {
+    if (!has_unsynced_data(change.file)) marks_.name_synced(change);
+  }
   return durable;
 }
 
+// The change that the log cannot follow may have been the promise.
+void UndoLog::names_synced() {
+  names_.clear();
+  marks_.unseen_change_synced();
+}
+
+void UndoLog::clear() {
+  marks_.all_synced();
+  ChangeMarks marks = marks_;
+  *this = {};
+  marks_ = std::move(marks);
+}
+
 void UndoLog::all_synced() {
+  if (tracking_stopped_ || !unseen_.empty() || !moved_in_.empty()) marks_.unseen_change_synced();
+  marks_.all_synced();
   names_.clear();
   moved_in_.clear();
   has_overflowed_ = false;
@@ -426,6 +478,7 @@ UndoLog::Unsynced UndoLog::release() {
   all.files = std::exchange(files_, {});
   all.names = std::exchange(names_, {});
   bytes_ = 0;
+  marks_.all_synced();
   return all;
 }
 

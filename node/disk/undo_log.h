@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/disk/change_marks.h"
 #include "node/disk/medium.h"
 
 namespace node {
@@ -54,9 +55,10 @@ struct NameChange {
   std::optional<FolderEntry> to{};    // none: a removal
   std::optional<FileId> replaced{};   // had the name `to` before
   std::string path{};                 // of `to`, or else of `from`; for reports
-  std::uint64_t number = 0;           // from 1; the log sets it and the next two
+  std::uint64_t number = 0;           // from 1; the log sets it and the rest
   bool durable_on_linux = false;
   bool durable_in_posix = false;
+  std::uint64_t mark = 0;  // see ChangeMarks
 };
 
 class UndoLog {
@@ -84,13 +86,20 @@ class UndoLog {
   void mappings_ended() { mapped_.clear(); }
 
   void file_synced(FileId file);
+  // The sync of a synchronous write, which covers only the pages of that write.
+  void pages_synced(Medium& medium, FileId file, FileRange written);
   void file_sync_failed(Medium& medium, FileId file);
   // Returns the changes that have become durable.
   std::vector<NameChange> folder_synced(FileId folder);
   // All changes of names so far are durable. Call it in place of name_changed() for a change that
   // cannot be undone within the state folder.
-  void names_synced() { names_.clear(); }
+  void names_synced();
   void all_synced();
+  // All files are gone.
+  void clear();
+
+  std::uint64_t written_mark() const { return marks_.written(); }
+  std::uint64_t durable_mark() const { return marks_.durable(names_); }
 
   // The node can change this file unseen. Its content is never undone from now on. `how` completes
   // "n2's writes to `db` ...": "by appending through io_submit".
@@ -162,6 +171,7 @@ class UndoLog {
   std::optional<Unseen> tracking_stopped_;
   bool has_overflowed_ = false;
   std::map<FileId, Tail> tails_;
+  ChangeMarks marks_;
   std::uint64_t bytes_ = 0;
   std::uint64_t name_changes_ = 0;
   std::uint64_t changed_files_ = 0;

@@ -15,6 +15,8 @@ namespace node {
 
 struct SyncCounter::Page {
   std::atomic<std::uint64_t> count;
+  std::atomic<std::uint64_t> written;
+  std::atomic<std::uint64_t> durable;
   std::array<std::atomic<std::int64_t>, 256> times;
   std::atomic<FilesElsewhere> elsewhere;
 };
@@ -50,6 +52,15 @@ SyncCounter::~SyncCounter() {
 void SyncCounter::advance_to(std::uint64_t syncs, std::chrono::microseconds now) {
   for (; page_->count < syncs; ++page_->count)
     page_->times[page_->count % page_->times.size()] = now.count();
+}
+
+void SyncCounter::set_marks(Marks marks) {
+  page_->written = marks.written;
+  page_->durable = marks.durable;
+}
+
+SyncCounter::Marks SyncCounter::marks() const {
+  return {page_->written, page_->durable};
 }
 
 void SyncCounter::note_elsewhere(FilesElsewhere done) {

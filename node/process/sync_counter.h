@@ -25,6 +25,13 @@ class SyncCounter {
   SyncCounter& operator=(const SyncCounter&) = delete;
 
   void advance_to(std::uint64_t syncs, std::chrono::microseconds now);
+  // As in ChangeMarks.
+  struct Marks {
+    std::uint64_t written = 0;
+    std::uint64_t durable = 0;
+  };
+  void set_marks(Marks marks);
+  Marks marks() const;
   void note_elsewhere(FilesElsewhere done);
   std::uint64_t count() const;
   FilesElsewhere elsewhere() const;

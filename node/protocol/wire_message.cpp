@@ -52,6 +52,7 @@ void append_fields(proxy::JsonLine& line, const WireMessage& message) {
   if (!message.group.empty()) line.field("group", message.group);
   if (message.ends_log) line.field("ends_log", true);
   if (message.claimed_index) line.field("claimed_index", *message.claimed_index);
+  if (message.stored_index) line.field("stored_index", *message.stored_index);
   if (!message.quote.empty()) line.field("quote", message.quote);
   if (!message.question.empty()) line.field("question", message.question);
   if (!message.voter_ids.empty()) {

@@ -75,6 +75,8 @@ struct WireMessage {
   bool ends_log = false;  // of a rejection: `log_index` and `log_term` are the sender's last entry
   // Of an acknowledgement: the match index that it states, if that lies beyond its request.
   std::optional<std::uint64_t> claimed_index{};
+  // Of the reply to a heartbeat: the match index that it states, if that lies before its request.
+  std::optional<std::uint64_t> stored_index{};
   // These two are for people, and only a mapping gives them.
   std::string quote{};     // the call, with the server's own names and values
   std::string question{};  // why this reply lacks `success`, and the line that settles it
@@ -87,6 +89,8 @@ struct WireMessage {
            type == WireType::install_snapshot_reply;
   }
   bool acknowledges() const { return answers_leader() && success == true && log_index > 0U; }
+  // A leader may count a heartbeat's reply in full, but it binds its sender only up to this index.
+  std::uint64_t promised_index() const { return stored_index.value_or(log_index.value_or(0)); }
   bool grants_vote() const { return type == WireType::request_vote_reply && success == true; }
 
   friend bool operator==(const WireMessage&, const WireMessage&) = default;

@@ -35,6 +35,7 @@ node::WireMessage wire_message(Fields&& f) {
   if (f.has("commit_index")) message.commit_index = f.number("commit_index");
   if (f.has("success")) message.success = f.flag("success");
   if (f.has("claimed_index")) message.claimed_index = f.number("claimed_index");
+  if (f.has("stored_index")) message.stored_index = f.number("stored_index");
   if (f.has("voters")) message.voters = f.nodes("voters");
   if (f.has("voter_ids")) message.voter_ids = f.texts("voter_ids");
   if (!f.has("entries")) return message;
@@ -50,8 +51,11 @@ node::WireMessage wire_message(Fields&& f) {
 
 OnWire on_wire(Fields& f) {
   const bool is_sent = f.has("dst");
-  return {is_sent, f.node(is_sent ? "dst" : "src"), f.small("connection"), f.number("number"),
-          wire_message(f.nested("message"))};
+  OnWire wire{is_sent, f.node(is_sent ? "dst" : "src"), f.small("connection"), f.number("number"),
+              wire_message(f.nested("message"))};
+  if (f.has("written")) wire.written = f.number("written");
+  if (f.has("durable")) wire.durable = f.number("durable");
+  return wire;
 }
 
 LogSynced log_synced(Fields& f) {

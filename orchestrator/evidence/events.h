@@ -194,6 +194,9 @@ struct OnWire {
   std::uint32_t connection = 0;  // the port of its client
   std::uint64_t number = 0;      // in its direction of that connection
   node::WireMessage message;
+  // See node::ChangeMarks. A request has the first, and a promise the second. Older runs lack both.
+  std::optional<std::uint64_t> written{};
+  std::optional<std::uint64_t> durable{};
 };
 struct LogSynced {
   std::uint64_t syncs = 0;  // of the node, in the whole run

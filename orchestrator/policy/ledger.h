@@ -17,6 +17,11 @@ class Ledger {
   void list(const Rule& rule) { entry_of(rule); }
   void count(const Rule& rule, std::uint64_t times = 1) { entry_of(rule).judged += times; }
   void count(std::initializer_list<const Rule*> rules, std::uint64_t times);
+  // An occasion on which the server had to act to keep the rule.
+  void note_chance(const Rule& rule, bool is_broken) {
+    ++entry_of(rule).chances;
+    entry_of(rule).breaches += is_broken ? 1U : 0U;
+  }
   void allow(const Rule& rule, std::string_view what, std::uint64_t times = 1);
   // `since` counts from the start of the run. The earliest reason stands.
   void suspend(const Rule& rule, raft::Duration since, std::string_view reason);

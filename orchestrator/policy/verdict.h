@@ -67,7 +67,11 @@ struct LedgerEntry {
   std::string reason{};      // why it was first suspended; empty if it never was
   double since = 0;          // the time of that, in seconds
   std::vector<Allowance> allowed{};
+  // For the survey, and not stored: see Ledger::note_chance().
+  std::uint64_t chances = 0;
+  std::uint64_t breaches = 0;
 
+  bool is_broken_routinely() const { return 2 * breaches > chances; }
   bool is_suspended() const { return !reason.empty(); }
   const char* state() const {
     if (is_suspended()) return "suspended";

@@ -177,7 +177,11 @@ std::optional<Answer> Call::sync(const Handle& file, const std::string& path,
 // counts for nothing, and that of an O_TMPFILE counts once the file is linked as the log.
 void Call::note_sync(const Handle& file, const std::string& path) {
   if (file.is_folder()) return disk.folder_synced(file.id());
-  disk.undo().file_synced(file.id());
+  if (request.written) {
+    disk.undo().pages_synced(folder, file.id(), request.written->range);
+  } else {
+    disk.undo().file_synced(file.id());
+  }
   if (!disk.watches_syncs()) return;
   for (const std::string& name : folder.names_of(file, path)) {
     if (disk.is_watched(name)) return disk.note_synced(name);

@@ -37,6 +37,7 @@ struct Listener {
 struct Written {
   std::int64_t bytes = 0;
   std::optional<off_t> moved_from{};  // the offset of the descriptor before, if the write used it
+  node::FileRange range{};
 };
 
 // All that is kept of a call while it waits. It is decoded again for each attempt, because its
@@ -122,7 +123,7 @@ struct Call {
                               std::uint64_t* bytes = nullptr);
 
   // Returns nothing if the sync has succeeded in the model. Of the writes through a mapping, it
-  // covers only those in `range`.
+  // covers only those in `range`. After a synchronous write, it covers only the pages of that.
   std::optional<Answer> sync(const Handle& file, const std::string& path,
                              node::FileRange range = {});
   // For a sync that has succeeded: the changes are durable, and it counts if the file is watched.

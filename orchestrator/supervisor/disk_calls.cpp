@@ -61,7 +61,9 @@ void DiskCalls::watch_syncs(const SyncWatch& watch) {
 }
 
 void DiskCalls::publish_syncs(std::chrono::microseconds true_time) const {
-  if (syncs) syncs->advance_to(model.watched_syncs(), true_time);
+  if (!syncs) return;
+  syncs->set_marks({model.undo().written_mark(), model.undo().durable_mark()});
+  syncs->advance_to(model.watched_syncs(), true_time);
 }
 
 }  // namespace supervisor

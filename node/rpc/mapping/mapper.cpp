@@ -248,6 +248,8 @@ std::optional<WireMessage> Mapper::read_reply(const CallRule& rule, const Call& 
         request->is_append() && raft_name_of(rule.log_index.path) == field::kMatchIndex;
     if (states_match && reply.log_index > *request->log_index + entries)
       reply.claimed_index = reply.log_index;
+    if (request->type == heartbeat && reply.log_index && reply.log_index < request->log_index)
+      reply.stored_index = reply.log_index;
     reply.log_index = std::min(*request->log_index + entries, stored);
   } else if (is_earlier_chunk) {
     reply.log_index = 0;

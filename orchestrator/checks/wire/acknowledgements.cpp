@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// A follower syncs its log between the first arrival of an entry and its acknowledgement.
+// Between the first arrival of an entry and its acknowledgement, a follower makes a write durable.
 //
-//   gets entry 5, fsync, acks 5                       pass
-//   gets entry 5, fsync, gets 5 again, acks 5         pass: only the first arrival counts
-//   gets entry 5, fsync, gets 6, acks 5               pass: the ack does not cover 6
-//   gets entry 5, acks 5, fsync                       early_ack
+//   gets entry 5, write, fsync, acks 5                     pass
+//   gets entry 5, write, fsync, gets 5 again, acks 5       pass: only the first arrival counts
+//   gets entry 5, write, fsync, gets 6, acks 5             pass: the ack does not cover 6
+//   gets entry 5, write, acks 5, fsync                     early_ack
+//   gets entry 5, fsync, write, acks 5                     early_ack
 //
-// The wire does not show what an fsync has covered, so any fsync of the log counts.
+// squall cannot tell which bytes are the entry, so any write after its arrival counts.
+#include <deque>
+
 #include <fmt/format.h>
 
 #include "orchestrator/checks/wire/wire_check.h"
@@ -20,25 +23,24 @@ class Acknowledgements final : public WireCheck {
   Acknowledgements() : WireCheck({&kEarlyAck}) {}
 
  private:
-  // The entries from one leader that have first arrived since the last sync.
-  struct Unsynced : Cited {
+  static constexpr std::size_t kKeptRequests = 1000;
+  // The entries that have first arrived in one request.
+  struct Unsynced : Arrival {
+    std::uint64_t term = 0;  // of their leader
     std::uint64_t first = 0;
     std::uint64_t last = 0;
   };
   struct Follower {
     std::map<std::uint64_t, std::uint64_t> arrived;  // the highest index, by the term of the entry
     std::set<std::uint64_t> led_by_others;
-    std::uint64_t snapshot_index = 0;            // a snapshot is not stored in the log's files
-    std::map<std::uint64_t, Unsynced> unsynced;  // by the term of their leader
-    std::uint64_t syncs = 0;
+    std::uint64_t snapshot_index = 0;  // a snapshot is not stored in the log's files
+    std::deque<Unsynced> unsynced;     // oldest first
+    Position acknowledged;             // the highest index, in the term of the newest leader
   };
 
   void on_step(const Step& step) override {
     const node::WireMessage& message = step.message;
     Follower& follower = followers_.of(step);
-    const bool has_synced = follower.syncs != step.server.syncs;
-    if (has_synced) follower.unsynced.clear();
-    follower.syncs = step.server.syncs;
     if (step.wire.is_sent) {
       judge_reply(step, follower);
     } else if (message.replicates()) {
@@ -46,7 +48,7 @@ class Acknowledgements final : public WireCheck {
     }
   }
 
-  void judge_reply(const Step& step, const Follower& follower) {
+  void judge_reply(const Step& step, Follower& follower) {
     const node::WireMessage& message = step.message;
     const bool answers_append = message.type == WireType::append_entries_reply;
     const bool may_be_ack = answers_append && message.success != false;
@@ -58,14 +60,24 @@ class Acknowledgements final : public WireCheck {
     if (!is_judged) return;
     if (answers_append) judged("acknowledgement");
 
-    if (!follower.unsynced.contains(message.term)) return;
-    const Unsynced& unsynced = follower.unsynced.at(message.term);
-    RAFT_ASSERT(unsynced.first > 0 && unsynced.last > 0);
-    const std::uint64_t index = std::min(message.log_index.value(), unsynced.last);
-    const bool covers_unsynced = index >= unsynced.first;
-    const bool is_in_snapshot = index <= follower.snapshot_index;
-    if (covers_unsynced && !is_in_snapshot)
-      broke_before_sync(kEarlyAck, step, fmt::format("acknowledged entry {}", index), unsynced);
+    std::erase_if(follower.unsynced, [&](const Unsynced& one) { return one.is_durable_by(step); });
+    const std::uint64_t promised = message.promised_index();
+    const auto is_covered = [&](const Unsynced& one) {
+      RAFT_ASSERT(0 < one.first && one.first <= one.last);
+      const bool is_in_snapshot = std::min(promised, one.last) <= follower.snapshot_index;
+      return one.term == message.term && one.first <= promised && !is_in_snapshot;
+    };
+    const auto early = std::ranges::find_if(follower.unsynced, is_covered);
+    const bool is_early = early != follower.unsynced.end();
+    if (const Position promise{message.term, promised}; promise > follower.acknowledged) {
+      follower.acknowledged = promise;
+      ledger().note_chance(kEarlyAck, is_early);
+    }
+    if (is_early) {
+      broke_before_sync(kEarlyAck, step,
+                        fmt::format("acknowledged entry {}", std::min(promised, early->last)),
+                        *early);
+    }
   }
 
   static void on_request(const Step& step, Follower& follower) {
@@ -74,6 +86,7 @@ class Acknowledgements final : public WireCheck {
     if (message.type == WireType::install_snapshot)
       follower.snapshot_index =
           std::max(follower.snapshot_index, message.log_index.value_or(UINT64_MAX));
+    Unsynced news{Arrival(step), message.term};
     replay::wire::for_each_entry(message, [&](Position at, const node::WireEntry&) {
       if (at.index <= follower.arrived[at.term]) return;
       follower.arrived[at.term] = at.index;
@@ -83,9 +96,11 @@ class Acknowledgements final : public WireCheck {
       // a leader sends one is for leader_completeness to judge.
       const bool is_already_committed = at.index <= step.before.commit_index;
       if (is_already_committed) return;
-      follower.unsynced.try_emplace(message.term, Unsynced{Cited(step), at.index})
-          .first->second.last = at.index;
+      if (news.first == 0) news.first = at.index;
+      news.last = at.index;
     });
+    if (news.first > 0) follower.unsynced.push_back(news);
+    if (follower.unsynced.size() > kKeptRequests) follower.unsynced.pop_front();
   }
 
   Known<kOfServer, Follower> followers_;

@@ -57,7 +57,7 @@ struct LogBound {
   void on_acknowledged(const Step& step) {
     if (step.message.term != offered_term || step.message.type == WireType::install_snapshot_reply)
       return;
-    const Position held = offered.last_up_to(*step.message.log_index);
+    const Position held = offered.last_up_to(step.message.promised_index());
     if (held >= last) late_append.reset();
     if (term == offered_term && held <= last) return;
     last = held;

@@ -4,7 +4,7 @@
 //   n1 grants n2 its vote in term 3, and later n3              two_votes
 //   n1 asks for votes in term 3, then grants n3 its vote       two_votes: it has voted for itself
 //   n1 asks for votes in term 3, restarts, then grants n3      pass: see may_be_undone()
-//   n1 gets a request and grants it, with no fsync in between  the vote is not durable
+//   n1 gets a request and grants it, with nothing new on disk  the vote is not durable
 //   n1 sends appends in term 3, and so does n2                 two_leaders
 //   n1 sends appends before a majority's votes have reached it no_quorum
 //   n1 votes in term 4, then gets and acks an entry of term 3  its term fell
@@ -30,9 +30,8 @@ class Elections final : public WireCheck {
 
  private:
   static constexpr std::size_t kKeptTerms = 1000;
-  struct Request : Cited {
-    std::uint64_t syncs = 0;             // of the voter, when it first arrived
-    std::optional<Cited> later_promise;  // by then
+  struct Request : Arrival {
+    std::optional<Cited> later_promise;  // by the time when it first arrived
   };
   struct Vote : Cited {
     raft::NodeId candidate;
@@ -111,7 +110,7 @@ class Elections final : public WireCheck {
       auto& requests = requests_.of(step);
       const Cited* promise = promise_after(message.term, step);
       requests.try_emplace({message.term, step.wire.peer},
-                           Request{Cited(step), step.server.syncs,
+                           Request{Arrival(step),
                                    promise != nullptr ? std::optional(*promise) : std::nullopt});
       return keep_latest(requests, kKeptTerms);
     }
@@ -175,8 +174,12 @@ class Elections final : public WireCheck {
             {request->second.where, promise->where});
     }
     const bool is_judged = judges_syncs(kVoteNotDurable, step);
-    const bool has_synced = request->second.syncs != step.server.syncs;
-    if (is_judged && !has_synced) {
+    // No other candidate can win a term that has a leader.
+    const bool decides_nothing = step.server.newest_leader_term >= message.term;
+    if (!is_judged || decides_nothing) return;
+    const bool is_durable = request->second.is_durable_by(step);
+    ledger().note_chance(kVoteNotDurable, /*is_broken=*/!is_durable);
+    if (!is_durable) {
       broke_before_sync(
           kVoteNotDurable, step,
           fmt::format("voted for {} in term {}", node::node_name(step.wire.peer), message.term),

@@ -162,8 +162,18 @@ void WireCheck::contradicted(const Rule& rule, const Cited& message, const std::
 }
 
 void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,
-                                  const Cited& learned) {
+                                  const Arrival& learned) {
   const bool has_restarted = learned.incarnation != step.event.incarnation;
+  if (learned.is_synced_by(step)) {
+    return broke(
+        rule, Cited(step),
+        fmt::format("{} at {}, when a power loss would have left nothing that it had written since "
+                    "the request arrived at {}. Its fsync came before the write, was of another "
+                    "file, or missed bytes in a buffer. Or it has renamed the file into place, "
+                    "and has not synced the folder",
+                    deed, clock(step.event.at), clock(learned.at)),
+        {learned.where});
+  }
   const std::string whole = fmt::format(
       "{} at {}, without an fsync since the request arrived at {}{}. Persistent state is \"updated "
       "on stable storage before responding to RPCs\"",

@@ -41,6 +41,23 @@ struct Cited {
   evidence::Where where;
 };
 
+// A request that asks for a promise, with the state of the disk when it arrived.
+struct Arrival : Cited {
+  Arrival() = default;
+  explicit Arrival(const Step& step)
+      : Cited(step), syncs(step.server.syncs), written(step.wire.written) {}
+
+  bool is_synced_by(const Step& promise) const { return promise.server.syncs != syncs; }
+  // Whether a power loss at the promise leaves anything that the server has written since.
+  bool is_durable_by(const Step& promise) const {
+    const bool has_marks = written && promise.wire.durable;
+    return is_synced_by(promise) && (!has_marks || promise.wire.durable > written);
+  }
+
+  std::uint64_t syncs = 0;
+  std::optional<std::uint64_t> written;
+};
+
 // Drops the lowest keys of a map beyond so many.
 template <class Map>
 void keep_latest(Map& map, std::size_t count) {
@@ -98,10 +115,10 @@ class WireCheck : public Check {
   // The same, if the message contradicts an earlier one that other nodes may have forgotten.
   void contradicted(const Rule& rule, const Cited& message, const std::string& deed,
                     const Cited& earlier);
-  // The server has made a promise, and has not synced since `learned`. The report waits for its
-  // next sync.
+  // The server has made a promise that is not durable. If it has not synced since `learned`, the
+  // report waits for its next sync.
   void broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,
-                         const Cited& learned);
+                         const Arrival& learned);
   // The leader of the step has acted with the support of these nodes, which are no quorum.
   void broke_without_quorum(const Rule& rule, const Step& step, const NodeSet& nodes,
                             const std::string& deed, Lines more = {},

@@ -49,6 +49,7 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
   constexpr std::chrono::seconds kTotalsInterval{1};
   if (!tap_.concerns(packet)) return {};
   // Before the decoder runs, which may take longer than the sync that an early reply has skipped.
+  const SyncCounter::Marks marks = syncs_ ? syncs_->marks() : SyncCounter::Marks{};
   log_syncs();
   const std::string_view data = tcp_data(packet, bytes);
   WireTap::News news = tap_.on_packet(packet, data, now);
@@ -73,6 +74,11 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
     }
     proxy::JsonLine line = begin_line_("wire_message", squall::json_value(message.type));
     line.field(is_sent ? "dst" : "src", node_name(peer));
+    const bool asks_for_promise =
+        !is_sent && (message.type == WireType::request_vote || !message.entries.empty());
+    const bool promises = is_sent && (message.acknowledges() || message.grants_vote());
+    if (syncs_ && asks_for_promise) line.field("written", marks.written);
+    if (syncs_ && promises) line.field("durable", marks.durable);
     line.field("connection", news.connection).field("number", ++number).begin_object("message");
     append_fields(line, message);
     line.end_object().end_line();
