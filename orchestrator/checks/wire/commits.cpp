@@ -146,6 +146,13 @@ class Commits final : public QuorumAnswers {
       suspend(kNoCommitQuorum, step.event.at, kInferredCommit);
       return suspend(kOldTermCommit, step.event.at, kInferredCommit);
     }
+    // A voter may have told it. A group's place may be reused, so it is asked at once.
+    const auto was_committed_by_another = [cluster = &step.cluster, term, index] {
+      return cluster->may_be_committed_before(term, index);
+    };
+    if (!is_own && was_committed_by_another()) return;
+    const IsCleared is_cleared =
+        !is_own && step.message.group.empty() ? IsCleared(was_committed_by_another) : IsCleared();
     Lines replies;
     for (const auto& [node, follower] : leader.followers)
       replies.push_back(follower.acknowledged);
@@ -158,12 +165,12 @@ class Commits final : public QuorumAnswers {
     if (share_with(index, step) < Share::majority)
       return broke_without_quorum(kNoCommitQuorum, step, holders_of(index, step),
                                   deed + ", when it knew of copies on", replies,
-                                  acks_of_earlier_terms(index, step));
+                                  acks_of_earlier_terms(index, step), is_cleared);
     broke_without_quorum(
         kOldTermCommit, step, holders_of(needed, step),
         fmt::format("{}. Its own term begins with entry {}, of which it knew copies on", deed,
                     needed),
-        replies);
+        replies, {}, is_cleared);
   }
 
   Conclusion conclude(const Ending& ending) override {

@@ -29,6 +29,7 @@ struct LogBound {
   std::optional<std::pair<Cited, std::uint64_t>> late_append;  // since then, with its last index
   std::uint64_t offered_term = 0;
   KnownLog offered;  // by the leader of that term
+  KnownLog held;     // up to `last`, once a later leader has come
 
   void on_request(const Step& step) {
     const node::WireMessage& message = step.message;
@@ -36,6 +37,7 @@ struct LogBound {
     const bool may_accept = message.term == term && step.before.sent_term <= term;
     if (message.is_append() && may_accept && end < last.index) late_append = {Cited(step), end};
     if (message.term > offered_term) {
+      if (offered_term == term) held = std::move(offered);
       offered_term = message.term;
       offered = {};
     }
@@ -48,19 +50,21 @@ struct LogBound {
             : message.term >= term;
     if (!may_delete) return;
     const Position before = replay::wire::position_in(message).value_or(Position{});
-    // A follower in a group of NATS also drops the entry that fails the consistency check.
-    const bool may_conflict = !message.group.empty() && message.is_append() &&
-                              before.index <= last.index && before.term != last.term;
-    last = may_conflict ? Position{} : std::min(last, before);
+    // An entry that fails the consistency check is not committed, so it may go too.
+    const bool may_mismatch = message.is_append() && 0 < before.index &&
+                              before.index <= last.index && before.term != last.term &&
+                              !held.has(before);
+    if (may_mismatch) last = message.group.empty() ? held.last_up_to(before.index - 1) : Position{};
+    last = std::min(last, before);
   }
 
   void on_acknowledged(const Step& step) {
     if (step.message.term != offered_term || step.message.type == WireType::install_snapshot_reply)
       return;
-    const Position held = offered.last_up_to(step.message.promised_index());
-    if (held >= last) late_append.reset();
-    if (term == offered_term && held <= last) return;
-    last = held;
+    const Position end = offered.last_up_to(step.message.promised_index());
+    if (end >= last) late_append.reset();
+    if (term == offered_term && end <= last) return;
+    last = end;
     term = offered_term;
     acknowledged = Cited(step);
   }
@@ -118,6 +122,7 @@ class VotesAndReads final : public Matches {
     NodeSet others = holders_of(entry.index, step);
     others.erase(step.event.node);
     if (share_of(others, step) != Share::minority) return;
+    if (own.term != entry.term) own.held = step.leading->log;
     own.last = entry;
     own.late_append.reset();
     own.term = entry.term;

@@ -104,7 +104,21 @@ void WireCheck::date_forgetting(Violation& violation) const {
   violation.missing = Write{std::min(fact, wire.leaderships().reused_term_began().value_or(fact))};
 }
 
+void WireCheck::decide_provisional() {
+  std::set<std::pair<const Rule*, raft::NodeId>> accused;
+  for (Provisional& one : std::exchange(provisional_, {})) {
+    const Rule* rule = one.violation.broken.rule;
+    if (one.is_cleared()) continue;
+    if (one.with_half_of != nullptr) {
+      with_half_.try_emplace({one.with_half_of, rule->id}, std::move(one.violation));
+    } else if (accused.emplace(rule, one.violation.nodes.front().node).second) {
+      found_.push_back(std::move(one.violation));
+    }
+  }
+}
+
 Findings WireCheck::conclude(const Ending& /*ending*/) {
+  decide_provisional();
   for (auto& [node, violations] : awaiting_sync_) {
     for (Violation& violation : violations) {
       violation.account +=
@@ -153,6 +167,13 @@ void WireCheck::broke(const Rule& rule, const Cited& message, const std::string&
     found_.push_back(*std::move(violation));
 }
 
+void WireCheck::broke_unless(IsCleared is_cleared, const Rule& rule, const Step& step,
+                             const std::string& deed, Lines more) {
+  Violation violation = violation_at(rule, Cited(step), deed, std::move(more));
+  violation.account += in_own_words(step.message);
+  provisional_.push_back({std::move(violation), std::move(is_cleared)});
+}
+
 void WireCheck::contradicted(const Rule& rule, const Cited& message, const std::string& deed,
                              const Cited& earlier) {
   if (auto violation = first_violation(rule, message, deed, {earlier.where})) {
@@ -185,7 +206,7 @@ void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std:
 
 void WireCheck::broke_without_quorum(const Rule& rule, const Step& step, const NodeSet& nodes,
                                      const std::string& deed, Lines more,
-                                     const std::string& further_sentences) {
+                                     const std::string& further_sentences, IsCleared is_cleared) {
   const Share share = share_of(nodes, step);
   RAFT_ASSERT(share < Share::majority);
   std::vector<std::string> voters;
@@ -194,6 +215,11 @@ void WireCheck::broke_without_quorum(const Rule& rule, const Step& step, const N
   const std::string whole =
       fmt::format("{} only {}. The voters were {}{}{}", deed, names_of(nodes),
                   fmt::join(voters, ", or else "), remark_on_half(share), further_sentences);
+  if (is_cleared) {
+    broke_unless(std::move(is_cleared), rule, step, whole, std::move(more));
+    if (share != Share::minority) provisional_.back().with_half_of = &step.cluster;
+    return;
+  }
   if (share == Share::minority) return broke(rule, Cited(step), whole, std::move(more));
   // A server may resize one of its groups at any time.
   if (!step.message.group.empty()) return suspend(rule, step.event.at, kHalfMaySuffice);

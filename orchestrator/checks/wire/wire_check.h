@@ -4,6 +4,7 @@
 // of replay/wire/wire_state.h obeys it. A check that has judged nothing does not apply.
 #pragma once
 
+#include <functional>
 #include <set>
 
 #include "orchestrator/checks/check.h"
@@ -102,6 +103,9 @@ class WireCheck : public Check {
 
  protected:
   using Lines = std::vector<evidence::Where>;
+  // The files are read in any order, so what clears a server may come later. This is asked at the
+  // end of the run.
+  using IsCleared = std::function<bool()>;
 
   explicit WireCheck(std::vector<const Rule*> rules) : rules_(std::move(rules)) {}
 
@@ -112,6 +116,8 @@ class WireCheck : public Check {
   void judged(std::string_view noun) { ++judged_[noun]; }
   // `deed` follows the node's name.
   void broke(const Rule& rule, const Cited& message, const std::string& deed, Lines more = {});
+  void broke_unless(IsCleared is_cleared, const Rule& rule, const Step& step,
+                    const std::string& deed, Lines more = {});
   // The same, if the message contradicts an earlier one that other nodes may have forgotten.
   void contradicted(const Rule& rule, const Cited& message, const std::string& deed,
                     const Cited& earlier);
@@ -122,7 +128,7 @@ class WireCheck : public Check {
   // The leader of the step has acted with the support of these nodes, which are no quorum.
   void broke_without_quorum(const Rule& rule, const Step& step, const NodeSet& nodes,
                             const std::string& deed, Lines more = {},
-                            const std::string& further_sentences = {});
+                            const std::string& further_sentences = {}, IsCleared is_cleared = {});
   Share share_of(const NodeSet& nodes, const Step& step) const;
   // The share of the voters that has acknowledged an index.
   Share share_with(std::uint64_t index, const Step& step) const;
@@ -137,6 +143,13 @@ class WireCheck : public Check {
   void report_found();
 
  private:
+  struct Provisional {
+    Violation violation;
+    IsCleared is_cleared;
+    const Cluster* with_half_of = nullptr;
+  };
+
+  void decide_provisional();
   void note_unseen_traffic();
   void date_forgetting(Violation& violation) const;
 
@@ -146,6 +159,7 @@ class WireCheck : public Check {
   std::set<std::tuple<std::string_view, std::string, raft::NodeId, std::uint32_t>> reported_;
   std::map<raft::NodeId, std::vector<Violation>> awaiting_sync_;
   std::map<std::pair<const Cluster*, std::string_view>, Violation> with_half_;
+  std::vector<Provisional> provisional_;
 };
 
 }  // namespace checks::from_wire

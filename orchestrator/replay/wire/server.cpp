@@ -39,7 +39,7 @@ Server::Effect Server::on_message(raft::NodeId self, const evidence::OnWire& wir
   effect.before = shown;
   if (wire.is_sent) {
     show_sent(self, wire, effect);
-    bound_by_sent(self, message, effect);
+    bound_by_sent(self, wire, effect);
   } else {
     show_received(wire, effect);
     bound_by_received(wire, where);
@@ -173,7 +173,8 @@ Candidacy* Server::candidacy_in(std::uint64_t term, raft::NodeId self) {
   return &found->second;
 }
 
-void Server::bound_by_sent(raft::NodeId self, const node::WireMessage& message, Effect& effect) {
+void Server::bound_by_sent(raft::NodeId self, const evidence::OnWire& wire, Effect& effect) {
+  const node::WireMessage& message = wire.message;
   const bool asks = message.type == WireType::request_vote;
   const bool leads = message.replicates() ||
                      (message.type == WireType::read_index_reply && message.success != false);
@@ -193,6 +194,10 @@ void Server::bound_by_sent(raft::NodeId self, const node::WireMessage& message, 
     own->log.add(Position{message.term, own->last_entry->index + 1});
   }
   if (message.replicates()) own->log.add(message);
+  if (message.replicates() && (message.log_index || message.type != WireType::heartbeat)) {
+    std::uint64_t& offered = own->offered[wire.peer];
+    offered = std::max(offered, message.log_index ? end_of(message)->index : UINT64_MAX);
+  }
   own->commit_index = std::max(own->commit_index, message.commit_index.value_or(0));
 }
 
@@ -214,11 +219,22 @@ void Server::bound_by_received(const evidence::OnWire& wire, evidence::Where whe
   if (!message.answers_leader()) return;
   Candidacy::Follower& follower = own.followers[wire.peer];
   follower.answered = where;
-  if (message.type != WireType::heartbeat_reply && message.success != false &&
-      (!message.success || !message.log_index))
-    own.lacks_match_index = true;
-  if (!message.acknowledges() || *message.log_index <= follower.match_index) return;
-  follower.match_index = *message.log_index;
+  if (message.success == false) return;
+  // No reply can match more than the leader has sent. One to a snapshot need not say how much.
+  const std::uint64_t offered = own.offered[wire.peer];
+  const bool is_bounded_by_offer = message.type == WireType::install_snapshot_reply &&
+                                   !message.log_index && offered > 0 && offered != UINT64_MAX;
+  const bool says_what = message.success && message.log_index;
+  if (!says_what && !is_bounded_by_offer) {
+    own.lacks_match_index = own.lacks_match_index || message.type != WireType::heartbeat_reply;
+    return;
+  }
+  const std::uint64_t match_index =
+      is_bounded_by_offer
+          ? offered
+          : std::max(*message.log_index, std::min(message.claimed_index.value_or(0), offered));
+  if (match_index <= follower.match_index) return;
+  follower.match_index = match_index;
   follower.acknowledged = where;
 }
 

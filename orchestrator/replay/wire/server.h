@@ -25,6 +25,7 @@ struct Candidacy {
   std::optional<Position> last_entry;  // of its RequestVote
   NodeSet votes;                       // its own too
   std::map<raft::NodeId, Follower> followers;
+  std::map<raft::NodeId, std::uint64_t> offered;  // the highest index sent to each; max: unknown
   bool lacks_match_index = false;  // in a reply
   bool leads = false;
   KnownLog log;
@@ -102,7 +103,7 @@ class Server {
   void show_acknowledged(const node::WireMessage& reply, Effect& effect);
   void show_received(const evidence::OnWire& wire, Effect& effect);
   void show_snapshot(const evidence::OnWire& wire, Effect& effect);
-  void bound_by_sent(raft::NodeId self, const node::WireMessage& message, Effect& effect);
+  void bound_by_sent(raft::NodeId self, const evidence::OnWire& wire, Effect& effect);
   void bound_by_received(const evidence::OnWire& wire, evidence::Where where);
   Candidacy* candidacy_in(std::uint64_t term, raft::NodeId self);
 

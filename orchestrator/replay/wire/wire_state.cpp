@@ -9,6 +9,15 @@ namespace replay::wire {
 
 using node::WireType;
 
+void Cluster::note_commit(std::uint64_t term, std::uint64_t index) {
+  if (index > 0) commits[term] = std::max(commits[term], index);
+}
+
+bool Cluster::may_be_committed_before(std::uint64_t term, std::uint64_t index) const {
+  return std::any_of(commits.begin(), commits.lower_bound(term),
+                     [index](const auto& earlier) { return earlier.second >= index; });
+}
+
 void WireState::on_fault(const evidence::FaultEvent& event) {
   if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
     has_driver_ = started->takes_requests;
@@ -49,8 +58,10 @@ void WireState::on_node(const evidence::NodeEvent& event) {
   if (step_->leading != nullptr && is_of_first_log && !incidents_.promises().survives_power_loss)
     leaderships_.on_sent(event.at, message, *step_);
   // A leader may be deposed before it announces what an acknowledgement has let it commit.
-  if (!wire->is_sent && message.acknowledges())
-    member.may_be_committed = std::max(member.may_be_committed, may_commit_after(*step_));
+  if (wire->is_sent || !message.answers_leader() || message.success == false) return;
+  const std::uint64_t may_commit = may_commit_after(*step_);
+  member.may_be_committed = std::max(member.may_be_committed, may_commit);
+  if (!incidents_.promises().members_may_change) group.note_commit(message.term, may_commit);
 }
 
 Cluster& WireState::group_of(raft::Time founded, const node::WireMessage& message) {
@@ -168,6 +179,7 @@ void WireState::note_in_cluster(Cluster& cluster, const Step& step) const {
         std::min(cluster.founding_index, message.log_index.value_or(UINT64_MAX));
   }
   if (step.leading == nullptr) return;
+  cluster.note_commit(message.term, step.leading->commit_index);
   cluster.membership.on_committed(step.leading->log, step.leading->commit_index);
   // A sole voter commits changes without a message, and may then compact them.
   if (message.type == WireType::install_snapshot && message.voters.empty() &&
@@ -184,7 +196,7 @@ std::uint64_t WireState::may_commit_after(const Step& acknowledgement) const {
                             !acknowledgement.cluster.membership.has_changed_since_formed();
   if (!knows_voters || own == acknowledgement.server.candidacies.end() ||
       own->second.lacks_match_index || acknowledgement.server.is_blind)
-    return message.log_index.value();
+    return message.acknowledges() ? message.log_index.value() : 0;
   std::uint64_t highest = 0;
   for (const auto& [candidate, its] : own->second.followers) {
     NodeSet holders{acknowledgement.event.node};

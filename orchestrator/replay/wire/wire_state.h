@@ -53,6 +53,10 @@ struct Cluster {
   std::uint64_t founding_index = UINT64_MAX;  // entries up to this one may have had no leader
   bool has_votes = false;                     // the decoder reports them
   bool has_acknowledgements = false;
+  std::map<std::uint64_t, std::uint64_t> commits;  // by term: the most that its leader may have
+
+  void note_commit(std::uint64_t term, std::uint64_t index);
+  bool may_be_committed_before(std::uint64_t term, std::uint64_t index) const;
 };
 
 // A message, with the state after it.
