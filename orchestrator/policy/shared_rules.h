@@ -87,6 +87,11 @@ inline const Rule kVoteNotDurable{"election_safety.vote_not_durable", Rule::safe
                                   by::kWipe | by::kDeparture};
 inline const Rule kNoVoteQuorum{"election_safety.no_quorum", Rule::safety, "Section 5.2",
                                 "a leader has a quorum of votes.", by::kWipe | by::kDeparture};
+inline const Rule kWinnerLeads{
+    "conformance.majority_of_votes", Rule::safety, "Candidates (Figure 2, section 5.2)",
+    "\"If votes received from majority of servers: become leader\"; a majority of the voters in "
+    "its configuration (section 6).",
+    by::kWipe | by::kDeparture};
 inline const Rule kLogsDiffer{
     "log_matching.logs_differ", Rule::safety, "Figure 3",
     "logs that share an index and its term are identical up to that entry.",

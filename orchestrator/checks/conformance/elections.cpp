@@ -25,10 +25,6 @@ const Rule kPreVote{
     "they would be willing to grant the candidate their votes (if the candidate's log is "
     "sufficiently up-to-date, and the voters have not received heartbeats from a valid leader for "
     "at least a baseline election timeout)\"."};
-const Rule kVotes{"conformance.majority_of_votes", Rule::safety,
-                  "Candidates (Figure 2, section 5.2)",
-                  "\"If votes received from majority of servers: become leader\"; a majority of "
-                  "the voters in its configuration (section 6)."};
 const Rule kDurable{"conformance.durable_vote", Rule::safety, "Persistent state (Figure 2)",
                     "\"Updated on stable storage before responding to RPCs\"; a candidate's own "
                     "vote must be durable, too, before it counts."};
@@ -94,28 +90,28 @@ void guard_candidate(Rules& rules, const State& s, const evidence::NodeEvent& ev
 void guard_votes(Rules& rules, const State& s, const evidence::NodeEvent& event,
                  const evidence::RoleChanged& e) {
   if (const evidence::Configuration* members = s.members()) {
-    rules.require(evidence::is_quorum(*members, e.votes), kVotes,
+    rules.require(evidence::is_quorum(*members, e.votes), kWinnerLeads,
                   "its votes are not a quorum of its configuration");
     const bool voters_all = std::all_of(e.votes.begin(), e.votes.end(), [&](raft::NodeId node) {
       return has(members->voters, node) || has(members->old_voters, node);
     });
-    rules.require(voters_all, kVotes, "it counts the vote of a node that is not a voter");
+    rules.require(voters_all, kWinnerLeads, "it counts the vote of a node that is not a voter");
   }
   if (const raft::NodeId voter = sender(event); voter != raft::NodeId{}) {
-    rules.require(has(e.votes, voter), kVotes,
+    rules.require(has(e.votes, voter), kWinnerLeads,
                   "it does not count the vote that it received in this step");
   } else {
-    rules.require(has(e.votes, s.self), kVotes,
+    rules.require(has(e.votes, s.self), kWinnerLeads,
                   "it received no vote in this step and does not count its own");
   }
 }
 
 void guard_leader(Rules& rules, const State& s, const evidence::NodeEvent& event,
                   const evidence::RoleChanged& e) {
-  rules.require(s.role == raft::Role::candidate && e.reason == "votes", kVotes,
+  rules.require(s.role == raft::Role::candidate && e.reason == "votes", kWinnerLeads,
                 "it was not a candidate");
   const auto* vote = message_of<evidence::RequestVoteReply>(event.cause);
-  rules.require(is<evidence::WriteCause>(event.cause) || (vote && !vote->pre_vote), kVotes,
+  rules.require(is<evidence::WriteCause>(event.cause) || (vote && !vote->pre_vote), kWinnerLeads,
                 "it received no vote in this step");
   guard_votes(rules, s, event, e);
   if (has(e.votes, s.self)) {

@@ -16,6 +16,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/wire/matches.h"
+#include "orchestrator/checks/wire/wasted_wins.h"
 #include "raft/assert.h"
 
 namespace checks::from_wire {
@@ -98,6 +99,7 @@ class VotesAndReads final : public Matches {
     }
     const node::WireMessage& message = step.message;
     judge_matches(step);
+    judge_wins(step);
     State& state = states_.of(step);
     if (!step.wire.is_sent) return on_received(step, state);
     if (message.type == WireType::request_vote && !replay::wire::position_in(message)) {
@@ -113,6 +115,26 @@ class VotesAndReads final : public Matches {
     const bool grants_read = message.type == WireType::read_index_reply;
     if (grants_read || !message.read.empty()) judge_read_index(step);
     if (grants_read) judge_read_quorum(step, state);
+  }
+
+  void judge_wins(const Step& step) {
+    const replay::Incidents& incidents = run().incidents();
+    const bool knows_voters = step.message.group.empty() && !run().wire().is_forming(step.event.at) &&
+                              !incidents.promises().members_may_change &&
+                              !step.cluster.membership.has_changed_since_formed();
+    if (!knows_voters) return;
+    const auto series = wins_.of(step).on_step(step, run().wire().first_voters());
+    if (!series) return;
+    ledger().count(kWinnerLeads);
+    const auto was_held_up = [&incidents, from = series->first_win.at, to = step.event.at] {
+      return may_hold_up_a_winner(incidents, from, to);
+    };
+    broke_unless(was_held_up, kWinnerLeads, step,
+                 fmt::format("got the votes of a majority in {} terms since {}, and led none of "
+                             "them. At {} it asked for votes in term {}",
+                             series->rounds, clock(series->first_win.at), clock(step.event.at),
+                             step.message.term),
+                 {series->first_win.where});
   }
 
   // A leader that needs its own copy for the quorum has acknowledged the entry to itself.
@@ -246,6 +268,7 @@ class VotesAndReads final : public Matches {
   }
 
   Known<kWhileRemembered, State> states_;
+  Known<kOfServer, WastedWins> wins_;
 };
 
 }  // namespace
