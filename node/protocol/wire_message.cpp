@@ -27,18 +27,19 @@ std::string write_named_in(std::string_view text) {
   constexpr std::string_view kAfterValue = " _\"\\,;\n";
   constexpr std::size_t kMaxNameLength = 32;
   std::string_view found;
+  bool is_delimited = false;
   for (std::size_t dot = text.find('.', 1); dot != text.npos; dot = text.find('.', dot + 1)) {
     const std::size_t letter = text.find_last_not_of(kDigits, dot - 1);
     const std::size_t end = std::min(text.find_first_not_of(kDigits, dot + 1), text.size());
     const bool has_client = letter != text.npos && text[letter] >= 'a' && text[letter] <= 'z';
-    const bool has_number =
-        end > dot + 1 && (end == text.size() || kAfterValue.find(text[end]) != text.npos);
-    if (!has_client || !has_number || end - letter > kMaxNameLength) continue;
+    if (!has_client || end == dot + 1 || end - letter > kMaxNameLength) continue;
     const std::string_view name = text.substr(letter, end - letter);
     if (!found.empty() && found != name) return {};
     found = name;
+    // In a binary command, the next byte may be a digit that is no part of the name.
+    is_delimited = is_delimited || end == text.size() || kAfterValue.find(text[end]) != text.npos;
   }
-  return std::string(found);
+  return is_delimited ? std::string(found) : "";
 }
 
 void append_fields(proxy::JsonLine& line, const WireMessage& message) {

@@ -2,6 +2,7 @@
 #include "node/rpc/calls.h"
 
 #include <algorithm>
+#include <cctype>
 
 #include "proxy/wire/base64.h"
 #include "raft/assert.h"
@@ -48,6 +49,27 @@ std::string stated_type(const Tree& body) {
   return {};
 }
 
+// serde writes a variant as {Name: {...}}, at any depth of envelopes. Empty if there is none.
+std::string variant_in(const Tree& tree) {
+  if (tree.kind != Tree::Kind::map || names_entries(tree.key)) return {};
+  if (tree.children.size() == 1 && tree.children.front().kind == Tree::Kind::map) {
+    const Tree& member = tree.children.front();
+    const bool is_named_like_type =
+        std::isupper(static_cast<unsigned char>(member.key[0])) != 0 && !names_a_payload(member.key);
+    if (family_of(member.key) != Family::none) return member.key;
+    if (std::string inner = variant_in(member); !inner.empty()) return inner;
+    return is_named_like_type && !tree.key.empty() && stated_term(member) ? member.key : "";
+  }
+  // Below the fields of a message lies a client's data.
+  const auto is_of_message = [](const Tree& one) {
+    return raft_name_of(one.key).value_or(FieldName{}).is_position_in_log();
+  };
+  if (std::ranges::any_of(tree.children, is_of_message)) return {};
+  for (const Tree& part : tree.children)
+    if (std::string name = variant_in(part); !name.empty()) return name;
+  return {};
+}
+
 // The member of a union that is set, or else the type that the encoding names.
 std::string named_part(const Tree& body) {
   for (const Tree& part : body.children) {
@@ -56,7 +78,17 @@ std::string named_part(const Tree& body) {
       if (family_of(name) != Family::none) return name;
   }
   const std::string type = body.text_at(kTypeKey);
-  return family_of(type) != Family::none ? type : "";
+  if (family_of(type) != Family::none) return type;
+  const bool has_raft_number = std::ranges::any_of(
+      fields_of(body), [](const NamedValue& one) { return raft_name_of(one.path).has_value(); });
+  return has_raft_number ? variant_in(body) : "";
+}
+
+// A field that holds a union names its member.
+std::string name_in(const Tree& field) {
+  if (field.is_scalar()) return field.shown();
+  return field.kind == Tree::Kind::map && field.children.size() == 1 ? field.children.front().key
+                                                                     : "";
 }
 
 // One method of the RPC layer may carry all messages, each with a type of its own.
@@ -252,10 +284,11 @@ Call CallReader::Connection::call_of(Side from, Frame frame) {
   const bool framing_names_it = call_field.empty() && family_of(call.name) != Family::none;
   std::string own_name = framing_names_it ? "" : stated_type(call.body);
   if (!call_field.empty() && call.body.find(call_field) != nullptr)
-    own_name = call.body.text_at(call_field);
+    own_name = name_in(*call.body.find(call_field));
   open_payload(call.body, own_name.empty() ? frame.name : own_name);
-  if (!framing_names_it && family_of(own_name) == Family::none)
-    append_word(own_name, named_part(call.body));
+  if (!framing_names_it && family_of(own_name) == Family::none) {
+    if (const std::string part = named_part(call.body); part != own_name) append_word(own_name, part);
+  }
   if (call_field.empty() && !framing_names_it && family_of(own_name) == Family::none)
     append_word(own_name, inner_type(call.body));
   append_word(call.name, own_name);

@@ -16,6 +16,10 @@ namespace {
 
 using Words = std::vector<std::string>;
 
+constexpr std::string_view kOfferOfDecoder =
+    "Any other layout, such as that of bincode or pickle, needs a program that prints each message "
+    "as JSON: `wire: {port: 7000, decoder: [\"{here}/decode.py\"]}`. docs/wire.md has an example.";
+
 // The framing that names itself in a client's first bytes; empty for the others.
 std::string framing_by_greeting(std::string_view bytes) {
   if (bytes.starts_with("PRI * HTTP/2")) return "grpc";
@@ -244,6 +248,10 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
                                 ->call)
                           .text()),
           "NAME, term: FIELD"));
+    // Without names, the bytes may only happen to fit the encoding.
+    if (!trial.questions.empty() && reading.with_term == 0 && given.encoding.empty())
+      trial.questions = {fmt::format("Read as {}: {} {}", trial.spec.encoding,
+                                     trial.questions.front(), kOfferOfDecoder)};
     return trial;
   }
   std::string cause = reading.problem.empty() ? "no message has fields" : reading.problem;
@@ -251,13 +259,12 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
     cause += ". If the messages are protobuf, name their file under `wire`: `proto: raft.proto`";
   const bool knows_framing =
       !given.framing.empty() || !greeted.empty() || std::get<3>(merit_of(reading));
-  if (knows_framing) return {given, {fmt::format("Read as {}, {}.", reading.spec.framing, cause)}};
+  if (knows_framing) return {given, {fmt::format("Read as {}, {}. {}", reading.spec.framing, cause, kOfferOfDecoder)}};
   return {
       given,
       {fmt::format("The traffic is in no framing and encoding that squall knows. It begins with "
-                   "{:?}. State `framing`, `prefix` and `encoding` under `wire`, or write a "
-                   "`decoder`.",
-                   first_bytes.substr(0, 32))}};
+                   "{:?}. State `framing`, `prefix` and `encoding` under `wire`. {}",
+                   first_bytes.substr(0, 32), kOfferOfDecoder)}};
 }
 
 bool is_spoken(WireSpec::Protocol protocol, const Traffic& traffic) try {

@@ -267,6 +267,8 @@ class Guesser {
         shape_.is_named_by_request ? YesOrNo::neither : yes_or_no_in(shape_.name);
     if (is_open(Role::success) && by_name != YesOrNo::neither)
       guess_.rule.success = Selector(by_name == YesOrNo::yes ? "true" : "false");
+    if (is_vote)
+      pick(Role::success, [](const ShapeField& one) { return names_the_chosen(one.path); });
     if (is_vote) demand(Role::success, "Which field says that the vote is granted?");
     if (type != append_entries_reply) return;
     demand(Role::success, "Which field says that the entries were accepted?");

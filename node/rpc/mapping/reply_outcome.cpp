@@ -29,6 +29,39 @@ bool is_unknown_word(const Selector& success, const Tree& body) {
   return yes_or_no_in(field->text) != YesOrNo::no && std::ranges::none_of(kReasons, is_reason);
 }
 
+// The field by which a request names its sender. Null if it has none.
+const Tree* candidate_in(const Tree& request) {
+  const std::vector<NamedValue> fields = fields_of(request);
+  for (const std::string_view start : {"cand", "from", "src", "source", "sender", "node", "id"}) {
+    const auto found = std::ranges::find_if(fields, [start](const NamedValue& one) {
+      return letters_of(leaf_of(one.path)).starts_with(start) && !raft_name_of(one.path);
+    });
+    if (found != fields.end()) return found->value;
+  }
+  return nullptr;
+}
+
+// Nothing unless the reply names the node that has the vote, in place of a flag.
+std::optional<ReplyOutcome> outcome_by_name(const CallRule& rule, const Call& reply) {
+  const bool is_vote =
+      rule.type == WireType::request_vote_reply || rule.type == WireType::pre_vote_reply;
+  if (!is_vote || rule.success.compared_with || !names_the_chosen(rule.success.path))
+    return std::nullopt;
+  const Tree* chosen = reply.body.find(rule.success.path);
+  const bool may_be_flag = letters_of(leaf_of(rule.success.path)) == "vote" &&
+                           (chosen == nullptr || chosen->kind != Tree::Kind::text);
+  if (may_be_flag || (chosen != nullptr && chosen->kind == Tree::Kind::flag)) return std::nullopt;
+  const Tree* candidate = reply.request ? candidate_in(reply.request->body) : nullptr;
+  // A reply with a later term speaks of another election.
+  if (reply.request && rule.term.raw(reply.body) > stated_term(reply.request->body).value_or(INT64_MAX))
+    return ReplyOutcome::no;
+  if (candidate == nullptr) return ReplyOutcome::unclear;
+  const bool is_omitted_zero = chosen == nullptr && candidate->is_zero();
+  if (is_omitted_zero) return ReplyOutcome::unclear;
+  return chosen != nullptr && chosen->shown() == candidate->shown() ? ReplyOutcome::yes
+                                                                    : ReplyOutcome::no;
+}
+
 }  // namespace
 
 std::set<std::string> remarks_in(const Tree& body) {
@@ -45,6 +78,8 @@ ReplyOutcome outcome_of(const CallRule& rule, const Call& reply,
   RAFT_ASSERT(is_reply(rule.type) && reply.body.kind != Tree::Kind::null);
   const Selector& success = rule.success;
   const Tree& body = reply.body;
+  if (const auto by_name = reply.is_error ? std::nullopt : outcome_by_name(rule, reply))
+    return *by_name;
   if (success.is_mapped() && states_yes(success, body))
     return reply.is_error ? ReplyOutcome::unclear : ReplyOutcome::yes;
 

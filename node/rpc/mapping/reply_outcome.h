@@ -11,6 +11,7 @@
 //   reject == false    {term: 3, error: "disk full"}             unclear
 //   state == OK        {term: 3, state: "DENIED"}                no
 //   state == OK        {term: 3, state: "DUPLICATE"}             unclear, unless the kind maps it
+//   voted_for          {term: 3, voted_for: "n2"}                yes to n2, and no to any other
 #pragma once
 
 #include <set>

@@ -81,6 +81,11 @@ std::int64_t Selector::raw(const Tree& body) const {
   return std::clamp(field != nullptr ? field->integer().value_or(0) : 0, -kLimit, kLimit);
 }
 
+bool Selector::is_null(const Tree& body) const {
+  const Tree* field = is_mapped() ? body.find(path) : nullptr;
+  return field != nullptr && field->kind == Tree::Kind::null;
+}
+
 bool Selector::holds(const Tree& body) const {
   if (is_constant()) return path == "true";
   const Tree* field = is_mapped() ? body.find(path) : nullptr;

@@ -24,7 +24,9 @@ struct Selector {
 
   // A field that the body lacks is zero, since many encodings omit zeros.
   std::int64_t raw(const Tree& body) const;
-  std::int64_t number(const Tree& body) const { return raw(body) + offset; }
+  // With the offset. Null stands for no entry, which is 0 wherever the log starts.
+  std::int64_t number(const Tree& body) const { return is_null(body) ? 0 : raw(body) + offset; }
+  bool is_null(const Tree& body) const;
   bool holds(const Tree& body) const;
 
   std::string path;

@@ -211,11 +211,12 @@ class Examiner {
   }
 
   // The first field that differs, and that nothing explains.
-  static std::string difference(const Tree& one, const Tree& other) {
+  std::string difference(const Tree& one, const Tree& other) const {
     for (const auto& [first, second] : {std::pair(&one, &other), std::pair(&other, &one)}) {
       for (const auto& [path, value] : fields_of(*first)) {
         const bool may_be_flag = value->kind != Tree::Kind::number || value->number <= 2;
         if (may_be_flag && !value->is_zero() && !raft_name_of(path) && !names_a_detail(path) &&
+            path != trial_.spec.id_field &&
             second->text_at(path) != value->shown())
           return path;
       }
@@ -275,6 +276,11 @@ class Examiner {
     }
     RAFT_ASSERT(rules_.contains(append_entries));
     CallRule& rule = rules_.at(append_entries);
+    if (!rule.log_index.is_mapped() && !is_given(append_entries, Role::log_index) &&
+        sends_whole_log()) {
+      rule.log_index = rule.log_term = Selector("false");  // which is always 0
+      return true;
+    }
     if (!rule.log_index.is_mapped()) {
       if (!is_given(append_entries, Role::log_index))
         trial_.questions.push_back(question_on(
@@ -282,6 +288,8 @@ class Examiner {
             fmt::format("Which field of {} is the index before its entries?", rule.call), "FIELD"));
       return false;
     }
+    if (rule.log_index.is_constant()) return true;
+    if (fit_index_after_null()) return true;
     const std::optional<FieldName> name = raft_name_of(rule.log_index.path);
     const bool is_start = lowest->first < 0 || lowest->second <= 0;
     const bool names_first_entry = name == field::kNextIndex;
@@ -296,27 +304,70 @@ class Examiner {
     return true;
   }
 
+  // Each append begins with the same entry, also after the followers have acknowledged that.
+  bool sends_whole_log() {
+    constexpr std::size_t kFewestLengths = 3;
+    const CallRule& rule = rules_.at(append_entries);
+    std::set<std::string> firsts;
+    std::set<std::size_t> lengths;
+    for (const Seen& append : seen({append_entries})) {
+      const std::vector<WireEntry> entries = rule.entries_in(append.body);
+      if (entries.empty()) continue;
+      firsts.insert(fmt::format("{} {}", entries.front().term, entries.front().digest));
+      lengths.insert(entries.size());
+      // After a snapshot, such a number may say where the entries begin.
+      const auto may_be_start = [&rule](const NamedValue& field) {
+        return field.value->kind == Tree::Kind::number && field.value->number <= 0 &&
+               field.path != rule.commit_index.path && !names_a_detail(field.path) &&
+               letters_of(leaf_of(field.path)).find("leader") == std::string::npos;
+      };
+      if (std::ranges::any_of(fields_of(append.body), may_be_start)) return false;
+    }
+    return firsts.size() == 1 && lengths.size() >= kFewestLengths;
+  }
+
+  // If null stands for no entry, the first one is 0 or 1. Only one of these gives a sound log.
+  bool fit_index_after_null() {
+    Selector& index = rules_.at(append_entries).log_index;
+    const auto follows_null = [&index](const Seen& one) { return index.is_null(one.body); };
+    if (std::ranges::none_of(seen({append_entries}), follows_null)) return false;
+    if (!index.has_offset && problems_of_entries().contains(Role::log_index)) index.offset = 1;
+    base_ = index.offset;
+    if (rules_.contains(heartbeat)) fit(rules_.at(heartbeat).log_index, base_);
+    return true;
+  }
+
   static std::int64_t end_of(const Seen& append) {
     return append.rule.log_index.number(append.body) +
            static_cast<std::int64_t>(append.rule.count_entries(append.body));
   }
 
-  // If the index is right, an index and a term always come with the same entry.
   void test_entries() {
+    // What a leader sends while it is cut off is never acknowledged or committed.
+    for (const Seen& append : seen({append_entries})) {
+      if (!append.observed.is_sent && append.rule.count_entries(append.body) > 0)
+        highest_ = std::max(highest_, end_of(append));
+    }
+    for (const auto& [role, problem] : problems_of_entries())
+      doubt(append_entries, role, problem);
+  }
+
+  // If the index is right, an index and a term always come with the same entry.
+  std::map<Role, std::string> problems_of_entries() {
     std::map<std::int64_t, std::map<std::uint64_t, std::string>> log;  // by index and term
     std::map<Role, std::string> problems;
     const std::vector<Seen> appends = seen({append_entries});
     for (const Seen& append : appends) {
       std::int64_t index = append.rule.log_index.number(append.body);
       for (const WireEntry& entry : append.rule.entries_in(append.body)) {
-        highest_ = std::max(highest_, ++index);
+        ++index;
         if (std::cmp_greater(entry.term, append.term))
           problems[Role::entry_term] = "It exceeds the leader's term.";
         if (log[index].try_emplace(entry.term, entry.digest).first->second != entry.digest)
           problems[Role::log_index] = "Entries that differ were sent with the same index and term.";
       }
     }
-    if (log.empty()) return;
+    if (log.empty()) return problems;
     if (log.rbegin()->first - log.begin()->first >= std::ssize(log))
       problems[Role::log_index] = "It skips some indexes.";
     for (const Seen& append : seen({append_entries, heartbeat})) {
@@ -326,8 +377,7 @@ class Examiner {
           !before->second.contains(static_cast<std::uint64_t>(term)))
         problems[Role::log_term] = "The entry before had been sent with another term.";
     }
-    for (const auto& [role, problem] : problems)
-      doubt(append_entries, role, problem);
+    return problems;
   }
 
   // In the pause all is committed. A commit index that stays lower accuses nobody, so only one that
@@ -348,13 +398,16 @@ class Examiner {
     std::set<std::int64_t> offsets;
     std::optional<std::int64_t> when_empty;
     bool has_unset = false;
+    std::set<raft::NodeId> leaders;  // which may have entries that they have never sent
     for (const Seen& one : seen({append_entries, request_vote, pre_vote})) {
       std::int64_t& own = last[one.observed.node];
       if (one.rule.type == append_entries) {
         if (one.rule.count_entries(one.body) > 0) own = std::max(own, end_of(one));
-      } else if (one.observed.is_sent && one.rule.log_index.is_mapped()) {
+        if (one.observed.is_sent) leaders.insert(one.observed.node);
+      } else if (one.observed.is_sent && one.rule.log_index.is_mapped() &&
+                 !leaders.contains(one.observed.node)) {
         const std::int64_t index = one.rule.log_index.raw(one.body);
-        if (own == 0) when_empty = std::min(when_empty.value_or(index), index);
+        if (own == 0 && !one.rule.log_index.is_null(one.body)) when_empty = std::min(when_empty.value_or(index), index);
         // Fields that a server never sets would pass for an empty log.
         const bool is_unset =
             index == 0 && one.rule.log_term.is_mapped() && one.rule.log_term.number(one.body) <= 0;
@@ -407,7 +460,7 @@ class Examiner {
   std::map<WireType, CallRule> rules_;
   std::optional<std::string> group_;
   std::int64_t base_ = 0;     // added to the server's index of an entry, it gives squall's
-  std::int64_t highest_ = 0;  // index that was sent
+  std::int64_t highest_ = 0;  // index that a node has got
 };
 
 }  // namespace

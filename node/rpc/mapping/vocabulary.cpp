@@ -120,6 +120,11 @@ bool names_a_pre_vote(std::string_view path) {
   return family_of(leaf_of(path)) == Family::pre_vote;
 }
 
+bool names_the_chosen(std::string_view path) {
+  return leaf_is(path, {"votedfor", "votefor", "votedto", "voteto", "grantedto", "votegrantedto",
+                        "votedcandidate", "myvote", "vote"});
+}
+
 bool names_last_chunk(std::string_view path) {
   return leaf_is(path, {"done", "isdone", "last", "islast", "lastchunk", "islastchunk", "final",
                         "isfinal", "eof", "finished"});
@@ -203,6 +208,7 @@ Family family_of_request(const std::vector<NamedValue>& fields) {
 Family family_of_reply(const std::vector<NamedValue>& fields) {
   std::set<Family> present;
   for (const auto& [path, value] : fields) {
+    if (value->kind != Tree::Kind::flag && names_the_chosen(path)) present.insert(Family::vote);
     if (value->kind != Tree::Kind::flag || yes_or_no_in(leaf_of(path)) == YesOrNo::neither)
       continue;
     const bool is_of_vote = has_part(letters_of(leaf_of(path)), {"vote", "grant"});

@@ -32,6 +32,7 @@ bool names_entries(std::string_view path);
 bool names_content(std::string_view path);  // of an entry
 bool names_a_group(std::string_view path);
 bool names_a_pre_vote(std::string_view path);
+bool names_the_chosen(std::string_view path);  // in a reply: the candidate that has the vote
 bool names_last_chunk(std::string_view path);
 bool names_a_chunk(std::string_view path);
 // It differs from one request to the next without changing their meaning, as an id or a time does.
