@@ -16,10 +16,8 @@ namespace {
 
 class ClientLoop {
  public:
-  ClientLoop(const Description& client, const std::vector<std::string>& samples)
-      : client_(client), is_survey_(samples.size() == 1 && samples.front() == kSurveyArgument) {
-    if (!is_survey_) shapes_ = ReplyShapes(samples);
-  }
+  explicit ClientLoop(const Config& config)
+      : client_(config), is_survey_(config.is_survey()), shapes_(config.samples) {}
 
   void run() {
     for (std::string unread;;) {
@@ -159,7 +157,7 @@ class ClientLoop {
     std::fflush(stdout);
   }
 
-  const Description& client_;
+  const Description client_;
   const bool is_survey_;
   ReplyShapes shapes_;
   Tree addresses_;
@@ -172,8 +170,8 @@ class ClientLoop {
 
 }  // namespace
 
-void serve(const Description& client, const std::vector<std::string>& samples) {
-  ClientLoop(client, samples).run();
+void serve(const Config& config) {
+  ClientLoop(config).run();
 }
 
 }  // namespace node::client

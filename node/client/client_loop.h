@@ -7,7 +7,6 @@
 namespace node::client {
 
 // Serves the driver protocol on stdin and stdout, until stdin ends.
-// `samples` are those of the survey, or the one word that asks for a survey.
-void serve(const Description& client, const std::vector<std::string>& samples);
+void serve(const Config& config);
 
 }  // namespace node::client

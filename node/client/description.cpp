@@ -105,9 +105,14 @@ std::string content_type_in(const Tree* headers) {
 
 }  // namespace
 
-Description::Description(std::string_view json, std::string_view schema)
-    : keys_(rpc::parse_json_as_written(json)), schema_(squall::from_base64(schema).value_or("")) {
-  if (const Tree* layout = keys_.find("layout")) layout_ = decode_layout(layout->text);
+Description::Description(const Config& config)
+    : keys_(rpc::parse_json_as_written(config.keys)),
+      schema_(squall::from_base64(config.schema).value_or("")),
+      layout_(config.layout.empty() ? NodeLayout() : decode_layout(config.layout)),
+      self_(squall::parse_number<std::size_t>(config.self).value_or(0)),
+      time_scale_(std::max<std::int64_t>(config.survey_time_scale, 1)) {
+  if (keys_.find("port") == nullptr && !config.default_port.empty())
+    keys_.add("port", rpc::parse_json(config.default_port));
 }
 
 bool Description::embeds_any(std::initializer_list<std::string_view> placeholders) const {
@@ -121,24 +126,17 @@ bool Description::embeds_any(std::initializer_list<std::string_view> placeholder
   return false;
 }
 
-// The host has filled in {number}, in `self` and in a pattern.
+// The host has filled in {number}, in a pattern.
 std::uint16_t Description::port_of(const Tree& described) const {
   const Tree* port = setting(described, "port");
-  if (port != nullptr && !port->children.empty()) {
-    const auto self = static_cast<std::size_t>(std::atoi(keys_.text_at("self").c_str()));
-    port = &port->children[std::min(self - layout_.first_number, port->children.size() - 1)];
-  }
+  if (port != nullptr && !port->children.empty())
+    port = &port->children[std::min(self_ - layout_.first_number, port->children.size() - 1)];
   return port != nullptr ? static_cast<std::uint16_t>(std::atoi(port->shown().c_str())) : 0;
 }
 
 const Tree* Description::setting(const Tree& request, std::string_view key) const {
   const Tree* own = request.find(key);
   return own != nullptr ? own : keys_.find(key);
-}
-
-std::int64_t Description::time_scale() const {
-  const Tree* stated = keys_.find("time_scale");
-  return stated != nullptr ? stated->number : 1;
 }
 
 std::chrono::microseconds Description::timeout() const {

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <map>
 
+#include "node/protocol/client_config.h"
 #include "node/client/escaping.h"
 #include "node/protocol/node_layout.h"
 #include "node/rpc/encodings/protobuf.h"
@@ -26,8 +27,7 @@ struct Request {
 // The functions throw rpc::Undecodable.
 class Description {
  public:
-  // `schema` is what protoc makes of the key `proto`, in base64.
-  Description(std::string_view json, std::string_view schema);
+  explicit Description(const Config& config);
 
   // The map of a request, such as "read". Null if the kind lacks it.
   const Tree* find(std::string_view name) const { return keys_.find(name); }
@@ -37,7 +37,7 @@ class Description {
   std::string host() const { return keys_.text_at("host"); }
   const NodeLayout& layout() const { return layout_; }
   // Of the survey that runs it.
-  std::int64_t time_scale() const;
+  std::int64_t time_scale() const { return time_scale_; }
   std::chrono::microseconds timeout() const;
   bool uses_msgpack() const { return keys_.text_at("encoding") == "msgpack"; }
 
@@ -60,6 +60,8 @@ class Description {
   Tree keys_;
   rpc::Schema schema_;
   NodeLayout layout_;
+  std::size_t self_;
+  std::int64_t time_scale_;
   bool embeds_keys_ = embeds_any({"key"});
   bool embeds_values_ = embeds_any({"value", "from", "to"});
 };

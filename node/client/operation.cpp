@@ -57,6 +57,8 @@ Operation::Operation(const Description& client, ReplyShapes& shapes, bool is_sur
     succeed(abilities);
   } else if (steps_.empty() || std::ranges::count(steps_, nullptr, &Step::described) > 0) {
     fail(kUnsupported, "the kind's `client` has no such request");
+  } else if (is_survey && line.text_at("body.key") == kControlKey) {
+    is_control_ = true;
   } else if (is_survey && type_ == "write" && shapes.first("write", Meaning::done) == nullptr) {
     probe_.emplace(client, id);
   }
@@ -82,6 +84,11 @@ void Operation::on_reply(const Reply& reply) {
     return reply.is_good ? succeed(status_in(*described(), reply, client_.layout()))
                          : on_lost(reply.quoted());
   const Asked asked{client_, *described(), values()};
+  if (is_control_) {
+    if (may_be_success(asked, reply))
+      samples_.emplace_back(type_, Meaning::without_quorum, reply, values());
+    return on_lost(reply.quoted());
+  }
   const Outcome outcome = outcome_of(asked, reply, shapes_);
   if (outcome.kind == refused) return on_unsent(reply.quoted());
   const bool may_have_worked = outcome.kind == unclear && (reply.is_good || reply.says_not_found());

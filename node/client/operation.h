@@ -56,6 +56,7 @@ class Operation {
   std::deque<Step> steps_;  // a change of several members takes one for each
   std::optional<Probe> probe_;
   std::vector<ReplyShapes::Sample> samples_;
+  bool is_control_ = false;        // see kControlKey
   bool looks_at_members_ = false;  // to see what the reply to the present step has meant
   Backoff backoff_;
   bool has_changed_members_ = false;

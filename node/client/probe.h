@@ -18,8 +18,8 @@ namespace node::client {
 
 // Begins each line on stderr with which squall-client reports a sample to the survey.
 inline constexpr std::string_view kSampleMark = "sample=";
-// Its argument in the survey, in place of the samples.
-inline constexpr std::string_view kSurveyArgument = "--survey";
+// The survey writes this key only to a node without a quorum.
+inline constexpr std::string_view kControlKey = "unwritten";
 
 // A read may lag behind its write, so it is repeated after these pauses.
 class Backoff {

@@ -45,13 +45,23 @@ Tree leaves_of(const Reply& reply) {
 // "leader is n2 at 10.0.0.2:80" gives "leader is * at *", and "ERR_503" gives "ERR_*".
 std::string without_numbers(std::string_view text) {
   const auto is_letter = [](char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0; };
+  // An address, a time or an id is one word. Markup and other punctuation end it.
+  const auto continues_word = [](std::string_view rest) {
+    const auto first = static_cast<unsigned char>(rest.front());
+    const bool is_port =
+        first == ':' && rest.size() > 1 && std::isdigit(static_cast<unsigned char>(rest[1])) != 0;
+    return std::isalnum(first) != 0 || is_port ||
+           std::string_view(".-_+/=").find(rest[0]) != rest.npos;
+  };
   std::string masked;
   for (std::size_t digit = 0; (digit = text.find_first_of("0123456789")) != text.npos;) {
     std::size_t begin = digit;
     while (begin > 0 && is_letter(text[begin - 1]))
       --begin;
     masked.append(text.substr(0, begin)).append("*");
-    text.remove_prefix(std::min(text.find(' ', digit), text.size()));
+    text.remove_prefix(digit);
+    while (!text.empty() && continues_word(text))
+      text.remove_prefix(1);
   }
   return masked.append(text);
 }
@@ -117,7 +127,7 @@ ReplyShapes::Sample::Sample(std::string its_request, Meaning its_meaning, const 
 
 ReplyShapes::Sample::Sample(std::string_view word) {
   const Tree all = rpc::parse_json(squall::from_base64(word).value_or(""));
-  constexpr std::size_t kParts = 8;
+  constexpr std::size_t kParts = 9;
   if (all.children.size() != kParts) throw rpc::Undecodable("a sample of a reply is damaged");
   request = all.children[0].text;
   meaning = static_cast<Meaning>(all.children[1].number);
@@ -127,14 +137,16 @@ ReplyShapes::Sample::Sample(std::string_view word) {
   place = all.children[5];
   had_line_break = !all.children[6].is_zero();
   has_other_keys = !all.children[7].is_zero();
+  decisive = all.children.back().text;
 }
 
 std::string ReplyShapes::Sample::word() const {
-  return squall::base64_of(rpc::json_of(
-      {.kind = Tree::Kind::list,
-       .children = {Tree::of_text(request), Tree::of_number(static_cast<int>(meaning)), fields,
-                    Tree::of_flag(has_good_status), Tree::of_text(condition), place,
-                    Tree::of_flag(had_line_break), Tree::of_flag(has_other_keys)}}));
+  return squall::base64_of(
+      rpc::json_of({.kind = Tree::Kind::list,
+                    .children = {Tree::of_text(request), Tree::of_number(static_cast<int>(meaning)),
+                                 fields, Tree::of_flag(has_good_status), Tree::of_text(condition),
+                                 place, Tree::of_flag(had_line_break),
+                                 Tree::of_flag(has_other_keys), Tree::of_text(decisive)}}));
 }
 
 bool ReplyShapes::Sample::is_whole(std::string_view word) try {
@@ -156,9 +168,10 @@ const ReplyShapes::Sample* ReplyShapes::first(std::string_view request, Meaning 
 // A reply that is just like a refusal is one, even if a looser look would take it for a success.
 bool ReplyShapes::is_confirmed(std::string_view request, Meaning meaning, const Reply& reply,
                                const Values& values) const {
-  if (fits(request, meaning, reply, values, Match::strict)) return true;
-  const bool is_like_refusal = fits(request, Meaning::refuted, reply, values, Match::strict);
-  return !is_like_refusal && fits(request, meaning, reply, values, Match::loose);
+  const Tree leaves = leaves_of(reply);
+  if (fits(request, meaning, leaves, values, Match::strict)) return true;
+  const bool is_like_refusal = fits(request, Meaning::refuted, leaves, values, Match::strict);
+  return !is_like_refusal && fits(request, meaning, leaves, values, Match::loose);
 }
 
 std::optional<Reply> ReplyShapes::seen_at(const Tree& place, const Reply& reply,
@@ -186,7 +199,7 @@ bool ReplyShapes::has_errors_in_good_status() const {
 }
 
 // Each field of the reply must be like that of some sample, and it must have those that all have.
-bool ReplyShapes::fits(std::string_view request, Meaning meaning, const Reply& reply,
+bool ReplyShapes::fits(std::string_view request, Meaning meaning, const Tree& leaves,
                        const Values& values, Match match) const {
   const Sample* any = first(request, meaning);
   if (any == nullptr) return false;
@@ -210,11 +223,13 @@ bool ReplyShapes::fits(std::string_view request, Meaning meaning, const Reply& r
     if (one.request == request && one.meaning == meaning) samples.push_back(&one);
   RAFT_ASSERT(!samples.empty());
 
-  const Tree leaves = leaves_of(reply);
   const auto is_known = [&](const Tree& field) {
     return !is_of_shape(field) || std::ranges::any_of(samples, [&](const Sample* sample) {
       const Tree* seen = counterpart(sample->fields, field);
-      return seen != nullptr && is_alike(*seen, field, values, is_loose);
+      if (seen == nullptr) return false;
+      const bool must_be_equal = seen->key == sample->decisive && !seen->key.empty();
+      return must_be_equal ? filled(seen->shown(), values) == field.shown()
+                           : is_alike(*seen, field, values, is_loose);
     });
   };
   const auto is_lacking = [&](const Tree& field) {

@@ -17,10 +17,11 @@ namespace node::client {
 
 // What the survey has seen to follow a reply.
 enum class Meaning : std::uint8_t {
-  done,       // a read returned the write, or the read returned what was written
-  missing,    // nobody had written the key
-  unmatched,  // a compare-and-set did not expect the key's value
-  refuted,    // no read returned the write
+  done,            // a read returned the write, or the read returned what was written
+  missing,         // nobody had written the key
+  unmatched,       // a compare-and-set did not expect the key's value
+  refuted,         // no read returned the write
+  without_quorum,  // nothing could commit. See controls.h
 };
 
 class ReplyShapes {
@@ -43,6 +44,7 @@ class ReplyShapes {
     std::string condition;        // as a kind file would state it
     Tree place{};                 // of the value, in a read that is done
     bool has_other_keys = false;  // such a read has returned more of the store
+    std::string decisive;         // the field that alone tells it from a failure, so must be equal
   };
 
   ReplyShapes() = default;
@@ -53,6 +55,10 @@ class ReplyShapes {
   const Sample* first(std::string_view request, Meaning meaning) const;
   bool is_confirmed(std::string_view request, Meaning meaning, const Reply& reply,
                     const Values& values) const;
+  // Whether the reply of `other` would pass for one with that request and meaning.
+  bool admits(std::string_view request, Meaning meaning, const Sample& other) const {
+    return fits(request, meaning, other.fields, {}, Match::loose);
+  }
   // A read's reply without the names of keys (keyed_reply.h). Nothing if `place` does not fit it.
   std::optional<Reply> seen_at(const Tree& place, const Reply& reply, const Values& values) const;
   // Whether the server has refused a write with a good status, so that any text may be an error.
@@ -61,7 +67,7 @@ class ReplyShapes {
  private:
   enum class Match : std::uint8_t { strict, loose };
 
-  bool fits(std::string_view request, Meaning meaning, const Reply& reply, const Values& values,
+  bool fits(std::string_view request, Meaning meaning, const Tree& leaves, const Values& values,
             Match match) const;
 
   std::vector<Sample> samples_;

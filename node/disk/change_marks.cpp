@@ -28,12 +28,13 @@ std::uint64_t ChangeMarks::name_changed(const NameChange& change) {
     }
     new_files_.try_emplace(change.file, NewFile{written_});
   }
+  if (change.from && new_files_.contains(change.file))
+    new_files_.at(change.file).was_renamed = true;
   if (!change.replaced) return written_;
-  if (new_files_.contains(change.file)) new_files_.at(change.file).has_replaced = true;
   // Only the next version's sync has committed the rename of this one. That keeps the term of a
   // request, say, and still loses the vote that follows it.
   const auto old = new_files_.find(*change.replaced);
-  if (old != new_files_.end() && old->second.has_replaced) new_files_.erase(old);
+  if (old != new_files_.end() && old->second.was_renamed) new_files_.erase(old);
   settle(*change.replaced);
   unsynced_.erase(*change.replaced);
   return written_;
@@ -68,7 +69,7 @@ std::uint64_t ChangeMarks::durable(const std::vector<NameChange>& names) const {
   std::uint64_t latest = settled_;
   for (const auto& young : new_files_) {
     const auto hides_it = [&young](const NameChange& change) {
-      return change.file == young.first && change.replaced && !change.durable_on_linux;
+      return change.file == young.first && change.from && !change.durable_on_linux;
     };
     if (std::ranges::none_of(names, hides_it)) latest = std::max(latest, young.second.synced);
   }

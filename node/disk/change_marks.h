@@ -43,7 +43,7 @@ class ChangeMarks {
   struct NewFile {
     std::uint64_t created = 0;
     std::uint64_t synced = 0;  // its latest change that a sync has covered
-    bool has_replaced = false;
+    bool was_renamed = false;
   };
 
   void settle(FileId file);

@@ -54,8 +54,8 @@ std::string variant_in(const Tree& tree) {
   if (tree.kind != Tree::Kind::map || names_entries(tree.key)) return {};
   if (tree.children.size() == 1 && tree.children.front().kind == Tree::Kind::map) {
     const Tree& member = tree.children.front();
-    const bool is_named_like_type =
-        std::isupper(static_cast<unsigned char>(member.key[0])) != 0 && !names_a_payload(member.key);
+    const bool is_named_like_type = std::isupper(static_cast<unsigned char>(member.key[0])) != 0 &&
+                                    !names_a_payload(member.key);
     if (family_of(member.key) != Family::none) return member.key;
     if (std::string inner = variant_in(member); !inner.empty()) return inner;
     return is_named_like_type && !tree.key.empty() && stated_term(member) ? member.key : "";
@@ -287,7 +287,8 @@ Call CallReader::Connection::call_of(Side from, Frame frame) {
     own_name = name_in(*call.body.find(call_field));
   open_payload(call.body, own_name.empty() ? frame.name : own_name);
   if (!framing_names_it && family_of(own_name) == Family::none) {
-    if (const std::string part = named_part(call.body); part != own_name) append_word(own_name, part);
+    if (const std::string part = named_part(call.body); part != own_name)
+      append_word(own_name, part);
   }
   if (call_field.empty() && !framing_names_it && family_of(own_name) == Family::none)
     append_word(own_name, inner_type(call.body));

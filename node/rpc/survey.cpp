@@ -259,7 +259,9 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
     cause += ". If the messages are protobuf, name their file under `wire`: `proto: raft.proto`";
   const bool knows_framing =
       !given.framing.empty() || !greeted.empty() || std::get<3>(merit_of(reading));
-  if (knows_framing) return {given, {fmt::format("Read as {}, {}. {}", reading.spec.framing, cause, kOfferOfDecoder)}};
+  if (knows_framing)
+    return {given,
+            {fmt::format("Read as {}, {}. {}", reading.spec.framing, cause, kOfferOfDecoder)}};
   return {
       given,
       {fmt::format("The traffic is in no framing and encoding that squall knows. It begins with "

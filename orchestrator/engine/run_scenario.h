@@ -64,6 +64,8 @@ struct ScenarioRunOptions {
   // Some checks give their verdict only at the end. If this is set, the evidence so far is judged
   // now and then as if the run had ended, and the run stops once it breaks this rule.
   std::optional<checks::BrokenRule> stops_at{};
+  // Of a simulation of servers. By default it follows from the scenario's time limit.
+  std::optional<raft::Duration> real_time_limit{};
   // The runs of one command share these, since a survey takes seconds.
   std::shared_ptr<KindSurveys> surveys = std::make_shared<KindSurveys>();
 };

@@ -110,6 +110,10 @@ void write_promises(JsonLine& line, const node::Promises& promises) {
       .field("events", words_of(promises.events).at(static_cast<std::size_t>(promises.events)));
   if (!promises.departs_from.empty())
     write_array(line, "departs_from", promises.departs_from, std::identity{});
+  if (!promises.judged_by_experiment.empty())
+    write_array(line, "judged_by_experiment", promises.judged_by_experiment, std::identity{});
+  if (!promises.undecided_by_experiment.empty())
+    write_array(line, "undecided_by_experiment", promises.undecided_by_experiment, std::identity{});
   for (const auto& [key, flag] : node::kPromisedFlags)
     if (promises.*flag) line.field(key, true);
   if (!promises.fresh_fetches) line.field("fresh_fetches", false);
@@ -151,6 +155,10 @@ node::Promises read_promises(Fields&& f) {
       promises.*time = f.time(name);
   }
   if (f.has("departs_from")) promises.departs_from = f.texts("departs_from");
+  if (f.has("judged_by_experiment"))
+    promises.judged_by_experiment = f.texts("judged_by_experiment");
+  if (f.has("undecided_by_experiment"))
+    promises.undecided_by_experiment = f.texts("undecided_by_experiment");
   for (const auto& [key, flag] : node::kPromisedFlags)
     promises.*flag = f.has(key) && f.flag(key);
   promises.fresh_fetches = !f.has("fresh_fetches") || f.flag("fresh_fetches");

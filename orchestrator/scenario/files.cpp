@@ -43,13 +43,13 @@ bool has_any_key(const fs::path& file, std::initializer_list<const char*> keys) 
 }
 
 // Empty if there is none.
+}  // namespace
+
 fs::path shipped_scenarios() {
   std::error_code none;
   const fs::path prefix = fs::read_symlink("/proc/self/exe", none).parent_path().parent_path();
   return fs::canonical(prefix / "share/squall/scenarios", none);
 }
-
-}  // namespace
 
 std::vector<fs::path> yaml_files(const std::vector<std::string>& paths) {
   std::vector<fs::path> files;

@@ -20,6 +20,8 @@ std::vector<std::filesystem::path> scenario_files(const std::vector<std::string>
 // "scenarios/lab/backup.yaml", "lab/backup" and, if no other one shares it, "backup".
 std::string or_shipped(const std::string& path);
 
+// Their folder; empty if it is not installed.
+std::filesystem::path shipped_scenarios();
 // Whether the file is one of the scenarios that come with squall.
 bool is_shipped(const std::filesystem::path& file);
 

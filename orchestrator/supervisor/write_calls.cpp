@@ -70,7 +70,8 @@ Answer perform(Call& call, const InsideFile& file, const Write& write, const Act
   if (is_synchronous_write(file, write.flags)) {
     Request& request = call.request;
     request.begin_next_part();
-    request.written = {answer.value, write.offset ? std::nullopt : std::optional(position),
+    request.written = {answer.value,
+                       write.offset ? std::nullopt : std::optional(position),
                        {begin, begin + static_cast<std::uint64_t>(answer.value)}};
   }
   return answer;

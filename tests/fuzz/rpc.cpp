@@ -67,8 +67,8 @@ void try_as_traffic(fuzz::Input input) {
 
 void try_as_reply(std::string_view bytes) {
   using Protocol = node::client::Request::Protocol;
-  static const node::client::Description kClient(R"({"read":{"grpc":"Get","leader":"a"}})",
-                                                 kSchema);
+  static const node::client::Description kClient(
+      {.keys = R"({"read":{"grpc":"Get","leader":"a"}})", .schema = kSchema});
   const Tree& read = *kClient.find("read");
   for (const Protocol protocol :
        {Protocol::http, Protocol::grpc, Protocol::redis, Protocol::line, Protocol::frame}) {

@@ -53,7 +53,8 @@ std::optional<ReplyOutcome> outcome_by_name(const CallRule& rule, const Call& re
   if (may_be_flag || (chosen != nullptr && chosen->kind == Tree::Kind::flag)) return std::nullopt;
   const Tree* candidate = reply.request ? candidate_in(reply.request->body) : nullptr;
   // A reply with a later term speaks of another election.
-  if (reply.request && rule.term.raw(reply.body) > stated_term(reply.request->body).value_or(INT64_MAX))
+  if (reply.request &&
+      rule.term.raw(reply.body) > stated_term(reply.request->body).value_or(INT64_MAX))
     return ReplyOutcome::no;
   if (candidate == nullptr) return ReplyOutcome::unclear;
   const bool is_omitted_zero = chosen == nullptr && candidate->is_zero();

@@ -216,8 +216,7 @@ class Examiner {
       for (const auto& [path, value] : fields_of(*first)) {
         const bool may_be_flag = value->kind != Tree::Kind::number || value->number <= 2;
         if (may_be_flag && !value->is_zero() && !raft_name_of(path) && !names_a_detail(path) &&
-            path != trial_.spec.id_field &&
-            second->text_at(path) != value->shown())
+            path != trial_.spec.id_field && second->text_at(path) != value->shown())
           return path;
       }
     }
@@ -276,8 +275,7 @@ class Examiner {
     }
     RAFT_ASSERT(rules_.contains(append_entries));
     CallRule& rule = rules_.at(append_entries);
-    if (!rule.log_index.is_mapped() && !is_given(append_entries, Role::log_index) &&
-        sends_whole_log()) {
+    if (!rule.log_index.is_mapped() && sends_whole_log()) {
       rule.log_index = rule.log_term = Selector("false");  // which is always 0
       return true;
     }
@@ -407,7 +405,8 @@ class Examiner {
       } else if (one.observed.is_sent && one.rule.log_index.is_mapped() &&
                  !leaders.contains(one.observed.node)) {
         const std::int64_t index = one.rule.log_index.raw(one.body);
-        if (own == 0 && !one.rule.log_index.is_null(one.body)) when_empty = std::min(when_empty.value_or(index), index);
+        if (own == 0 && !one.rule.log_index.is_null(one.body))
+          when_empty = std::min(when_empty.value_or(index), index);
         // Fields that a server never sets would pass for an empty log.
         const bool is_unset =
             index == 0 && one.rule.log_term.is_mapped() && one.rule.log_term.number(one.body) <= 0;

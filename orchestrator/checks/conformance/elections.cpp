@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "orchestrator/checks/conformance/guards.h"
+#include "orchestrator/policy/shared_rules.h"
 
 namespace checks::spec {
 namespace {

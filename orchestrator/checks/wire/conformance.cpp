@@ -101,6 +101,10 @@ class VotesAndReads final : public Matches {
     judge_matches(step);
     judge_wins(step);
     State& state = states_.of(step);
+    // If its replies are mere receipts, they bind a server only until its process ends.
+    const bool has_restarted = state.log.acknowledged.incarnation != step.event.incarnation;
+    if (has_restarted && state.log.last != Position{} && is_left_to_experiment(kEarlyAck))
+      state.log = {};
     if (!step.wire.is_sent) return on_received(step, state);
     if (message.type == WireType::request_vote && !replay::wire::position_in(message)) {
       suspend(kUpToDate, step.event.at, kFieldMissing);
@@ -119,7 +123,8 @@ class VotesAndReads final : public Matches {
 
   void judge_wins(const Step& step) {
     const replay::Incidents& incidents = run().incidents();
-    const bool knows_voters = step.message.group.empty() && !run().wire().is_forming(step.event.at) &&
+    const bool knows_voters = step.message.group.empty() &&
+                              !run().wire().is_forming(step.event.at) &&
                               !incidents.promises().members_may_change &&
                               !step.cluster.membership.has_changed_since_formed();
     if (!knows_voters) return;

@@ -109,9 +109,9 @@ class Elections final : public WireCheck {
       if (!asks) return;
       auto& requests = requests_.of(step);
       const Cited* promise = promise_after(message.term, step);
-      requests.try_emplace({message.term, step.wire.peer},
-                           Request{Arrival(step),
-                                   promise != nullptr ? std::optional(*promise) : std::nullopt});
+      requests.try_emplace(
+          {message.term, step.wire.peer},
+          Request{Arrival(step), promise != nullptr ? std::optional(*promise) : std::nullopt});
       return keep_latest(requests, kKeptTerms);
     }
     if (asks || step.takes_office) on_vote(step, {Cited(step), step.event.node, asks});
@@ -290,6 +290,7 @@ class Elections final : public WireCheck {
     const Findings of_wire = WireCheck::conclude(ending);
     Findings all = named_.findings(run().incidents());
     if (of_wire.applies) all.saw = of_wire.saw + (all.applies ? "; " + all.saw : "");
+    if (all.unknown.empty()) all.unknown = of_wire.unknown;
     all.applies = all.applies || of_wire.applies;
     return all;
   }

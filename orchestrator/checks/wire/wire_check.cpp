@@ -145,7 +145,7 @@ Findings WireCheck::conclude(const Ending& /*ending*/) {
   for (const auto& [noun, count] : judged_)
     counts.push_back(evidence::count(count, noun));
   if (counts.empty()) return {.applies = false};
-  return having_seen(fmt::format("{} on the wire", fmt::join(counts, ", ")));
+  return having_seen(fmt::format("{} on the wire", fmt::join(counts, ", ")), question_);
 }
 
 std::optional<Violation> WireCheck::first_violation(Offence offence, const Cited& message,
@@ -185,6 +185,19 @@ void WireCheck::contradicted(const Rule& rule, const Cited& message, const std::
 void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,
                                   const Arrival& learned) {
   const bool has_restarted = learned.incarnation != step.event.incarnation;
+  const auto& undecided = run().incidents().promises().undecided_by_experiment;
+  const bool is_departure =
+      std::ranges::count(run().incidents().promises().departs_from, rule.id) > 0;
+  if (learned.is_synced_by(step) && !is_departure && std::ranges::count(undecided, rule.id) > 0) {
+    if (!question_.empty()) return;
+    question_ = fmt::format(
+        "{} {} at {}, when nothing that it had written since the request seemed durable. No power "
+        "loss could test that on this kind. Does it sync after the write, and sync the folder "
+        "after "
+        "a rename? If it recovers such data in another way, say `departs_from: [{}]` under `wire`.",
+        node::node_name(step.event.node), deed, clock(step.event.at), rule.id);
+    return;
+  }
   if (learned.is_synced_by(step)) {
     return broke(
         rule, Cited(step),
@@ -250,9 +263,15 @@ bool WireCheck::judges_quorum(const Rule& rule, const Step& step, Share share) {
   return judges(rule, step.event.at, knows_voters ? kFieldMissing : "the voters were not known");
 }
 
+bool WireCheck::is_left_to_experiment(const Rule& rule) const {
+  return std::ranges::count(run().incidents().promises().judged_by_experiment, rule.id) > 0;
+}
+
 bool WireCheck::judges_syncs(const Rule& rule, const Step& step) {
   if (!run().incidents().promises().survives_power_loss) return false;  // the kind has no such rule
   if (step.server.is_blind) return judges(rule, step.event.at, kUndecoded);
+  if (is_left_to_experiment(rule))
+    return judges(rule, step.event.at, "the survey's power loss at such a promise did no harm");
   return judges(rule, step.event.at, step.server.sees_syncs ? "" : "no fsyncs could be seen");
 }
 

@@ -135,6 +135,7 @@ class WireCheck : public Check {
   // As judges(), for a rule that needs this share of the voters, or the server's fsyncs.
   bool judges_quorum(const Rule& rule, const Step& step, Share share);
   bool judges_syncs(const Rule& rule, const Step& step);
+  bool is_left_to_experiment(const Rule& rule) const;
   std::string clock(raft::Time at) const { return run().incidents().clock(at, 4); }
   // As broke(), without a report. Nothing if this process has broken the rule before.
   std::optional<Violation> first_violation(Offence offence, const Cited& message,
@@ -160,6 +161,7 @@ class WireCheck : public Check {
   std::map<raft::NodeId, std::vector<Violation>> awaiting_sync_;
   std::map<std::pair<const Cluster*, std::string_view>, Violation> with_half_;
   std::vector<Provisional> provisional_;
+  std::string question_;  // for the user; it makes the run unknown
 };
 
 }  // namespace checks::from_wire

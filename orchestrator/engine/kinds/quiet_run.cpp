@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "node/client/controls.h"
 #include "node/client/probe.h"
 #include "node/hosts/binary/decoding/wire_tap.h"
 #include "node/hosts/binary/packets/capture.h"
@@ -42,6 +43,15 @@ constexpr std::string_view kQuietEnd = R"(
   - sleep: 600ms
   - {fault: partition, isolate: leader, may_not_match: true}
   - sleep: 1500ms
+)";
+// The negative control of a write: at once, and again when the leader may have noticed the cut.
+constexpr std::string_view kQuietEndWithWrites = R"(
+  - sleep: 600ms
+  - {{fault: partition, id: cut, isolate: leader}}
+  - put: {{client: early, key: {0}, value: five, at: cut, wait: false, retry: false, may_fail: true}}
+  - sleep: 600ms
+  - put: {{client: late, key: {0}, value: six, at: cut, wait: false, retry: false, may_fail: true}}
+  - sleep: 900ms
 )";
 
 class Recorder final : public decoders::Decoder {
@@ -128,10 +138,13 @@ void read_traffic(const evidence::RunFolder& folder, unsigned nodes, int first_b
 }
 
 void read_samples(const evidence::RunFolder& folder, QuietRun& run) {
-  constexpr std::size_t kMaxSamples = 200;
+  using Sample = node::client::ReplyShapes::Sample;
+  constexpr std::size_t kMaxSamplesOfNode = 100;
   const std::string mark = "driver: " + std::string(node::client::kSampleMark);
-  std::set<std::string> shapes;
+  std::vector<std::vector<Sample>> of_nodes;
   for (const raft::NodeId node : folder.logged_nodes()) {
+    std::vector<Sample>& samples = of_nodes.emplace_back();
+    std::set<std::string> seen;
     evidence::each_event<evidence::NodeEvent>(
         folder.root, evidence::file_of(node), [&](const evidence::NodeEvent& event) {
           const auto* printed = std::get_if<evidence::Printed>(&event.detail);
@@ -140,10 +153,12 @@ void read_samples(const evidence::RunFolder& folder, QuietRun& run) {
           const std::string& line = printed->full_text.empty() ? printed->text : printed->full_text;
           if (!line.starts_with(mark)) return true;
           const std::string word = line.substr(mark.size());
-          if (node::client::ReplyShapes::Sample::is_whole(word) && shapes.insert(word).second)
-            run.samples.push_back(word);
-          return run.samples.size() < kMaxSamples;
+          if (Sample::is_whole(word) && seen.insert(word).second) samples.emplace_back(word);
+          return samples.size() < kMaxSamplesOfNode;
         });
+  }
+  for (const Sample& sample : node::client::controlled(std::move(of_nodes))) {
+    if (std::ranges::count(run.samples, sample.word()) == 0) run.samples.push_back(sample.word());
   }
 }
 
@@ -161,19 +176,21 @@ NetworkUses read_network_uses(const evidence::RunFolder& folder) {
   return uses;
 }
 
-// Returns the exit code. The folder is gone afterwards.
-int run_and_read(const scenario::Scenario& scenario, bool simulate,
-                 const std::function<void(const evidence::RunFolder&)>& read) {
+}  // namespace
+
+FinishedRun run_for_survey(const scenario::Scenario& scenario, ScenarioRunOptions options,
+                           const std::function<void(const evidence::RunFolder&)>& read) {
+  // A node that keeps itself busy would stretch seconds of the simulation into minutes.
+  constexpr std::chrono::seconds kRealTimeOfSimulation{30};
   const cluster::Interrupts interrupts;  // defers signals until the folder is removed
   const ScratchFolder out("survey");
+  options.out = out.path();
+  options.real_time_limit = kRealTimeOfSimulation;
   report::ConsoleLog silent({.prose = false});
-  const FinishedRun finished =
-      run_scenario(scenario, {.simulate = simulate, .out = out.path(), .run_again = ""}, silent);
-  if (finished.exit_code < kSignalled && !finished.folder.empty()) read({finished.folder});
-  return finished.exit_code;
+  FinishedRun finished = run_scenario(scenario, options, silent);
+  if (read && finished.exit_code < kSignalled && !finished.folder.empty()) read({finished.folder});
+  return finished;
 }
-
-}  // namespace
 
 DeadEnds find_dead_ends(const scenario::NodeKind& kind, unsigned nodes, int& exit_code) {
   auto scenario = std::get<scenario::Scenario>(
@@ -192,8 +209,9 @@ DeadEnds find_dead_ends(const scenario::NodeKind& kind, unsigned nodes, int& exi
   scenario.cluster.settings.kind = std::move(bare);
   scenario.cluster.nodes = nodes;
   NetworkUses uses;
-  exit_code = run_and_read(scenario, /*simulate=*/false,
-                           [&](const auto& folder) { uses = read_network_uses(folder); });
+  exit_code = run_for_survey(scenario, {.run_again = ""}, [&](const auto& folder) {
+                uses = read_network_uses(folder);
+              }).exit_code;
   return dead_ends_in(uses, kind, nodes);
 }
 
@@ -206,12 +224,15 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
   std::string text =
       std::string(kQuietHead) + std::string(kind.takes_requests() ? kQuietWrites : "");
   if (kind.server().has_client) {
-    kind.as_server().spec.driver.at(1).insert(1, fmt::format(R"("time_scale":{},)", time_scale));
-    kind.as_server().spec.driver.emplace_back(node::client::kSurveyArgument);
+    node::client::Config client = kind.server().client;
+    client.survey_time_scale = time_scale;
+    kind.as_server().set_client(std::move(client));
     for (const unsigned node : {1U, 2U})
       text += fmt::format(fmt::runtime(kWriteAtNode), node);
+    text += fmt::format(fmt::runtime(kQuietEndWithWrites), node::client::kControlKey);
+  } else {
+    text += kQuietEnd;
   }
-  text += kQuietEnd;
   auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(text, "survey"));
   scenario = scenario::fitted_to_time_scale(scenario, time_scale);
   scenario.cluster.settings.kind = std::move(kind);
@@ -219,10 +240,11 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
   scenario.log_network = scenario::Scenario::LogNetwork::pcap;
 
   QuietRun run;
-  run.exit_code = run_and_read(scenario, simulate, [&](const evidence::RunFolder& folder) {
+  const auto read = [&](const evidence::RunFolder& folder) {
     read_traffic(folder, nodes, first_byte, ports, run);
     read_samples(folder, run);
-  });
+  };
+  run.exit_code = run_for_survey(scenario, {.simulate = simulate, .run_again = ""}, read).exit_code;
   return run;
 }
 

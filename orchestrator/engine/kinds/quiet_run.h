@@ -8,6 +8,8 @@
 
 #include "node/rpc/survey.h"
 #include "orchestrator/engine/kinds/dead_ends.h"
+#include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/scenario/kinds/kind.h"
 
 namespace engine {
@@ -25,5 +27,9 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
 // Starts the nodes without a client, in real time, and watches what they dial and look up.
 // `exit_code` is that of this run.
 DeadEnds find_dead_ends(const scenario::NodeKind& kind, unsigned nodes, int& exit_code);
+
+// Runs it without output, in a folder that is gone after `read`.
+FinishedRun run_for_survey(const scenario::Scenario& scenario, ScenarioRunOptions options,
+                           const std::function<void(const evidence::RunFolder&)>& read = {});
 
 }  // namespace engine

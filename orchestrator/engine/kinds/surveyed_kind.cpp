@@ -9,6 +9,7 @@
 
 #include "node/client/probe.h"
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/kinds/experiments.h"
 #include "orchestrator/engine/kinds/proto_files.h"
 #include "orchestrator/engine/kinds/quiet_run.h"
 #include "orchestrator/engine/kinds/resolve.h"
@@ -21,14 +22,14 @@ namespace {
 using scenario::NodeKind;
 
 // The run has taken the signal. Raised again, it ends a process that serves none itself.
-bool passes_on_signal(const QuietRun& run) {
-  if (run.exit_code <= kSignalled) return false;
-  ::raise(run.exit_code - kSignalled);
+bool passes_on_signal(int exit_code) {
+  if (exit_code <= kSignalled) return false;
+  ::raise(exit_code - kSignalled);
   return true;
 }
 
-WireSurvey interrupted_survey(const QuietRun& run) {
-  return {.questions = {"The survey was interrupted."}, .interrupted_with = run.exit_code};
+WireSurvey interrupted_survey(int exit_code) {
+  return {.questions = {"The survey was interrupted."}, .interrupted_with = exit_code};
 }
 
 // The timers of a kind without a time scale may be far longer than the run.
@@ -61,6 +62,15 @@ bool has_confirmed_write(const std::vector<std::string>& samples) {
   return node::client::ReplyShapes(samples).first("write", node::client::Meaning::done) != nullptr;
 }
 
+// A number that tells a success from a failure may count copies. 0 nodes stand for any size.
+bool suits_size(const WireSurvey& survey, unsigned nodes) {
+  const auto has_decisive_field = [](const std::string& word) {
+    return !node::client::ReplyShapes::Sample(word).decisive.empty();
+  };
+  return survey.nodes == 0 || survey.nodes == nodes ||
+         std::ranges::none_of(survey.samples, has_decisive_field);
+}
+
 WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
   WireSurvey found{kind.server().spec.wire};
   node::RpcSpec given = found.wire.rpc;
@@ -70,7 +80,7 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
   bool has_watched_dials = false;
   for (const unsigned scale : scales_to_try(kind)) {
     const QuietRun run = run_quietly(kind, nodes, scale, simulate);
-    if (passes_on_signal(run)) return interrupted_survey(run);
+    if (passes_on_signal(run.exit_code)) return interrupted_survey(run.exit_code);
     const bool has_broken_off = run.exit_code == kFail || run.exit_code == kHarnessError;
     if (!has_confirmed_write(found.samples)) found.samples = run.samples;
     const bool lacks_cluster = run.traffic.empty() && run.problems.empty() && !has_broken_off &&
@@ -78,7 +88,7 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
     if (lacks_cluster && !std::exchange(has_watched_dials, true)) {
       QuietRun watched;
       const DeadEnds dead_ends = find_dead_ends(kind, nodes, watched.exit_code);
-      if (passes_on_signal(watched)) return interrupted_survey(watched);
+      if (passes_on_signal(watched.exit_code)) return interrupted_survey(watched.exit_code);
       if (!dead_ends.lines.empty())
         return {.questions = {"The nodes do not meet. " + dead_ends.text}};
     }
@@ -115,8 +125,7 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
 
 // The same file with another binary may speak another protocol. A soak's thresholds do not.
 NodeKind::Words identity_of(const NodeKind& kind) {
-  const NodeKind::Words& driver = kind.server().spec.driver;
-  return {kind.file, kind.command.front(), kind.server().has_client ? driver.at(1) : "",
+  return {kind.file, kind.command.front(), kind.server().client.keys,
           node::encode_server_spec(
               {.wire = kind.server().spec.wire, .layout = kind.server().spec.layout})};
 }
@@ -150,14 +159,13 @@ WireSurvey proposal_for(const node::Port& port, const node::rpc::Traffic& traffi
 
 }  // namespace
 
-squall::Result<NodeKind::Words> client_of(const NodeKind& kind) try {
-  NodeKind::Words driver = kind.server().spec.driver;
+squall::Result<node::client::Config> client_of(const NodeKind& kind) try {
+  node::client::Config client = kind.server().client;
   const squall::Result<std::string> schema = schema_of(kind.server().client_proto, kind);
   if (!schema) return squall::Error{schema.error()};
-  node::client::Description(driver.at(1), *schema).try_all();
-  driver.resize(2);
-  driver.push_back(*schema);
-  return driver;
+  client.schema = *schema;
+  node::client::Description(client).try_all();
+  return client;
 } catch (const node::rpc::Undecodable& error) {
   return squall::Error{
       fmt::format("in `client`, {}{}", error.what(),
@@ -166,7 +174,7 @@ squall::Result<NodeKind::Words> client_of(const NodeKind& kind) try {
 
 WireSurvey propose_wire(const NodeKind& kind, unsigned nodes, bool simulate) {
   const QuietRun run = run_quietly(kind, nodes, kind.time_scale.value_or(5), simulate);
-  if (passes_on_signal(run)) return {.interrupted_with = run.exit_code};
+  if (passes_on_signal(run.exit_code)) return {.interrupted_with = run.exit_code};
   WireSurvey best;
   const auto merit = [](const WireSurvey& one) {
     return std::tuple(one.wire.port.is_set(), one.questions.empty(), one.wire.rpc.mapping.size());
@@ -210,10 +218,32 @@ int KindSurveys::interrupted_with() const {
 
 const WireSurvey& KindSurveys::survey_of(const NodeKind& kind, unsigned nodes, bool simulate) {
   constexpr unsigned kFewestForFailover = 3;
-  if (const WireSurvey* known = find(kind)) return *known;
-  WireSurvey survey = survey_anew(
-      kind, scenario::size_for(kind, std::clamp(nodes, kFewestForFailover, 5U)), simulate);
-  return surveys_[identity_of(kind)] = std::move(survey);
+  const unsigned size = scenario::size_for(kind, std::clamp(nodes, kFewestForFailover, 5U));
+  Words key = identity_of(kind);
+  if (surveys_.contains(key) && !suits_size(surveys_.at(key), size))
+    key.push_back(std::to_string(size));
+  if (surveys_.contains(key)) return surveys_.at(key);
+  WireSurvey& survey = surveys_[key] = survey_anew(kind, size, simulate);
+  survey.nodes = size;
+  if (survey.questions.empty() && !survey.wire.rpc.mapping.empty())
+    run_experiments(kind, key, simulate);
+  return survey;
+}
+
+void KindSurveys::run_experiments(const NodeKind& kind, const Words& key, bool simulate) {
+  WireSurvey& survey = surveys_.at(key);
+  const auto run = [&](const scenario::Scenario& scenario, const Words& rules) {
+    if (survey.interrupted_with != 0) return FinishedRun{};
+    const auto known = std::make_shared<KindSurveys>(*this);
+    known->surveys_ = {{identity_of(kind), survey}};
+    known->surveys_.begin()->second.experiments = {.harmless = rules};
+    known->surveys_.begin()->second.nodes = 0;
+    FinishedRun finished =
+        run_for_survey(scenario, {.simulate = simulate, .run_again = "", .surveys = known});
+    if (passes_on_signal(finished.exit_code)) survey = interrupted_survey(finished.exit_code);
+    return finished;
+  };
+  survey.experiments = decide_routine_violations(kind, survey.nodes, run);
 }
 
 squall::Result<void> KindSurveys::complete_kind(scenario::NodeSettings& settings, unsigned nodes,
@@ -225,25 +255,22 @@ squall::Result<void> KindSurveys::complete_kind(scenario::NodeSettings& settings
   const auto refuse = [&kind](const std::string& why) {
     return squall::Error{fmt::format("{}: {}", kind.file, why)};
   };
-  if (server.has_client && server.spec.driver.size() > 1) {
-    const NodeKind::Words key{kind.file, server.spec.driver[1]};
+  if (server.client.is_survey()) return {};
+  if (server.has_client) {
+    const NodeKind::Words key{kind.file, server.client.keys};
     if (!clients_.contains(key)) clients_.emplace(key, client_of(kind));
     if (!clients_.at(key)) return refuse(clients_.at(key).error());
-    kind.as_server().spec.driver = *clients_.at(key);
-  }
-  node::ServerSpec& spec = kind.as_server().spec;
-  const bool is_quiet_run =
-      server.has_client && server.spec.driver.back() == node::client::kSurveyArgument;
-  if (is_quiet_run) {
-    spec.driver.emplace_back(node::client::kSurveyArgument);
-    settings.kind = std::move(kind);
-    return {};
+    kind.as_server().set_client(*clients_.at(key));
   }
   const WireSurvey& survey = survey_of(kind, nodes, simulate);
   if (!survey.questions.empty()) return refuse(fmt::format("{}", fmt::join(survey.questions, " ")));
-  spec.wire = survey.wire;
-  if (server.has_client)
-    spec.driver.insert(spec.driver.end(), survey.samples.begin(), survey.samples.end());
+  kind.as_server().spec.wire = survey.wire;
+  kind.as_server().experiments = survey.experiments;
+  if (server.has_client) {
+    node::client::Config client = kind.server().client;
+    client.samples = survey.samples;
+    kind.as_server().set_client(std::move(client));
+  }
   settings.kind = std::move(kind);
   return {};
 }

@@ -18,10 +18,12 @@ struct WireSurvey {
   std::vector<std::string> notes{};
   std::vector<std::string> samples{};  // of the replies to its `client`
   int interrupted_with = 0;            // the exit code for a signal that has ended it
+  scenario::ExperimentResults experiments{};
+  unsigned nodes = 0;
 };
 
-// The driver of a kind with `client`, with its schema, after a test of each request.
-squall::Result<scenario::NodeKind::Words> client_of(const scenario::NodeKind& kind);
+// That of a kind with `client`, with its schema, after a test of each request.
+squall::Result<node::client::Config> client_of(const scenario::NodeKind& kind);
 
 // What the surveys of one command have found.
 class KindSurveys {
@@ -41,9 +43,10 @@ class KindSurveys {
   squall::Result<void> complete_kind(scenario::NodeSettings& settings, unsigned nodes,
                                      bool simulate);
   const WireSurvey& survey_of(const scenario::NodeKind& kind, unsigned nodes, bool simulate);
+  void run_experiments(const scenario::NodeKind& kind, const Words& key, bool simulate);
 
   std::map<Words, WireSurvey> surveys_;
-  std::map<Words, squall::Result<Words>> clients_;
+  std::map<Words, squall::Result<node::client::Config>> clients_;
 };
 
 // For a kind without `wire`.

@@ -75,8 +75,9 @@ class Watcher final : public run::RunObserver {
   // For runs in which one event may take long, while the servers compute.
   void limit_real_time(raft::Duration limit) {
     constexpr std::chrono::minutes kMinLimit{5};
-    real_deadline_ = proxy::monotonic_now() +
-                     std::max<raft::Duration>(CpuBudget::kRealTimeFactor * limit, kMinLimit);
+    real_deadline_ =
+        proxy::monotonic_now() + options_.real_time_limit.value_or(std::max<raft::Duration>(
+                                     CpuBudget::kRealTimeFactor * limit, kMinLimit));
   }
 
   void report_to(RunProgress* progress, const run::ClusterView& view) {

@@ -74,8 +74,24 @@ std::string steps_with_values_of_soak() {
   return steps;
 }
 
+// Where nothing shows the leader, each node has its turn.
+std::string steps_of_failover(const scenario::NodeKind& kind) {
+  const bool shows_leader = kind.has_wire() || has(kind, scenario::can::kLeader);
+  return fmt::format(R"(
+- put: {{key: k1, value: one, timeout: 1m}}
+- for_each: {}
+  as: cut
+  steps:
+    - heal: all
+    - {{fault: partition, isolate: cut}}
+    - sleep: 2s
+    - put: {{key: k1, value: two, timeout: 1m}}
+- get: {{key: k1, value: two, timeout: 1m}})",
+                     shows_leader ? "leader" : "all");
+}
+
 // The times suit any time scale.
-std::vector<VerifyStep> steps_with_driver() {
+std::vector<VerifyStep> steps_with_driver(const scenario::NodeKind& kind) {
   return {
       {"the nodes get ready, their drivers answer init, and they form a cluster", "", kIdleSteps,
        "", 0, kForms},
@@ -93,12 +109,7 @@ std::vector<VerifyStep> steps_with_driver() {
        "A mismatch is the error 22. `from` is null for a key that must be absent."},
       {"all drivers name the same leader", "leader", "- wait_for: {leader: stable, timeout: 1m}",
        "status_ok must name the leader as n1, n2, ...", kForms | kServes, kNamesLeader},
-      {"the other nodes serve while one is cut off", "", R"(
-- put: {key: k1, value: one, timeout: 1m}
-- {fault: partition, isolate: n1}
-- sleep: 2s
-- put: {key: k1, value: two, timeout: 1m}
-- get: {key: k1, value: two, timeout: 1m})",
+      {"the other nodes serve while the leader is cut off", "", steps_of_failover(kind),
        "A system with a fixed primary cannot pass this step. If yours fails over, do the logs show "
        "a new leader? If they do, a driver may block forever, or talk to the server of another "
        "node."},
@@ -206,7 +217,7 @@ std::string_view client_advice_for(const VerifyStep& step, const WireSurvey* sur
 }
 
 std::vector<VerifyStep> verify_steps(const scenario::NodeKind& kind) {
-  std::vector steps = kind.takes_requests() ? steps_with_driver() : steps_without_driver();
+  std::vector steps = kind.takes_requests() ? steps_with_driver(kind) : steps_without_driver();
   const auto can_run = [&kind](const VerifyStep& one) {
     return kind.takes_requests() || one.word == "wire";
   };
@@ -274,13 +285,16 @@ scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
 }
 
 // A read that may be stale owes its value only in the end, and only while all nodes are connected.
+// A leader without an entry of its own term commits nothing before its next write.
 std::string with_patient_reads(const std::string& steps) {
   std::string patient;
   std::istringstream lines(steps);
   for (std::string line; std::getline(lines, line); patient += line + '\n') {
     if (line.starts_with("- get: "))
-      line =
-          fmt::format("- {{attempts: 20, steps: [heal: all, sleep: 500ms, {}]}}", line.substr(2));
+      line = fmt::format(
+          "- {{attempts: 20, steps: [heal: all, put: {{key: k9, value: nine, timeout: 1m}}, "
+          "sleep: 500ms, {}]}}",
+          line.substr(2));
   }
   return patient;
 }

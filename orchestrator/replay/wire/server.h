@@ -26,7 +26,7 @@ struct Candidacy {
   NodeSet votes;                       // its own too
   std::map<raft::NodeId, Follower> followers;
   std::map<raft::NodeId, std::uint64_t> offered;  // the highest index sent to each; max: unknown
-  bool lacks_match_index = false;  // in a reply
+  bool lacks_match_index = false;                 // in a reply
   bool leads = false;
   KnownLog log;
   std::uint64_t commit_index = 0;      // the highest that it has announced

@@ -172,6 +172,14 @@ class RunningFormation final : public RunningStep {
     return nodes;
   }
 
+  // A client that is a command may ask a follower again and again, as the clerk of a lab does.
+  bool keeps_clients_waiting(const Member& member, const RunContext& context) const {
+    const bool has_client =
+        scenario::kind_of(context.scenario().cluster.settings).server().has_client;
+    return has_client && written_at_ && !member.lacks_key && member.refusals == 0 &&
+           context.now() >= *written_at_ + 3 * kInitialRequestTimeout;
+  }
+
   // In some systems only the leader serves. A node that refuses clients belongs to the cluster if
   // it names a leader that serves. If drivers name no leader, such a node looks like one that is
   // late, so it gets some time, and the finish looks at it again.
@@ -187,7 +195,9 @@ class RunningFormation final : public RunningStep {
       const bool follows = status && contains(nodes, status->leader);
       // Servers that join by themselves serve a moment before the leader's status lists them.
       if (joins_by_itself && !context.view().configuration().contains(node)) return false;
-      return member.serves || (member.refusals >= kConsecutiveRefusals && (follows || is_alone));
+      const bool leaves_it_to_leader =
+          member.refusals >= kConsecutiveRefusals || keeps_clients_waiting(member, context);
+      return member.serves || (leaves_it_to_leader && (follows || is_alone));
     });
   }
 

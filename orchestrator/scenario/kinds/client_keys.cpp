@@ -235,10 +235,9 @@ Value client_value(ServerKind& kind) {
       keys.children.push_back({YamlKind::scalar, {}, "{address}", true, "host"});
     const node::Port& ready = kind.spec.processes.front().ready_port;
     kind.has_client = true;
-    kind.spec.driver = {(shipped_folder() / "../../../bin/squall-client").lexically_normal(),
-                        json_of_yaml(keys)};
-    if (node.find("port") == nullptr && ready.is_set())
-      kind.spec.driver[1].insert(1, fmt::format(R"("port":{},)", ready.text()));
+    kind.spec.driver = {(shipped_folder() / "../../../bin/squall-client").lexically_normal()};
+    kind.set_client(
+        {.keys = json_of_yaml(keys), .default_port = ready.is_set() ? ready.text() : ""});
   };
   return value;
 }

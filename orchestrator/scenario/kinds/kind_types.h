@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "node/protocol/client_config.h"
 #include "node/protocol/promises.h"
 #include "node/protocol/server_spec.h"
 
@@ -90,6 +91,14 @@ struct FixedSettings {
   friend bool operator==(const FixedSettings&, const FixedSettings&) = default;
 };
 
+// The ids of rules that a server seems to break routinely. See engine/kinds/experiments.h.
+struct ExperimentResults {
+  std::vector<std::string> harmless{};
+  std::vector<std::string> undecided{};
+
+  friend bool operator==(const ExperimentResults&, const ExperimentResults&) = default;
+};
+
 // `speaks: ip`: an unmodified server.
 struct ServerKind {
   using Words = std::vector<std::string>;
@@ -120,12 +129,21 @@ struct ServerKind {
   Words tolerated_network{};    // new_address, swapped_addresses, dns
   bool survives_posix = false;  // it keeps its promises under that model of a power loss
   Words departs_from{};         // as in node::Promises
+  ExperimentResults experiments{};
   bool reads_by_lease = false;
 
   // With the key `client`, the driver is squall's own, and these follow from its requests.
   bool has_client = false;
+  node::client::Config client{};
   Words client_requests{};
   Words client_proto{};
+
+  void set_client(node::client::Config config) {
+    client = std::move(config);
+    spec.driver.resize(1);  // the program
+    for (std::string& word : client.words())
+      spec.driver.push_back(std::move(word));
+  }
 
   friend bool operator==(const ServerKind&, const ServerKind&) = default;
 };

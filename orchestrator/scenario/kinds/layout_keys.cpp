@@ -124,13 +124,15 @@ void settle_size(Form& f, NodeKind& kind) {
 }
 
 // squall-client reads ports and leaders by it.
-void pass_layout_to_client(node::ServerSpec& spec) {
-  const node::NodeLayout& layout = spec.layout;
+void pass_layout_to_client(ServerKind& server) {
+  const node::NodeLayout& layout = server.spec.layout;
   const bool is_usual =
       layout.first_number == 1 && layout.hosts.empty() && !layout.has_per_node_ports();
-  if (is_usual || spec.driver.size() < 2) return;
-  spec.driver[1].insert(1, fmt::format(R"("layout":"{}","self":"{}",)", node::encode_layout(layout),
-                                       node::kNumberPlaceholder));
+  if (is_usual) return;
+  node::client::Config client = server.client;
+  client.layout = node::encode_layout(layout);
+  client.self = node::kNumberPlaceholder;
+  server.set_client(std::move(client));
 }
 
 }  // namespace
@@ -186,7 +188,7 @@ void settle_layout(Form& f, NodeKind& kind) {
           "on the loopback address, each node needs a port of its own for its peers: write it as "
           R"(`port: "800{number}"`, or as `port: [8001, 8002, 8003]`)");
   settle_size(f, kind);
-  if (kind.server().has_client) pass_layout_to_client(spec);
+  if (kind.server().has_client) pass_layout_to_client(kind.as_server());
 }
 
 unsigned size_for(const NodeKind& kind, unsigned wanted) {

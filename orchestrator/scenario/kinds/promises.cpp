@@ -83,6 +83,11 @@ node::Promises promises_of(const Scenario& scenario) {
                  std::holds_alternative<RecoverStep>(step->action);
         });
   }
+  for (const NodeKind* kind : kinds) {
+    const ExperimentResults& found = kind->server().experiments;
+    std::ranges::copy(found.harmless, std::back_inserter(weakest.judged_by_experiment));
+    std::ranges::copy(found.undecided, std::back_inserter(weakest.undecided_by_experiment));
+  }
   if (scenario.promises == Scenario::HeldTo::all) return weakest;
   const bool has_registers = !scenario.workload || scenario.workload->is_of_registers();
   for (const NodeKind* kind : kinds) {

@@ -20,7 +20,8 @@ Description client_that_writes_with(const ScriptCommand& words, const std::strin
   Tree command{Tree::Kind::list};
   for (const std::string& word : words)
     command.add("", Tree::of_text(word));
-  return {fmt::format(R"({{{}"write":{{"command":{}}}}})", more, json_of(command)), ""};
+  return Description(
+      {.keys = fmt::format(R"({{{}"write":{{"command":{}}}}})", more, json_of(command))});
 }
 
 std::string output_of(const Description& client) {
@@ -82,10 +83,10 @@ TEST(ClientScripts, the_harmless_form_of_any_bytes_gives_them_back) {
 TEST(ClientBodies, a_fraction_stays_a_number_in_json_and_msgpack) {
   const std::string body = R"([0.5,1.0,-2e-3,18446744073709551615,"0.5"])";
   for (const std::string& written : {body, json_of(Tree::of_text(body))}) {
-    const Description client(R"({"write":{"line":)" + written + "}}", "");
+    const Description client({.keys = R"({"write":{"line":)" + written + "}}"});
     EXPECT_EQ(client.request(*client.find("write"), {}).bytes, body + '\n');
   }
-  const Description packed(R"({"encoding":"msgpack","write":{"line":[0.5]}})", "");
+  const Description packed({.keys = R"({"encoding":"msgpack","write":{"line":[0.5]}})"});
   EXPECT_EQ(packed.request(*packed.find("write"), {}).bytes,
             std::string("\x91\xcb\x3f\xe0\0\0\0\0\0\0", 10));
 }

@@ -16,7 +16,7 @@ namespace {
 using testing::EndsWith, testing::StartsWith;
 
 Request request_for(const std::string& write) {
-  const Description client(R"({"host":"h","port":1,"write":)" + write + "}", "");
+  const Description client({.keys = R"({"host":"h","port":1,"write":)" + write + "}"});
   return client.request(*client.find("write"), {{"key", Tree::of_text("../a b?{value}")},
                                                 {"value", Tree::of_text(R"x("$(x)"&\)x")}});
 }
@@ -37,7 +37,7 @@ TEST(DescribedClient, keys_and_values_stay_data) {
             "*2\r\n$3\r\nGET\r\n$14\r\n../a b?{value}\r\n");
   EXPECT_THAT(request_for(R"({"command":["put","{key}"]})").command,
               testing::ElementsAre("put", "../a b?{value}"));
-  const Description lines(R"({"write":{"line":"SET {value}"}})", "");
+  const Description lines({.keys = R"({"write":{"line":"SET {value}"}})"});
   EXPECT_THROW(lines.request(*lines.find("write"), {{"value", Tree::of_text("a\nDEL b")}}),
                rpc::Undecodable);
 }
@@ -45,7 +45,7 @@ TEST(DescribedClient, keys_and_values_stay_data) {
 TEST(DescribedClient, a_value_is_escaped_for_the_text_around_it) {
   const auto sent = [](const std::string& keys, const std::string& text, const char* value) {
     const std::string write = fmt::format(fmt::runtime(keys), json_of(Tree::of_text(text)));
-    const Description client(R"({"write":{)" + write + "}}", "");
+    const Description client({.keys = R"({"write":{)" + write + "}}"});
     const Request request = client.request(
         *client.find("write"), {{"key", Tree::of_text("k=")}, {"value", Tree::of_text(value)}});
     return request.command.empty() ? request.bytes : request.command.back();
@@ -85,7 +85,7 @@ std::string small_schema() {
 }
 
 TEST(DescribedClient, null_matches_an_enum_that_is_not_set) {
-  const Description client("{}", small_schema());
+  const Description client({.keys = "{}", .schema = small_schema()});
   const auto holds = [&client](const char* json, const char* bytes) {
     Reply reply(true, {}, "");
     reply.fields = client.schema().decode(".M", bytes);
@@ -100,8 +100,8 @@ TEST(DescribedClient, null_matches_an_enum_that_is_not_set) {
 TEST(DescribedClient, a_map_of_protobuf_may_be_written_as_a_map) {
   for (const std::string map : {R"({"{key}":"{value}"})", R"({"key":"{key}","value":"{value}"})",
                                 R"([{"key":"{key}","value":"{value}"}])"}) {
-    const Description client(R"({"write":{"grpc":"Put","body":{"m":)" + map + "}}}",
-                             small_schema());
+    const Description client(
+        {.keys = R"({"write":{"grpc":"Put","body":{"m":)" + map + "}}}", .schema = small_schema()});
     const Request request = client.request(
         *client.find("write"), {{"key", Tree::of_text("value")}, {"value", Tree::of_text("v")}});
     EXPECT_EQ(request.bytes, record(1, record(1, "value") + record(2, "v"))) << map;
@@ -110,8 +110,9 @@ TEST(DescribedClient, a_map_of_protobuf_may_be_written_as_a_map) {
 
 TEST(DescribedClient, the_headers_of_grpc_are_its_metadata) {
   const Description client(
-      R"({"headers":{"X-Key":"{key}","Content-Type":"text/plain"},"write":{"grpc":"Put"}})",
-      small_schema());
+      {.keys =
+           R"({"headers":{"X-Key":"{key}","Content-Type":"text/plain"},"write":{"grpc":"Put"}})",
+       .schema = small_schema()});
   // HPACK has no shorter code for these signs, so it sends them as they are.
   const Request request = client.request(*client.find("write"), {{"key", Tree::of_text("<^>")}});
   EXPECT_THAT(request.metadata, testing::ElementsAre(testing::Pair("x-key", "<^>")));
@@ -133,9 +134,8 @@ TEST(DescribedClient, a_body_and_its_reply_may_be_msgpack) {
         {R"("frame")", framed, framed},
         {R"("line")", packed, packed}}) {
     const Description client(
-        fmt::format(R"({{"encoding":"msgpack","write":{{{}:{{"n":[1,true],"v":"{{value}}"}}}}}})",
-                    keys),
-        "");
+        {.keys = fmt::format(
+             R"({{"encoding":"msgpack","write":{{{}:{{"n":[1,true],"v":"{{value}}"}}}}}})", keys)});
     const Request request =
         client.request(*client.find("write"), {{"value", Tree::of_text("x\n")}});
     EXPECT_THAT(request.bytes, EndsWith(sent));
@@ -143,7 +143,7 @@ TEST(DescribedClient, a_body_and_its_reply_may_be_msgpack) {
     EXPECT_FALSE(exchange->on_bytes(received.substr(0, 5)));
     EXPECT_EQ(exchange->on_bytes(received.substr(5)).value().fields.text_at("v"), "x\n");
   }
-  const Description client(R"({"encoding":"msgpack"})", "");
+  const Description client({.keys = R"({"encoding":"msgpack"})"});
   for (const char* body : {"a",
                            "\xa1"
                            "a"})
@@ -168,12 +168,12 @@ class SurveyedClient {
  public:
   explicit SurveyedClient(Style style = {}, std::map<std::string, std::string> keys = {})
       : style_(std::move(style)),
-        client_(fmt::format(R"({{"read":{{"http":"GET /"{}}},"write":{{"http":"PUT /"{}}},)"
-                            R"("cas":{{"http":"PUT /","mismatch":{{"success":false}}}},)"
-                            R"("add_member":{{"http":"PUT /"}},)"
-                            R"("status":{{"http":"GET /","leader":"leader","voters":"voters"}}}})",
-                            keys["read"], keys["write"]),
-                "") {
+        client_({.keys = fmt::format(
+                     R"({{"read":{{"http":"GET /"{}}},"write":{{"http":"PUT /"{}}},)"
+                     R"("cas":{{"http":"PUT /","mismatch":{{"success":false}}}},)"
+                     R"("add_member":{{"http":"PUT /"}},)"
+                     R"("status":{{"http":"GET /","leader":"leader","voters":"voters"}}}})",
+                     keys["read"], keys["write"])}) {
     if (style_.of_follower) survey([this](Operation&) { return *style_.of_follower; });
     survey([this](Operation& operation) { return serve(operation); });
   }
