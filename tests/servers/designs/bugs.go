@@ -79,6 +79,23 @@ var (
 	noFailover = newBug("42", "no_failover")
 	// A leader that hears no quorum stays, and no longer answers a status request.
 	statusHangs = newBug("43", "status_hangs")
+	// A candidate does not count its votes, once it has an entry.
+	neverLeads = newBug("44", "never_leads")
+)
+
+// Each of these syncs something, and leaves a promise volatile. All but the last need a log without
+// mmap and dsync.
+var (
+	// It syncs the log, and then writes.
+	syncsFirst = newBug("45", "syncs_first")
+	// It syncs a file that has not changed, in place of the log.
+	syncsOtherFile = newBug("46", "syncs_other_file")
+	// It syncs the log while the records are in its own buffer.
+	noFlush = newBug("47", "no_flush")
+	// It writes and syncs a counter in another file, in place of the log.
+	syncsCounter = newBug("48", "syncs_counter")
+	// It renames its term and vote into place, and does not sync the folder. It needs state_file.
+	noFolderSync = newBug("49", "no_folder_sync")
 )
 
 var tracing = os.Getenv("TRACE") == "1"

@@ -26,6 +26,10 @@ func sendText(w http.ResponseWriter, text string) {
 	io.WriteString(w, text)
 }
 
+func sendXML(w http.ResponseWriter, outcome string) {
+	io.WriteString(w, "<?xml version='1.0'?><outcome>"+outcome+"</outcome>")
+}
+
 func commandOf(r *http.Request) (c Command, err error) {
 	body, err := io.ReadAll(r.Body)
 	switch {
@@ -57,6 +61,10 @@ func (n *Node) serveHTTPClients(l net.Listener) {
 			sendValue(w, c.Key, result.Value)
 		case result.Status == "ok" && lateStyle == "text":
 			sendText(w, "stored")
+		case result.Status == "ok" && lateStyle == "copies":
+			sendJSON(w, http.StatusOK, object{"copies": n.quorum()})
+		case result.Status == "ok" && lateStyle == "xml":
+			sendXML(w, "OK")
 		case result.Status == "ok":
 			sendJSON(w, http.StatusOK, object{"committed": true})
 		case result.Status == "missing":
@@ -96,6 +104,10 @@ func sendUnknown(w http.ResponseWriter, c Command) {
 		sendJSON(w, http.StatusGatewayTimeout, object{"error": "no quorum yet"})
 	case lateStyle == "202":
 		w.WriteHeader(http.StatusAccepted)
+	case lateStyle == "copies":
+		sendJSON(w, http.StatusOK, object{"copies": 1})
+	case lateStyle == "xml":
+		sendXML(w, "UNKNOWN")
 	case lateStyle == "uncommitted":
 		sendJSON(w, http.StatusOK, object{"committed": false})
 	default:

@@ -87,7 +87,17 @@ func (n *Node) campaign(trial bool) {
 	for _, p := range n.peers {
 		voter := p.address
 		n.call(p, request, func(reply *Message) {
-			if reply != nil && reply.VoteGranted && n.ballot == ballot {
+			if reply == nil {
+				return
+			}
+			// By Log Matching, a node with a committed entry has all before it.
+			if commitInVote && reply.DecidedAt > n.commit && n.termAt(reply.DecidedAt) == reply.DecidedIn {
+				n.commitTo(reply.DecidedAt)
+			}
+			if namesVote && !trial {
+				reply.VoteGranted = reply.VotedFor == n.self && reply.Term == request.Term
+			}
+			if reply.VoteGranted && n.ballot == ballot && !(n.last() > 0 && neverLeads.strikes()) {
 				count(voter)
 			}
 		})

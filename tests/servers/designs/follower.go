@@ -22,6 +22,12 @@ func (n *Node) onAppend(m Message) Message {
 		for first-1 > n.snapshot.Index && n.termAt(first-1) == term {
 			first--
 		}
+		if cutOnMismatch {
+			n.saveState()
+			n.log = n.log[:n.slot(m.PrevLogIndex)]
+			n.rewriteLog()
+			n.stored = n.last()
+		}
 		return Message{ConflictIndex: first, ConflictTerm: term}
 	}
 	n.saveState()

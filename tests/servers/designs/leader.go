@@ -158,6 +158,9 @@ func (n *Node) sendAppend(p *peer, prev, count int) {
 		case reply == nil:
 			p.inStep, p.next = false, min(p.next, max(prev, p.match)+1)
 		case reply.Success && statesMatch:
+			if lazySync { // the reply to a later append tells the rest
+				p.next = max(p.next, prev+count+1)
+			}
 			n.matched(p, reply.MatchIndex)
 		case reply.Success:
 			n.matched(p, prev+count)

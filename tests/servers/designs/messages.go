@@ -25,6 +25,8 @@ type Message struct {
 
 	LastLogIndex, LastLogTerm int
 	VoteGranted, Denied       bool
+	VotedFor                  string
+	DecidedAt, DecidedIn      int
 
 	PrevLogIndex, PrevLogTerm   int
 	Entries                     []LogEntry
@@ -75,6 +77,10 @@ type (
 		Term    int
 		Success bool
 	}
+	BallotReply struct {
+		Term     int
+		VotedFor string
+	}
 	HeartbeatReply struct{ Term int }
 	ErrorReply     struct{ Error string }
 
@@ -110,6 +116,8 @@ func shapeOf(m Message) reflect.Type {
 		return reflect.TypeOf(ErrorReply{})
 	case call == m.Type:
 		return reflect.TypeOf(shapes[call][0])
+	case namesVote && call == "RequestVote":
+		return reflect.TypeOf(BallotReply{})
 	case namesRejects:
 		return reflect.TypeOf(shapes[call][2])
 	}
@@ -145,6 +153,8 @@ type dialect struct {
 	types    sync.Map            // by shape
 }
 
+var otherNames = map[string]string{"MatchIndex": "Flushed", "ConflictIndex": "NextIndex"}
+
 var wordBoundary = regexp.MustCompile("([a-z])([A-Z])")
 
 func snakeCase(name string) string {
@@ -170,11 +180,17 @@ func (d *dialect) typeFor(shape reflect.Type) reflect.Type {
 	if statesMatch && strings.HasPrefix(shape.Name(), "AppendEntriesRe") {
 		names = append(names, "MatchIndex")
 	}
+	if commitInVote && (strings.HasPrefix(shape.Name(), "RequestVoteRe") || shape.Name() == "BallotReply") {
+		names = append(names, "DecidedAt", "DecidedIn")
+	}
 	var fields []reflect.StructField
 	seen := map[string]bool{}
 	for _, name := range names {
 		field, _ := reflect.TypeOf(Message{}).FieldByName(name)
 		tag := d.spell(name)
+		if odd, found := otherNames[name]; found && oddNames {
+			tag = d.spell(odd)
+		}
 		if !statesZeros && name != "Term" {
 			tag += ",omitempty"
 		}

@@ -63,6 +63,7 @@ type Node struct {
 	leader          string
 	commit, applied int
 	synced          int // the leader's last durable entry
+	stored          int // a follower's
 	deadline, heard time.Time
 	warmAt          time.Time // until then it answers its peers with errors
 	restarted       bool
@@ -129,6 +130,7 @@ func (n *Node) onRequest(m Message) (reply Message) {
 		reply.Error = "warming up"
 	case m.Type == "PreVote" || m.Type == "RequestVote":
 		reply.VoteGranted = n.onVote(m)
+		reply.VotedFor, reply.DecidedAt, reply.DecidedIn = n.vote, n.commit, n.termAt(n.commit)
 	case m.Term >= n.term:
 		n.seeTerm(m.Term)
 		if n.role == candidate && forgetsVote.strikes() {
@@ -147,7 +149,10 @@ func (n *Node) onRequest(m Message) (reply Message) {
 		// After the sync, so that a slow disk does not use up the timeout.
 		defer func() { n.heard = time.Now(); n.resetTimer() }()
 	}
-	if n.role != leader { // a leader has promised nothing here, and syncs at its own pace
+	if lazySync && m.Type == "AppendEntries" && n.role != leader {
+		n.flushSoon()
+		reply.MatchIndex = min(reply.MatchIndex, n.stored)
+	} else if n.role != leader { // a leader has promised nothing here, and syncs at its own pace
 		n.flush()
 	}
 	reply.Type, reply.ID, reply.From, reply.Term = m.Type+"Reply", m.ID, n.self, n.term

@@ -45,9 +45,36 @@ func newCodec(c net.Conn) codec {
 		}
 	}
 	in, out := json.NewDecoder(c), json.NewEncoder(c)
+	if inEnvelope {
+		return enveloped(in, out)
+	}
 	return codec{
 		write: func(m Message) error { return out.Encode(onStreams.value(m)) },
 		read:  func() (Message, error) { return onStreams.read(in) },
+	}
+}
+
+var inVariants = dialect{spell: snakeCase}
+
+type envelope struct {
+	From string                     `json:"from"`
+	Msg  map[string]json.RawMessage `json:"msg"`
+}
+
+func enveloped(in *json.Decoder, out *json.Encoder) codec {
+	return codec{
+		write: func(m Message) error {
+			return out.Encode(envelope{m.From, map[string]json.RawMessage{m.Type: inVariants.marshal(m)}})
+		},
+		read: func() (m Message, err error) {
+			var e envelope
+			err = in.Decode(&e)
+			for variant, fields := range e.Msg {
+				m, err = inVariants.unmarshal(fields)
+				m.Type, m.From = variant, e.From
+			}
+			return m, err
+		},
 	}
 }
 

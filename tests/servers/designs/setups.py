@@ -26,14 +26,16 @@ DESIGNS = {
     **dict.fromkeys(["no_noop", "heartbeat_rpc", "pipeline", "parallel_fsync", "group_commit",
                      "one_entry", "slow_backup", "pre_vote", "check_quorum", "forward", "redirect",
                      "state_file", "dsync", "mmap", "chunks", "exit_on_error", "save_commit",
-                     "lazy_term"], 0.3),
-    **dict.fromkeys(["lease", "sticky", "backoff", "slow_timers"], 0.15), "no_disk": 0.05}
+                     "lazy_term", "cut_on_mismatch", "commit_in_vote", "recovers_temp"], 0.3),
+    **dict.fromkeys(["lease", "sticky", "backoff", "slow_timers", "lazy_sync"], 0.15),
+    "no_disk": 0.05}
 HABITS = {**dict.fromkeys(["warm_up", "reject", "maps", "no_match_index"], 0.3),
-          "upgrade": 0.3, "head": 0.3, "json_errors": 0.5, "zeros": 0.5, "short_deadline": 0.08}
+          "upgrade": 0.3, "head": 0.3, "json_errors": 0.5, "zeros": 0.5, "short_deadline": 0.08,
+          "envelope": 0.5, "odd_names": 0.2, "names_vote": 0.2}
 KIND_HABITS = {"no_status": 0.4, "no_cas": 0.3, "no_refused": 0.5, "states_missing": 0.3}
 PEERS = ["lines", "length_prefix", "gob_stream", "one_shot", "http", "http_query", "gob", "jsonrpc"]
-REPLY_STYLES = {"LATE": ["504", "202", "uncommitted", "text"], "NO_LEADER": ["503", "404"],
-                "VALUE": ["field", "string", "text", "keyed"]}
+REPLY_STYLES = {"LATE": ["504", "202", "uncommitted", "text", "copies", "xml"],
+                "NO_LEADER": ["503", "404"], "VALUE": ["field", "string", "text", "keyed"]}
 ADDRESSES = ["", "", "", "loopback", "loopback,from_zero", "names", "names,from_zero"]
 # A chroot gives a node no host names.
 if " / " not in pathlib.Path("/proc/self/mounts").read_text():
@@ -106,11 +108,20 @@ def wire(peers: str, design: set[str], habits: set[str]) -> dict[str, Any]:
     so the author names it."""
     if "reject" not in habits or "zeros" in habits or "gob" in peers or peers == "jsonrpc":
         return {"port": 7000}
-    votes = ["request_vote_reply"] + ["pre_vote_reply"] * ("pre_vote" in design)
+    votes = (["request_vote_reply"] * ("names_vote" not in habits)
+             + ["pre_vote_reply"] * ("pre_vote" in design))
+    in_envelope = peers == "lines" and "envelope" in habits
+    replies = {"request_vote_reply": "RequestVote", "pre_vote_reply": "PreVote",
+               "append_entries_reply": "AppendEntries", "install_snapshot_reply": "InstallSnapshot"}
+
+    def outcome(reply: str, flag: str) -> dict[str, str]:
+        path = f"msg.{replies[reply]}Reply.{flag}" if in_envelope else flag
+        return {"success": f"{path} == false"}
+
     return {"port": 7000,
-            "mapping": {**dict.fromkeys(votes, {"success": "denied == false"}),
-                        **dict.fromkeys(["append_entries_reply", "install_snapshot_reply"],
-                                        {"success": "reject == false"})}}
+            "mapping": {**{reply: outcome(reply, "denied") for reply in votes},
+                        **{reply: outcome(reply, "reject")
+                           for reply in ("append_entries_reply", "install_snapshot_reply")}}}
 
 
 def with_setup(plain: dict[str, Any], setup: set[str]) -> dict[str, Any]:

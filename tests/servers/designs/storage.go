@@ -38,6 +38,7 @@ type disk struct {
 	file   *os.File
 	mapped []byte
 	size   int
+	buffer []byte
 	broken bool // the file must be replaced before anything counts as durable
 }
 
@@ -94,8 +95,35 @@ func replaceFile(name string, data []byte) {
 		if err = os.Rename(name+".tmp", name); err != nil {
 			return err
 		}
+		if name == "state" && (recoversTemp || noFolderSync.strikes()) {
+			return nil
+		}
 		return syncFolder()
 	})
+}
+
+// finishRename completes the replacement of a file whose new version is whole.
+func finishRename(name string) {
+	var value any
+	if lines := readLines(name + ".tmp"); lines == nil || !decode(lines[0], &value) {
+		return
+	}
+	insist(func() error { return syncFile(name+".tmp", nil) })
+	insist(func() error { return os.Rename(name+".tmp", name) })
+	insist(syncFolder)
+}
+
+// syncFile writes the start of a file, and syncs it.
+func syncFile(name string, start []byte) error {
+	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE, 0o644)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if _, err = f.Write(start); err != nil {
+		return err
+	}
+	return f.Sync()
 }
 
 func readLines(name string) (lines [][]byte) {
@@ -143,6 +171,21 @@ func (d *disk) write(batch []record) {
 	case useMmap:
 		d.size += copy(d.mapped[d.size:], line)
 		err = msync(d.mapped[:d.size])
+	case syncsFirst.strikes():
+		d.file.Sync()
+		_, err = d.file.Write(line)
+	case syncsOtherFile.strikes():
+		d.file.Write(line)
+		err = syncFile("other", nil)
+	case syncsCounter.strikes():
+		d.file.Write(line)
+		err = syncFile("other", line[:8])
+	case noFlush.strikes():
+		if d.buffer = append(d.buffer, line...); len(d.buffer) > 4096 {
+			d.file.Write(d.buffer)
+			d.buffer = nil
+		}
+		err = d.file.Sync()
 	default:
 		if _, err = d.file.Write(line); err == nil && !useDsync && !noSync.strikes() {
 			err = d.file.Sync()
@@ -167,7 +210,7 @@ func (n *Node) saveState() {
 }
 
 func (n *Node) store(index int, entry Entry) {
-	n.log = append(n.log[:n.slot(index)], entry)
+	n.log, n.stored = append(n.log[:n.slot(index)], entry), min(n.stored, index-1)
 	r := record{Index: index, Entry: &entry}
 	if saveCommit {
 		r.Commit = n.commit
@@ -184,6 +227,23 @@ func (n *Node) flush() {
 	d.Unlock()
 	if d.batch = nil; broken {
 		n.rewriteLog()
+	}
+	n.stored = n.last()
+}
+
+// flushSoon is a follower's flush in the background. A new term does not wait.
+func (n *Node) flushSoon() {
+	for _, r := range n.disk.batch {
+		if r.State != nil {
+			n.flush()
+		}
+	}
+	if n.stored < n.last() {
+		time.AfterFunc(5*time.Millisecond, func() {
+			n.Lock()
+			defer n.Unlock()
+			n.flush()
+		})
 	}
 }
 
@@ -230,7 +290,7 @@ func (n *Node) rewriteLog() {
 		batch = append(batch, record{Index: n.snapshot.Index + 1 + i, Entry: &n.log[i]})
 	}
 	data, flags := encode(batch), os.O_WRONLY|os.O_APPEND
-	d.size, d.batch, d.broken = len(data), nil, false
+	d.size, d.batch, d.buffer, d.broken = len(data), nil, nil, false
 	if useMmap {
 		data, flags = append(data, make([]byte, 16<<10)...), os.O_RDWR
 		syscall.Munmap(d.mapped)
@@ -255,6 +315,7 @@ func (n *Node) adopt(s Snapshot) {
 		rest = append(rest, n.log[n.slot(s.Index+1):]...)
 	}
 	n.snapshot, n.log = s, rest
+	n.stored = min(n.stored, n.last())
 }
 
 func (n *Node) compact(s Snapshot) {
@@ -286,6 +347,9 @@ func (n *Node) recover() {
 			}
 			commit = max(commit, r.Commit)
 		}
+	}
+	if recoversTemp {
+		finishRename("state")
 	}
 	load("state", &n.disk.state)
 	var s Snapshot

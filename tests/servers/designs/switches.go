@@ -35,6 +35,13 @@ var (
 	lazyTerm      = design("lazy_term")      // a new term is saved only before a vote or an ack
 	noDisk        = design("no_disk")        // correct only while no node restarts
 
+	cutOnMismatch = design("cut_on_mismatch") // an entry that fails the consistency check is deleted
+	commitInVote  = design("commit_in_vote")  // a voter tells its commit index, which the asker adopts
+	// A follower syncs in the background, and its match index is its last durable entry.
+	lazySync = design("lazy_sync") && statesMatch && !noDisk
+	// With state_file: no sync of the folder follows the rename, since a restart reads both names.
+	recoversTemp = design("recovers_temp")
+
 	sticky      = design("sticky") || lease // no vote while it hears a leader
 	checkQuorum = design("check_quorum") || sticky
 	slowTimers  = design("slow_timers") || shortDeadline // elections after 1 to 2 s
@@ -54,6 +61,11 @@ var (
 	commandMaps   = habit("maps")           // a command is a map, in a new order each time
 	offersUpgrade = habit("upgrade")        // in HTTP, each request offers h2c, which is ignored
 	checksHealth  = habit("head")           // in HTTP, a HEAD precedes each request for a vote
+	inEnvelope    = habit("envelope")       // on lines, {from, msg: {Variant: {...}}}, as serde has it
+	oddNames      = habit("odd_names")      // the match index is "flushed", and a hint "next_index"
+
+	// The reply to a vote names the candidate that has it, and has no flag.
+	namesVote = habit("names_vote") && transport != "gob" && transport != "jsonrpc"
 
 	// Without a match index, only its request shows what a reply acknowledges, as in Figure 2.
 	statesMatch = !habit("no_match_index") && transport != "gob" && transport != "jsonrpc"
@@ -61,7 +73,7 @@ var (
 
 // How it answers clients in HTTP. client_http.go has the replies.
 var (
-	lateStyle     = oneOf("LATE", "504", "202", "uncommitted", "text")
+	lateStyle     = oneOf("LATE", "504", "202", "uncommitted", "text", "copies", "xml")
 	noLeaderStyle = oneOf("NO_LEADER", "503", "404")
 	valueStyle    = oneOf("VALUE", "field", "string", "text", "keyed")
 )

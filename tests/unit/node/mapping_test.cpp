@@ -107,6 +107,28 @@ TEST(Mapping, a_field_that_has_no_known_name_gets_a_note_with_the_line_to_paste)
   EXPECT_THAT(survey({}, quiet_traffic({})).notes, IsEmpty());
 }
 
+TEST(Mapping, a_union_may_lie_within_an_envelope) {
+  const auto wrapped = [](const char* variant, const char* fields) {
+    return fmt::format(R"({{"from":1,"msg":{{"{}":{{"term":T,{}}}}}}})", variant, fields);
+  };
+  const Dialect serde{
+      .vote = wrapped("Vote", R"("lastLogIndex":I,"lastLogTerm":L)"),
+      .granted = wrapped("VoteAck", R"("granted":true)"),
+      .append = wrapped("Append", R"("preLogIndex":I,"preLogTerm":L,"commit":C,"entries":[E])"),
+      .accepted = wrapped("AppendAck", R"("ok":true)")};
+  EXPECT_EQ(guessed_messages(serde), guessed_messages({}));
+  EXPECT_EQ(guessed_messages(serde, {.call_field = "msg"}), guessed_messages({}));
+}
+
+TEST(Mapping, a_reply_that_names_a_candidate_is_a_vote_only_for_that) {
+  Dialect dialect{.vote = R"({"type":"vote","term":T,"from":"a","lastLogIndex":I,"lastLogTerm":L})",
+                  .granted = R"({"term":T,"voted_for":"a"})"};
+  EXPECT_EQ(guessed_messages(dialect), guessed_messages({}));
+  const RpcSpec spec = survey({}, quiet_traffic(dialect)).spec;
+  dialect.granted = R"({"term":T,"voted_for":"b"})";
+  EXPECT_THAT(messages_of_n1(spec, quiet_traffic(dialect)).at(1), HasSubstr("denied"));
+}
+
 TEST(Mapping, a_reply_acknowledges_the_entries_of_its_request) {
   const std::vector<std::string> messages = guessed_messages({});
   ASSERT_EQ(messages.size(), 12U);

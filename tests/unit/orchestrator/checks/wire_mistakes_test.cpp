@@ -40,6 +40,68 @@ TEST(WireMistakes, a_value_names_its_write_within_any_encoding) {
   EXPECT_EQ(node::write_named_in(R"({"value":"c11.1"})"), "c11.1");
   EXPECT_EQ(node::write_named_in("cas c1.7 c2.3 "), "");
   EXPECT_EQ(node::write_named_in(". 1.5 v1.2.3"), "");
+  EXPECT_EQ(node::write_named_in("cas\4c2.3\4c1.7"), "");
+}
+
+TEST(WireMistakes, an_fsync_must_cover_a_later_write) {
+  names("acknowledged_when_durable.early_ack", [](Story& s, bool is_wrong) {
+    s.log(2, evidence::OnWire{false, {1}, 0, 0, append(1, 1, 1, 1, {{1, "b"}}), 7});
+    s.sync(2);
+    s.log(2, evidence::OnWire{true, {1}, 0, 0, ack(1, 2), {}, is_wrong ? 7 : 8});
+  });
+}
+
+TEST(WireMistakes, a_heartbeat_binds_a_follower_only_to_the_index_that_it_states) {
+  names("acknowledged_when_durable.early_ack", [](Story& s, bool is_wrong) {
+    s.pass(1, 2, append(1, 1, 1, 1, {{1, "b"}}));
+    s.pass(1, 2, append(1, 2, 1, 1));
+    WireMessage reply{.type = heartbeat_reply, .term = 1, .log_index = 2, .success = true};
+    if (!is_wrong) reply.stored_index = 1;
+    s.pass(2, 1, reply);
+  });
+}
+
+TEST(WireMistakes, a_leader_may_announce_what_an_earlier_one_has_committed) {
+  for (const bool is_committed : {false, true}) {
+    Story s(5);
+    s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+    for (const Number voter : {3U, 4U})
+      s.call(2, voter, ask(2, 2, 1), vote(2));
+    s.lose(2, 3, append(2, 2, 1, 2, {{2, "x"}}));
+    if (is_committed) s.log(1, evidence::OnWire{false, {5}, 0, 0, ack(1, 2)});  // read late
+    EXPECT_EQ(s.broken(), is_committed ? Ids{} : Ids{"commit_safety.no_quorum"}) << s.said;
+  }
+}
+
+TEST(WireMistakes, a_follower_may_delete_the_entry_that_fails_the_check) {
+  names("conformance.persistent_state", [](Story& s, bool is_wrong) {
+    s.pass(1, 2, append(1, 1, 1, 1, {{1, "b"}, {1, "c"}}));
+    s.sync(2);
+    s.lose(2, 1, ack(1, 3));
+    s.log(2, evidence::OnWire{false, {3}, 0, 0, append(3, 3, 2, 1)});
+    s.lose(2, 3, ask(4, is_wrong ? 1 : 2, 1));
+  });
+}
+
+TEST(WireMistakes, a_candidate_that_wins_in_time_must_lead) {
+  names("conformance.majority_of_votes", [](Story& s, bool is_wrong) {
+    for (Number term = 2; term < 12; ++term) {
+      s.pass(2, 3, ask(term, 1, 1));
+      s.sync(3);
+      s.wait(std::chrono::milliseconds(is_wrong ? 0 : 100));
+      s.pass(3, 2, vote(term));
+      s.wait(std::chrono::milliseconds(300));
+    }
+  });
+}
+
+TEST(WireMistakes, the_reply_to_a_snapshot_matches_at_most_what_was_sent) {
+  names("commit_safety.no_quorum", [](Story& s, bool is_wrong) {
+    s.call(1, 3, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+    s.call(1, 2, {install_snapshot, 1, 2, 1},
+           {.type = install_snapshot_reply, .term = 1, .success = true});
+    s.lose(1, 3, append(1, 2, 1, is_wrong ? 3 : 2, {{1, "c"}}));
+  });
 }
 
 TEST(WireMistakes, a_leader_that_restarts_campaigns_above_its_term) {

@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: Apache-2.0
+"""An experiment decides what a server means. Each legal habit has a bug that resembles it."""
+import json
+
+import designs_test
+from designs_test import FAILOVER, NO_LEADER, OLDER_LOG, setups
+from kit import FAIL, PASS, UNKNOWN
+
+EARLY_ACK = "acknowledged_when_durable.early_ack"
+VOLATILE_VOTE = "election_safety.vote_not_durable"
+AT_THE_REPLY = "blackbox/power_loss_at_the_reply"
+
+
+class Syncs(designs_test.Designs):
+    def test_a_sync_must_cover_a_later_write(self):
+        self.passes("PEERS=lines", NO_LEADER, EARLY_ACK)
+        for bug in ("syncs_first", "syncs_other_file", "no_flush"):
+            self.breaks(EARLY_ACK, f"BUG={bug}", NO_LEADER)
+
+    def test_a_power_loss_shows_each_mistake_without_the_wire(self):
+        for bug in ("", "no_sync", "syncs_first", "syncs_other_file", "no_flush", "syncs_counter"):
+            with self.subTest(bug):
+                keys = setups.kind(f"BUG={bug}")
+                del keys["wire"], keys["client"]["status"]
+                self.squall(FAIL if bug else PASS, "run", "--simulate", "--kind",
+                            self.kind(**keys), AT_THE_REPLY)
+
+    def test_a_rename_needs_a_sync_of_its_folder(self):
+        self.tells_apart("DESIGN=state_file", "no_folder_sync", VOLATILE_VOTE, NO_LEADER)
+
+
+class Experiments(designs_test.Designs):
+    def judged_by_experiment(self, setup):
+        self.simulate(PASS, setup, "blackbox/power_loss")
+        lines = (self.folder / "runs/latest/faults.jsonl").read_text().splitlines()
+        self.squall(PASS, "check", "runs/latest")
+        return json.loads(lines[0])["promises"]["judged_by_experiment"]
+
+    def test_a_durable_index_may_have_any_name(self):
+        setup = "DESIGN=lazy_sync HABIT=odd_names"
+        self.assertEqual(self.judged_by_experiment(setup), [EARLY_ACK])
+        self.breaks(EARLY_ACK, f"{setup} BUG=no_sync", NO_LEADER)
+
+    def test_a_restart_may_finish_a_rename(self):
+        self.assertEqual(self.judged_by_experiment("DESIGN=state_file,recovers_temp"),
+                         [VOLATILE_VOTE])
+
+    def test_without_the_experiment_it_asks(self):
+        keys = setups.kind("DESIGN=state_file,recovers_temp,lease")
+        self.squall(UNKNOWN, "run", "--simulate", "--kind", self.kind(**keys), NO_LEADER,
+                    says="departs_from")
+        keys["wire"]["departs_from"] = [VOLATILE_VOTE]
+        self.squall(PASS, "run", "--simulate", "--kind", self.kind(**keys), NO_LEADER)
+
+
+class Meanings(designs_test.Designs):
+    def test_a_union_in_an_envelope(self):
+        self.passes("DESIGN=pre_vote HABIT=envelope", FAILOVER, "election_safety.two_votes")
+        self.tells_apart("HABIT=envelope", "ignores_logs", "conformance.up_to_date", OLDER_LOG)
+
+    def test_a_reply_that_names_its_candidate(self):
+        self.tells_apart("HABIT=names_vote", "ignores_logs", "conformance.up_to_date", OLDER_LOG)
+
+    def test_a_durable_match_index(self):
+        self.tells_apart("DESIGN=lazy_sync", "no_sync", EARLY_ACK, NO_LEADER)
+
+    def test_a_failure_that_differs_by_a_number_or_in_xml(self):
+        for style in ("copies", "xml"):
+            self.tells_apart(f"CLIENT=http DESIGN=redirect KIND=no_cas LATE={style}",
+                             "timeout_is_success", "linearizable", FAILOVER)
+
+
+class AsTheyAre(designs_test.Designs):
+    def test_a_fixed_cluster_of_five(self):
+        self.tells_apart("SETUP=loopback,five", "ignores_logs", "conformance.up_to_date",
+                         OLDER_LOG)
+
+    def test_local_reads_without_a_no_op(self):
+        self.passes("DESIGN=no_noop SETUP=local_reads", OLDER_LOG)
+
+    def test_a_winner_must_lead(self):
+        self.breaks("conformance.majority_of_votes", "BUG=never_leads", "lab/re_election")
+
+    def test_verify_cuts_off_the_leader(self):
+        self.squall(FAIL, "kinds", "--verify", "--simulate", self.kind_of("BUG=no_failover"))

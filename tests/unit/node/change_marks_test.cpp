@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which changes a power loss leaves, as the rules on promises ask it.
+#include <gtest/gtest.h>
+
+#include "node/disk/crash_image.h"
+
+namespace node {
+namespace {
+
+// Files that have no names.
+class ContentsMedium final : public Medium {
+ public:
+  std::uint64_t size(FileId file) override { return contents[file].size(); }
+  std::string read(FileId file, std::uint64_t offset, std::uint64_t length) override {
+    return contents[file].substr(std::min<std::uint64_t>(offset, size(file)), length);
+  }
+  void write(FileId file, std::uint64_t offset, std::string_view bytes) override {
+    resize(file, std::max<std::uint64_t>(size(file), offset + bytes.size()));
+    contents[file].replace(offset, bytes.size(), bytes);
+  }
+  void resize(FileId file, std::uint64_t size) override { contents[file].resize(size); }
+  void link(const FolderEntry&, FileId) override {}
+  void unlink(const FolderEntry&) override {}
+  void rename(const FolderEntry&, const FolderEntry&) override {}
+  bool is_own(FileId) override { return true; }
+  std::vector<NamedFile> files() override { return {}; }
+
+  std::map<FileId, std::string> contents;
+};
+
+class ChangeMarksTest : public testing::Test {
+ protected:
+  static constexpr FileId kFolder = 1;
+  static constexpr FileId kLog = 2;
+  static constexpr FileId kOther = 3;
+
+  void write(FileId file, std::uint64_t offset = 0, const std::string& bytes = "x") {
+    undo.before_write(medium, file, "f", offset, bytes.size());
+    medium.write(file, offset, bytes);
+  }
+  void save_by_rename() {
+    const FileId file = ++last_file;
+    undo.name_changed({.file = file, .to = FolderEntry{kFolder, "tmp"}});
+    write(file);
+    undo.file_synced(file);
+    undo.name_changed(
+        {file, FolderEntry{kFolder, "tmp"}, FolderEntry{kFolder, "vote"}, FileId{file - 1}});
+  }
+  void arrive() { arrival = undo.written_mark(); }
+  bool is_durable() const { return undo.durable_mark() > arrival; }
+
+  ContentsMedium medium;
+  UndoLog undo;
+  FileId last_file = 10;
+  std::uint64_t arrival = 0;
+};
+
+TEST_F(ChangeMarksTest, only_the_sync_of_a_later_write_counts) {
+  write(kLog);
+  arrive();
+  undo.file_synced(kLog);
+  write(kLog);
+  undo.file_synced(kOther);
+  undo.folder_synced(kFolder);
+  EXPECT_FALSE(is_durable());
+  undo.file_synced(kLog);
+  EXPECT_TRUE(is_durable());
+}
+
+TEST_F(ChangeMarksTest, a_rename_hides_its_file_until_the_folder_is_synced) {
+  arrive();
+  save_by_rename();
+  EXPECT_FALSE(is_durable());
+  save_by_rename();  // which commits the first rename: the term is safe, and the vote is not
+  EXPECT_FALSE(is_durable());
+  undo.folder_synced(kFolder);
+  EXPECT_TRUE(is_durable());
+  save_by_rename();  // a reply may leave while the next version is on its way
+  EXPECT_TRUE(is_durable());
+}
+
+TEST_F(ChangeMarksTest, a_name_can_hold_a_promise) {
+  arrive();
+  undo.name_changed({kOther, FolderEntry{kFolder, "vote-1"}, FolderEntry{kFolder, "vote-2"}});
+  EXPECT_FALSE(is_durable());
+  undo.folder_synced(kFolder);
+  EXPECT_TRUE(is_durable());
+}
+
+TEST_F(ChangeMarksTest, the_sync_of_an_untracked_file_counts) {
+  undo.stop_tracking(kLog, "f", "unseen");
+  arrive();
+  undo.file_synced(kLog);
+  EXPECT_TRUE(is_durable());
+}
+
+TEST_F(ChangeMarksTest, marks_go_on_after_a_wipe) {
+  write(kLog);
+  arrive();
+  undo.clear();
+  write(kLog);
+  undo.file_synced(kLog);
+  EXPECT_TRUE(is_durable());
+}
+
+TEST_F(ChangeMarksTest, a_synchronous_write_covers_only_its_pages) {
+  medium.contents[kLog] = std::string(kPageBytes, 'o');
+  write(kLog, kPageBytes - 1, std::string(kPageBytes + 2, 'a'));
+  write(kLog, 2 * kPageBytes + 1, "s");
+  undo.pages_synced(medium, kLog, {2 * kPageBytes + 1, 2 * kPageBytes + 2});
+  write(kLog, 2 * kPageBytes + 2, "late");
+  make_crash_image(medium, undo.release(), {.loses = Loses::all}, 1);
+  EXPECT_EQ(medium.contents[kLog],
+            std::string(kPageBytes, 'o') + std::string(kPageBytes, '\0') + "as");
+}
+
+}  // namespace
+}  // namespace node
