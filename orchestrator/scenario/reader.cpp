@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/twins.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/time_scale.h"
 
@@ -25,9 +26,13 @@ void sort_and_limit(Errors& errors) {
 
 // A scenario that names a node beyond that size keeps its own, and is then refused for it.
 void resize_for_kind(YamlNode& file, Scenario& scenario, const std::string& name) {
-  const std::optional<unsigned> size = other_size_for(file, scenario);
-  if (!size) return;
+  std::optional<unsigned> size = other_size_for(file, scenario);
+  if (!size && !needs_twins(scenario)) return;
   YamlNode resized = file;
+  if (!size) {
+    add_twins(resized);
+    size = 5;
+  }
   const auto cluster = std::ranges::find(resized.children, "cluster", &YamlNode::key);
   std::erase_if(cluster->children, [](const YamlNode& entry) { return entry.key == "nodes"; });
   cluster->children.push_back(
