@@ -81,7 +81,7 @@ set_source_files_properties(report/html/page.cpp TARGET_DIRECTORY report PROPERT
   COMPILE_DEFINITIONS SQUALL_PAGE="${page}" ${small_source})
 
 squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster inspect supervisor
-  node_client Threads::Threads)
+  node_client cereal::cereal Threads::Threads)
 squall_part(debugging PCH model_pch PUBLIC engine inspect PRIVATE cluster)
 
 squall_part(search PCH model_pch PUBLIC engine)

@@ -6,8 +6,8 @@
 #include <chrono>
 #include <map>
 
-#include "node/protocol/client_config.h"
 #include "node/client/escaping.h"
+#include "node/protocol/client_config.h"
 #include "node/protocol/node_layout.h"
 #include "node/rpc/encodings/protobuf.h"
 

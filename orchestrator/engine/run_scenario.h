@@ -64,8 +64,9 @@ struct ScenarioRunOptions {
   // Some checks give their verdict only at the end. If this is set, the evidence so far is judged
   // now and then as if the run had ended, and the run stops once it breaks this rule.
   std::optional<checks::BrokenRule> stops_at{};
-  // Of a simulation of servers. By default it follows from the scenario's time limit.
-  std::optional<raft::Duration> real_time_limit{};
+  // The steps have no load, and take seconds. A simulation of them that takes far longer is cut:
+  // a node that keeps itself busy would stretch it into minutes.
+  bool is_brief = false;
   // The runs of one command share these, since a survey takes seconds.
   std::shared_ptr<KindSurveys> surveys = std::make_shared<KindSurveys>();
 };
@@ -86,6 +87,7 @@ struct FinishedRun {
   std::string error;              // the harness error; empty if there was none
   bool has_endless_step = false;  // the error is a node::EndlessStep
   int unmet_line = 0;           // in the scenario file, of an expectation that was not met; 0: none
+  bool was_too_slow = false;    // the simulation was cut for its real time
   bool is_beyond_kind = false;  // the nodes cannot do what a premise asks
 };
 

@@ -50,6 +50,9 @@ class ConsoleLog {
   void json(std::string_view line);
   // Prints a line on stderr.
   void warn(std::string_view text);
+  // A line on stderr, which the next one replaces on a terminal.
+  void show_progress(std::string_view text);
+  void erase_progress();
 
   enum class Colour { plain, good, bad, faint, strong };
   // The text between the colour's escape sequences, or as it is if the style has no colour.
@@ -80,8 +83,6 @@ class ConsoleLog {
   void keep_last(std::size_t lines);
   // Prints the last lines of a long account, which print() has kept.
   void print_kept();
-  void show_progress(std::string_view text);
-  void erase_progress();
   void print_group();
   void add_to_group(std::string subject, const std::string& verb, Step::Effect effect,
                     Colour colour = Colour::plain);

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """An experiment decides what a server means. Each legal habit has a bug that resembles it."""
 import json
+import os
+import shutil
+from unittest import mock
 
 import designs_test
 from designs_test import FAILOVER, NO_LEADER, OLDER_LOG, setups
@@ -70,10 +73,57 @@ class Meanings(designs_test.Designs):
                              "timeout_is_success", "linearizable", FAILOVER)
 
 
+class KeptSurveys(designs_test.Designs):
+    def setUp(self):
+        super().setUp()
+        self.project = self.folder / "project"
+        self.project.mkdir()
+        self.keys = None
+        setups.server()  # with Go's usual cache
+        self.enterContext(mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.folder / "cache")))
+
+    def surveys(self, command, setup="PEERS=lines"):
+        """Whether a run of this kind wrote a survey."""
+        def kept():
+            return {(file, file.stat().st_mtime_ns) for file in self.folder.glob("cache/*/*/*")}
+
+        keys = setups.kind(setup)
+        keys["command"][0] = command
+        if keys != self.keys:
+            (self.project / "kind.yaml").write_text(json.dumps(keys))
+        self.keys, before = keys, kept()
+        self.squall(PASS, "run", "--simulate", "--kind", "project/kind.yaml", NO_LEADER)
+        return kept() != before
+
+    def test_a_compiled_server_is_surveyed_after_each_change(self):
+        server = shutil.copy(setups.server(), self.project / "server")
+        self.assertTrue(self.surveys("{here}/server"))
+        self.assertFalse(self.surveys("{here}/server"))
+        with open(server, "ab") as file:
+            file.write(b"rebuilt")
+        self.assertTrue(self.surveys("{here}/server"))
+        self.assertTrue(self.surveys("{here}/server", "PEERS=lines HABIT=envelope"))
+        for file in self.folder.glob("cache/*/*/*"):
+            file.write_bytes(file.read_bytes()[:40])
+        self.assertTrue(self.surveys("{here}/server", "PEERS=lines HABIT=envelope"))
+
+    def test_any_file_of_its_project_may_belong_to_a_script(self):
+        shutil.copy(setups.server(), self.project / "server")
+        script, module = self.project / "start", self.project / "module"
+        script.write_text(f'#!/bin/sh\n. {module}\nexec {self.project}/server "$@"\n#{"-" * 128}\n')
+        script.chmod(0o755)
+        module.write_text("")
+        self.assertTrue(self.surveys("{here}/start"))
+        self.assertFalse(self.surveys("{here}/start"))
+        module.write_text("export HABIT=envelope\n")
+        self.assertTrue(self.surveys("{here}/start"))
+
+
 class AsTheyAre(designs_test.Designs):
     def test_a_fixed_cluster_of_five(self):
-        self.tells_apart("SETUP=loopback,five", "ignores_logs", "conformance.up_to_date",
-                         OLDER_LOG)
+        for scenario in (OLDER_LOG, "guide/shorter_log_of_the_same_term"):
+            self.tells_apart("SETUP=loopback,five", "ignores_logs", "conformance.up_to_date",
+                             scenario)
 
     def test_local_reads_without_a_no_op(self):
         self.passes("DESIGN=no_noop SETUP=local_reads", OLDER_LOG)

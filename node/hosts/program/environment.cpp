@@ -29,6 +29,12 @@ bool is_proxy_variable(std::string_view name) {
       kEndings, [&lower](const char* one) { return lower.ends_with(std::string("_") + one); });
 }
 
+std::string cache_folder(const Variables& exported) {
+  if (exported.contains("XDG_CACHE_HOME") && exported.at("XDG_CACHE_HOME").starts_with('/'))
+    return exported.at("XDG_CACHE_HOME") + "/squall";
+  return exported.contains("HOME") ? exported.at("HOME") + "/.cache/squall" : "";
+}
+
 Variables inherited_from(Variables exported, const Inherits& inherits) {
   exported.erase(proxy::diagnostics::kLevelVariable);
   std::erase_if(exported, [&](const auto& variable) {

@@ -21,6 +21,9 @@ bool matches_variable(const std::vector<std::string>& patterns, const std::strin
 // Whether HTTP or gRPC libraries read a proxy, or its exceptions, from this variable.
 bool is_proxy_variable(std::string_view name);
 
+// Where squall keeps what it can make again. Empty if the user has no home.
+std::string cache_folder(const Variables& exported);
+
 // Those of `exported` that reach a program.
 Variables inherited_from(Variables exported, const Inherits& inherits);
 // As exec takes it. `stated` overrides `inherited`, and that overrides the fixed variables.

@@ -67,15 +67,6 @@ std::vector<ProtoPath> folders_above(ProtoPath path) {
   return folders;
 }
 
-// Its repository or module. A search above that would find the files of strangers.
-ProtoPath project_of(const ProtoPath& folder) {
-  for (const ProtoPath& above : folders_above(folder / "file")) {
-    std::error_code none;
-    if (std::filesystem::exists(above / ".git", none) || is_file(above / "go.mod")) return above;
-  }
-  return folder;
-}
-
 // Level by level and in the order of their names, so that the result is the same on each machine.
 std::optional<ProtoPath> search_below(const ProtoPath& top, const std::string& name) {
   constexpr std::size_t kMaxFolders = 20'000;
@@ -115,6 +106,14 @@ std::optional<ProtoPath> find_import(const std::string& name, const ProtoPath& i
 }
 
 }  // namespace
+
+ProtoPath project_of(const ProtoPath& folder) {
+  for (const ProtoPath& above : folders_above(folder / "file")) {
+    std::error_code none;
+    if (std::filesystem::exists(above / ".git", none) || is_file(above / "go.mod")) return above;
+  }
+  return folder;
+}
 
 ProtoSources with_imports(const std::vector<ProtoPath>& listed, const ProtoPath& folder_of_kind) {
   ProtoSources sources;

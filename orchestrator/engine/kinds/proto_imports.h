@@ -15,6 +15,9 @@ struct ProtoSources {
   std::vector<std::string> listed;  // the names of the kind's own
 };
 
+// Its repository or module. A search above that would find the files of strangers.
+std::filesystem::path project_of(const std::filesystem::path& folder);
+
 // An import is below a folder above one of the files, or else anywhere in their project. One that
 // is not found is left to protoc.
 ProtoSources with_imports(const std::vector<std::filesystem::path>& listed,

@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include "node/client/controls.h"
 #include "node/client/probe.h"
@@ -180,14 +181,18 @@ NetworkUses read_network_uses(const evidence::RunFolder& folder) {
 
 FinishedRun run_for_survey(const scenario::Scenario& scenario, ScenarioRunOptions options,
                            const std::function<void(const evidence::RunFolder&)>& read) {
-  // A node that keeps itself busy would stretch seconds of the simulation into minutes.
-  constexpr std::chrono::seconds kRealTimeOfSimulation{30};
   const cluster::Interrupts interrupts;  // defers signals until the folder is removed
   const ScratchFolder out("survey");
   options.out = out.path();
-  options.real_time_limit = kRealTimeOfSimulation;
-  report::ConsoleLog silent({.prose = false});
+  options.is_brief = true;
+  report::ConsoleLog silent({.prose = false, .redraw = ::isatty(STDERR_FILENO) == 1});
+  options.on_step = [&](int step) {
+    silent.show_progress(fmt::format("surveying the server: {}, {}", scenario.name,
+                                     step == 0 ? "starting" : fmt::format("step {}", step)));
+  };
+  options.on_step(0);
   FinishedRun finished = run_scenario(scenario, options, silent);
+  silent.erase_progress();
   if (read && finished.exit_code < kSignalled && !finished.folder.empty()) read({finished.folder});
   return finished;
 }
@@ -244,7 +249,10 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
     read_traffic(folder, nodes, first_byte, ports, run);
     read_samples(folder, run);
   };
-  run.exit_code = run_for_survey(scenario, {.simulate = simulate, .run_again = ""}, read).exit_code;
+  const FinishedRun finished =
+      run_for_survey(scenario, {.simulate = simulate, .run_again = ""}, read);
+  run.exit_code = finished.exit_code;
+  run.was_too_slow = finished.was_too_slow;
   return run;
 }
 

@@ -16,6 +16,7 @@ namespace engine {
 
 struct QuietRun {
   int exit_code = 0;
+  bool was_too_slow = false;
   std::map<node::Port, node::rpc::Traffic> traffic{};  // by port; none is empty
   std::map<node::Port, std::string> problems{};        // such as TLS
   std::vector<std::string> samples{};                  // of replies to the client, as its arguments

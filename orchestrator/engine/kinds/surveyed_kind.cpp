@@ -13,6 +13,7 @@
 #include "orchestrator/engine/kinds/proto_files.h"
 #include "orchestrator/engine/kinds/quiet_run.h"
 #include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/engine/kinds/survey_cache.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
 
@@ -81,7 +82,9 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
   for (const unsigned scale : scales_to_try(kind)) {
     const QuietRun run = run_quietly(kind, nodes, scale, simulate);
     if (passes_on_signal(run.exit_code)) return interrupted_survey(run.exit_code);
-    const bool has_broken_off = run.exit_code == kFail || run.exit_code == kHarnessError;
+    const bool has_broken_off =
+        run.exit_code == kFail || run.exit_code == kHarnessError || run.was_too_slow;
+    found.is_complete = run.exit_code == kPass;
     if (!has_confirmed_write(found.samples)) found.samples = run.samples;
     const bool lacks_cluster = run.traffic.empty() && run.problems.empty() && !has_broken_off &&
                                (found.wire.uses_rpc() || !has_confirmed_write(found.samples));
@@ -223,10 +226,15 @@ const WireSurvey& KindSurveys::survey_of(const NodeKind& kind, unsigned nodes, b
   if (surveys_.contains(key) && !suits_size(surveys_.at(key), size))
     key.push_back(std::to_string(size));
   if (surveys_.contains(key)) return surveys_.at(key);
+  const SurveyCache cache(kind, size, simulate);
+  if (auto kept = earlier_ == Earlier::reuse ? cache.load() : std::nullopt)
+    return surveys_[key] = std::move(*kept);
   WireSurvey& survey = surveys_[key] = survey_anew(kind, size, simulate);
   survey.nodes = size;
   if (survey.questions.empty() && !survey.wire.rpc.mapping.empty())
     run_experiments(kind, key, simulate);
+  if (survey.is_complete && survey.questions.empty() && survey.experiments.undecided.empty())
+    cache.store(survey);
   return survey;
 }
 

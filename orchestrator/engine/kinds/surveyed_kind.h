@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Completes a kind whose `wire` or `client` leaves something to squall: it compiles the .proto
 // files, and finds the framing, the encoding, the mapping and the shapes of the replies in a quiet
-// run. A command does that once for each kind, and forked workers keep the result of their parent.
+// run. A command does that at most once for each kind, and forked workers keep the result of their
+// parent.
 #pragma once
 
 #include <map>
@@ -20,6 +21,7 @@ struct WireSurvey {
   int interrupted_with = 0;            // the exit code for a signal that has ended it
   scenario::ExperimentResults experiments{};
   unsigned nodes = 0;
+  bool is_complete = false;  // its last run went as planned
 };
 
 // That of a kind with `client`, with its schema, after a test of each request.
@@ -28,6 +30,10 @@ squall::Result<node::client::Config> client_of(const scenario::NodeKind& kind);
 // What the surveys of one command have found.
 class KindSurveys {
  public:
+  // What becomes of the surveys of earlier commands. See survey_cache.h.
+  enum class Earlier : std::uint8_t { reuse, replace };
+  explicit KindSurveys(Earlier earlier = Earlier::reuse) : earlier_(earlier) {}
+
   // The scenario as the nodes run it. The error is a mistake in a kind's files, or a question on
   // its wire: a run would be meaningless, or could accuse a correct server.
   squall::Result<scenario::Scenario> complete(scenario::Scenario scenario, bool simulate);
@@ -45,6 +51,7 @@ class KindSurveys {
   const WireSurvey& survey_of(const scenario::NodeKind& kind, unsigned nodes, bool simulate);
   void run_experiments(const scenario::NodeKind& kind, const Words& key, bool simulate);
 
+  Earlier earlier_;
   std::map<Words, WireSurvey> surveys_;
   std::map<Words, squall::Result<node::client::Config>> clients_;
 };

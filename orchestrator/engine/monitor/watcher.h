@@ -29,6 +29,8 @@ class Watcher final : public run::RunObserver {
     if (expectation && expectation->is_beyond_kind) is_beyond_kind_ = true;
     if (const auto* step = run::get_event<run::StepFired>(event); step && options_.on_step)
       options_.on_step(step->number);
+    if (run::get_event<run::StepFired>(event) && options_.is_brief && real_deadline_)
+      real_deadline_ = std::min(*real_deadline_, proxy::monotonic_now() + kRealTimeOfBriefSteps);
     if (progress_) show(event);
     if (stacks_) stacks_->on_event(event, since_start);
   }
@@ -54,7 +56,8 @@ class Watcher final : public run::RunObserver {
   bool too_costly() override {
     constexpr unsigned kEventsPerPoll = 256;  // reading the CPU time costs more than most events
     if (programs_) return programs_->is_spent();
-    if (real_deadline_ && proxy::monotonic_now() > *real_deadline_) return true;
+    was_too_slow_ = real_deadline_ && proxy::monotonic_now() > *real_deadline_;
+    if (was_too_slow_) return true;
     return cpu_deadline_ && ++events_ % kEventsPerPoll == 0 && std::clock() > *cpu_deadline_;
   }
   void before_shut_down() override {
@@ -75,9 +78,8 @@ class Watcher final : public run::RunObserver {
   // For runs in which one event may take long, while the servers compute.
   void limit_real_time(raft::Duration limit) {
     constexpr std::chrono::minutes kMinLimit{5};
-    real_deadline_ =
-        proxy::monotonic_now() + options_.real_time_limit.value_or(std::max<raft::Duration>(
-                                     CpuBudget::kRealTimeFactor * limit, kMinLimit));
+    real_deadline_ = proxy::monotonic_now() +
+                     std::max<raft::Duration>(CpuBudget::kRealTimeFactor * limit, kMinLimit);
   }
 
   void report_to(RunProgress* progress, const run::ClusterView& view) {
@@ -85,12 +87,15 @@ class Watcher final : public run::RunObserver {
     view_ = &view;
   }
   bool is_beyond_kind() const { return is_beyond_kind_; }
+  bool was_too_slow() const { return was_too_slow_; }
   int unmet_line() const { return unmet_line_; }
 
   // Call it once, after the run.
   checks::Result result() { return judge().wait().finish(); }
 
  private:
+  static constexpr std::chrono::seconds kRealTimeOfBriefSteps{20};
+
   bool is_decided() {
     constexpr int kRunTimePerJudgingTime = 15;
     const raft::Time began = proxy::monotonic_now();
@@ -144,6 +149,7 @@ class Watcher final : public run::RunObserver {
   raft::Time next_judgement_{};
   int unmet_line_ = 0;
   bool is_beyond_kind_ = false;
+  bool was_too_slow_ = false;
   std::uint64_t history_lines_ = 0;
   std::optional<ReadAhead> judge_;
   std::optional<std::clock_t> cpu_deadline_;

@@ -117,7 +117,7 @@ int verify_repetition(const scenario::NodeKind& kind, unsigned nodes,
 
 int verify_kind(const scenario::NodeKind& kind, unsigned nodes, bool simulate, Page& page) {
   nodes = scenario::size_for(kind, nodes);
-  const auto surveys = std::make_shared<KindSurveys>();
+  const auto surveys = std::make_shared<KindSurveys>(KindSurveys::Earlier::replace);
   if (!kind.speaks.has_driver) return verify_repetition(kind, nodes, surveys, page);
   const auto [exit_code, serves] = verify_server(kind, nodes, simulate, surveys, page);
   if (exit_code > kSignalled || !serves) return exit_code;

@@ -355,6 +355,9 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
            "--nodes starts more nodes.";
   }
   if (run.exit_code == kHarnessError) return {};
+  if (run.was_too_slow)
+    return "The server is at fault: without any load, a node keeps itself busy. Does it retry "
+           "without a pause, or forward a request to itself?";
   if (run.reason.check == "faults_took_effect")
     return "The nodes sent each other nothing during the fault. Do they form one cluster?";
   const std::string_view on_client =
@@ -538,6 +541,7 @@ class Verification {
                                     .run_again = "",
                                     .observer = &witness,
                                     .on_step = watch_threads,
+                                    .is_brief = !scenario.workload,
                                     .surveys = surveys_},
                                    silent);
     if (run.exit_code > kSignalled) {

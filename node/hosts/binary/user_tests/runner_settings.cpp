@@ -62,11 +62,9 @@ Variables toolchain_variables(const Variables& exported) {
   chosen["GOFLAGS"].insert(0, "-count=1 ");  // or Go repeats the result of an earlier run
   if (!exported.contains("HOME")) return chosen;
   const std::string& home = exported.at("HOME");
-  const std::string caches =
-      exported.contains("XDG_CACHE_HOME") ? exported.at("XDG_CACHE_HOME") : home + "/.cache";
   // Go expires entries by the simulated date, so it does not get the user's own build cache.
   chosen.insert({{"GOPATH", home + "/go"},
-                 {"GOCACHE", caches + "/squall/go-build"},
+                 {"GOCACHE", cache_folder(exported) + "/go-build"},
                  {"CARGO_HOME", home + "/.cargo"},
                  {"RUSTUP_HOME", home + "/.rustup"},
                  {"PYTHONUSERBASE", home + "/.local"}});
