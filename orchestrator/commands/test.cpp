@@ -13,6 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "node/hosts/binary/lifecycle/server_machine.h"
 #include "node/hosts/program/keeper.h"
 #include "node/process/spawn.h"
 #include "orchestrator/commands/test_progress.h"
@@ -69,8 +70,10 @@ bool sets_parallelism(std::string_view word) {
 int run_ctest(std::vector<std::string> words, const std::filesystem::path& build) try {
   node::Pipe output;
   // However squall ends, the keeper then kills all that the tests have started.
-  const auto ctest = node::start_with_keeper(
-      {.command = std::move(words), .folder = ".", .output = output.writer.get()});
+  const auto ctest = node::start_with_keeper({.command = std::move(words),
+                                              .environment = node::exported_variables(),
+                                              .folder = ".",
+                                              .output = output.writer.get()});
   output.writer = {};
   TestProgress progress(::isatty(STDOUT_FILENO) != 0);
   print_shortened(output.reader, progress);

@@ -29,6 +29,10 @@ class Command(Case):
         self.assertEqual(self.start("false").wait(), 8)
         self.assertEqual(self.start("true", env={"PATH": self.folder}).wait(), HARNESS_ERROR)
 
+    def test_the_tests_see_the_users_variables(self):
+        mine = {**os.environ, "HOME": "/home/me", "SQUALL_BUILD": "mine"}
+        self.assertEqual(self.start("test $HOME,$SQUALL_BUILD = /home/me,mine", env=mine).wait(), 0)
+
     def test_the_summary_groups_the_skips_by_cause(self):
         (self.folder / "tests/tiers").mkdir(parents=True)
         shutil.copy(ROOT / "tests/tiers/skips.py", self.folder / "tests/tiers")
