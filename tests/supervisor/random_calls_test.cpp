@@ -136,7 +136,7 @@ class RandomCalls {
       perform(call);
       if (durable == nullptr) continue;
       durable->look();
-      if (syncs_ >= 0 && succeeded_) durable->synced(syncs_);
+      if (syncs_ >= 0 && (succeeded_ || !opens_)) durable->synced(syncs_);
     }
   }
 
@@ -185,9 +185,12 @@ class RandomCalls {
     const std::uint64_t kind = random_.below(12);
     const bool is_synchronous =
         (::fcntl(fd, F_GETFL) & O_DSYNC) != 0 || (flags == RWF_DSYNC && (kind == 4 || kind == 5));
-    syncs_ = ((kind < 6 || kind == 7) && is_synchronous && !bytes.empty()) || kind == 11 ? fd : -1;
+    // A synchronous write covers only its pages. After an fsync, those are all that has changed.
+    const bool syncs_first = (kind < 6 || kind == 7) && is_synchronous;
+    syncs_ = syncs_first || kind == 11 ? fd : -1;
     opens_ = kind == 10;
     return [=]() mutable -> long {
+      if (syncs_first) ::fdatasync(fd);
       const std::size_t half = bytes.size() / 2;
       const iovec parts[] = {{bytes.data(), half}, {bytes.data() + half, bytes.size() - half}};
       switch (kind) {
