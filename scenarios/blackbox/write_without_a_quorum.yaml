@@ -1,5 +1,6 @@
 # Both followers are dead, so no write can commit. One goes to the leader at once, and one after it
 # may have noticed. Then the followers take over without it, and must have what it has acknowledged.
+# Fails with: quorum_of_half
 version: 1
 name: blackbox write without a quorum
 description: A leader without followers acknowledges nothing.
