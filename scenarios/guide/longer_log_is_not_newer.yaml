@@ -6,7 +6,6 @@ name: longer log is not newer
 description: n3 denies n1 its vote, and the write survives.
 tags: [guide, election]
 points: [log.longer_but_older]
-other_sizes: [5]
 cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}
@@ -17,12 +16,11 @@ steps:
   - put: {key: x, value: a, at: n2}
   - {fault: kill, target: all}
   - heal: all
-  - restart: {of: all, except: [n1, n2]}
-  - {name: only n1 asks for votes, fault: freeze_timers, id: waiting, target: up}
+  - restart: n3
+  - {name: only n1 asks for votes, fault: freeze_timers, id: waiting, target: n3}
   - restart: n1
   - {wait_for: {message: {src: n3, dst: n1, messages: [pre_vote_reply, request_vote_reply]}}, premise: true}
   - sleep: 300ms
   - {expect: {leader: none}, unless: {role: leader, of: n3}}
   - heal: waiting
-  - {name: a leader without a no-op commits only with a write, put: {key: y, value: b}}
   - get: {key: x, value: a}

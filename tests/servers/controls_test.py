@@ -129,7 +129,10 @@ class AsTheyAre(designs_test.Designs):
         self.passes("DESIGN=no_noop SETUP=local_reads", OLDER_LOG)
 
     def test_a_winner_must_lead(self):
-        self.breaks("conformance.majority_of_votes", "BUG=never_leads", "lab/re_election")
+        scenario = self.write("wait.yaml", "{version: 1, name: wait, steps: [put: {key: x}, "
+                              "{fault: kill, target: leader}, sleep: 15s]}")
+        self.passes("PEERS=lines", scenario)
+        self.breaks("conformance.majority_of_votes", "BUG=never_leads", scenario)
 
     def test_verify_cuts_off_the_leader(self):
         self.squall(FAIL, "kinds", "--verify", "--simulate", self.kind_of("BUG=no_failover"))
