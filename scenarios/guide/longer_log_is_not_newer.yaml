@@ -23,4 +23,5 @@ steps:
   - sleep: 300ms
   - {expect: {leader: none}, unless: {role: leader, of: n3}}
   - heal: waiting
+  - {name: a leader without a no-op commits only with a write, put: {key: y, value: b}}
   - get: {key: x, value: a}
