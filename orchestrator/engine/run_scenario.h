@@ -64,8 +64,8 @@ struct ScenarioRunOptions {
   // Some checks give their verdict only at the end. If this is set, the evidence so far is judged
   // now and then as if the run had ended, and the run stops once it breaks this rule.
   std::optional<checks::BrokenRule> stops_at{};
-  // The steps have no load, and take seconds. A simulation of them that takes far longer is cut:
-  // a node that keeps itself busy would stretch it into minutes.
+  // The steps have little load, and take seconds. A simulation of them that takes far longer is
+  // cut: a node that keeps itself busy would stretch it into minutes.
   bool is_brief = false;
   // The runs of one command share these, since a survey takes seconds.
   std::shared_ptr<KindSurveys> surveys = std::make_shared<KindSurveys>();

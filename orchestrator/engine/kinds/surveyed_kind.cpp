@@ -119,6 +119,10 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
     found.wire.rpc = std::move(trial.spec);
     found.questions = std::move(trial.questions);
     found.notes = std::move(trial.notes);
+    if (run.was_too_slow)
+      found.notes.emplace_back(
+          "The survey was cut short, because a node kept itself busy. Does it retry without a "
+          "pause, or forward a request to itself?");
     const bool is_unreadable = !found.questions.empty() && found.wire.rpc.framing.empty();
     if (has_broken_off || trial.has_seen_second_election || is_unreadable) break;
     if (trial.has_seen_leader && (!found.questions.empty() || scale > 1)) break;

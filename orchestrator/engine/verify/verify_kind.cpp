@@ -75,12 +75,13 @@ int verify_repetition(const scenario::NodeKind& kind, unsigned nodes,
   ScenarioRunOptions options;
   options.simulate = true;
   options.out = out;
+  options.is_brief = true;
   options.surveys = surveys;
   report::ConsoleLog silent({.prose = false});
   std::vector<std::filesystem::path> folders;
   while (folders.size() < 2) {
     const FinishedRun finished = run_scenario(twice, options, silent);
-    if (finished.exit_code != kPass && finished.exit_code != kUnknown) {
+    if (finished.was_too_slow || (finished.exit_code != kPass && finished.exit_code != kUnknown)) {
       page.print(report::indented(
           fmt::format("{} was not verified{}: {}", kind.name,
                       kind.speaks.has_driver ? " in the simulator" : "", full_cause(finished)),
