@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds/guide_variants.h"
 #include "orchestrator/scenario/kinds/kinds.h"
-#include "orchestrator/scenario/kinds/twins.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/time_scale.h"
 
@@ -24,6 +24,16 @@ void sort_and_limit(Errors& errors) {
   errors.resize(kMaxErrors);
 }
 
+// If `variant` is no valid scenario, the file stays as it is.
+void replace_by(YamlNode variant, YamlNode& file, Scenario& scenario, const std::string& name) {
+  Reading reading{.file = name};
+  Scenario other;
+  scenario_value(other).read(variant, reading);
+  if (!reading.errors.empty()) return;
+  file = std::move(variant);
+  scenario = std::move(other);
+}
+
 // A scenario that names a node beyond that size keeps its own, and is then refused for it.
 void resize_for_kind(YamlNode& file, Scenario& scenario, const std::string& name) {
   std::optional<unsigned> size = other_size_for(file, scenario);
@@ -37,12 +47,7 @@ void resize_for_kind(YamlNode& file, Scenario& scenario, const std::string& name
   std::erase_if(cluster->children, [](const YamlNode& entry) { return entry.key == "nodes"; });
   cluster->children.push_back(
       {.kind = YamlNode::Kind::scalar, .text = std::to_string(*size), .key = "nodes"});
-  Reading reading{.file = name};
-  Scenario other;
-  scenario_value(other).read(resized, reading);
-  if (!reading.errors.empty()) return;
-  file = std::move(resized);
-  scenario = std::move(other);
+  replace_by(std::move(resized), file, scenario, name);
 }
 
 // A file that names its kind, and gives it an election timeout that suits it, needs no stretching.
@@ -79,6 +84,11 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
       overrides, [](const std::string& one) { return one.starts_with("cluster.nodes="); });
   if (reading.errors.empty() && !is_size_given)
     resize_for_kind(document.root, scenario, reading.file);
+  if (reading.errors.empty() && needs_plain_writes(scenario)) {
+    YamlNode variant = document.root;
+    use_plain_writes(variant);
+    replace_by(std::move(variant), document.root, scenario, reading.file);
+  }
   if (reading.errors.empty()) fit_to_kinds(document.root, scenario, reading);
   if (reading.errors.empty() && !is_generated && !scenario.scaled_by &&
       is_written_for_its_kind(document.root, scenario))

@@ -12,7 +12,7 @@ steps:
   - wait_for: {leader: stable, as: first}
   - mark: elected
   - sleep: 1s
-  - expect: {term_unchanged: elected}
+  - {expect: {term_unchanged: elected}, if_supported: true}
   - {expect: {messages: {type: pre_vote, counted: sent, since: elected, at_most: 0}}, if_supported: true}
   - {fault: kill, target: first}
   - {put: {key: x, value: a}, if_supported: true}

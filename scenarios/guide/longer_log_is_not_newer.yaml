@@ -21,7 +21,7 @@ steps:
   - restart: n1
   - {wait_for: {message: {src: n3, dst: n1, messages: [pre_vote_reply, request_vote_reply]}}, premise: true}
   - sleep: 300ms
-  - {expect: {leader: none}, unless: {role: leader, of: n3}}
+  - {expect: {leader: none}, unless: {role: leader, of: n3}, if_supported: true}
   - heal: waiting
   - {name: a leader without a no-op commits only with a write, put: {key: y, value: b}}
   - get: {key: x, value: a}

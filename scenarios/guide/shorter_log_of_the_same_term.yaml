@@ -19,6 +19,6 @@ steps:
   - restart: n3
   - {wait_for: {message: {src: n2, dst: n3, messages: [pre_vote_reply, request_vote_reply]}}, premise: true}
   - sleep: 300ms
-  - {expect: {leader: none}, unless: {role: leader, of: n2}}
+  - {expect: {leader: none}, unless: {role: leader, of: n2}, if_supported: true}
   - heal: waiting
   - get: {key: x, value: a}

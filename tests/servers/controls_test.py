@@ -125,6 +125,14 @@ class AsTheyAre(designs_test.Designs):
             self.tells_apart("SETUP=loopback,five", "ignores_logs", "conformance.up_to_date",
                              scenario)
 
+    def test_the_guide_without_the_wire(self):
+        for bug in ("", "ignores_logs"):
+            keys = setups.kind(f"BUG={bug}")
+            del keys["wire"]
+            self.squall(FAIL if bug else PASS, "run", "--simulate", "--kind", self.kind(**keys),
+                        OLDER_LOG)
+        self.assertIn("linearizable", self.checks("fail"))
+
     def test_local_reads_without_a_no_op(self):
         self.passes("DESIGN=no_noop SETUP=local_reads", OLDER_LOG)
 

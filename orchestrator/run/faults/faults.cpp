@@ -10,6 +10,7 @@
 #include "orchestrator/run/faults/standby.h"
 #include "orchestrator/run/run_context.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/raft_words.h"
 
 namespace run {
 namespace {
@@ -74,7 +75,8 @@ void Faults::begin_as_means(FaultStarted fault) {
 }
 
 bool Faults::is_freeze_of_server(const node::MachineFault& fault) const {
-  return run_.wire() != nullptr && std::holds_alternative<node::FreezeTimers>(fault);
+  return std::holds_alternative<node::FreezeTimers>(fault) &&
+         (run_.wire() != nullptr || scenario::is_steered_by_status(run_.scenario()));
 }
 
 std::string Faults::conflict_with(const node::MachineFault& fault, raft::NodeId node,
@@ -117,7 +119,7 @@ void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Durat
                    MachineFaults::Origin origin) {
   heal(fault.id);
   const bool freezes = fault.machine && std::holds_alternative<node::FreezeTimers>(*fault.machine);
-  if (run_.wire() && freezes) {
+  if (freezes && is_freeze_of_server(*fault.machine)) {
     fault.fault = node::SetClock::kName;
     fault.is_freeze = true;
     fault.machine = kClockOfFrozenServer;

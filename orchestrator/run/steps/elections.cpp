@@ -32,6 +32,9 @@ void begin_until_healed(evidence::FaultStarted fault, RunContext& context) {
 // Slowing the rivals down does not work: a server denies its vote until its own clock says that the
 // leader is gone. So their clocks run on, their requests are lost, and the node's clock runs fast.
 // No entry moves meanwhile, so the logs stay as the scenario has made them.
+//
+// Without `wire`, no request can be picked out. The rivals are then cut off from each other, and in
+// every other round their leader from the node. Entries may move in the rounds between.
 class ServerElection final : public RunningStep {
  public:
   ServerElection(const scenario::ElectStep& step, raft::NodeId node, RunContext& context)
@@ -85,7 +88,8 @@ class ServerElection final : public RunningStep {
         view.connected(view.configuration().members()), [&](raft::NodeId peer) {
           const std::optional<node::Status>& status = view.at(peer).status;
           return peer == node_ || context.faults().disturbs(node_, peer) ||
-                 (status && status->leader == node_ && status->log_term == own.term);
+                 (status && status->leader == node_ &&
+                  (context.wire() == nullptr || status->log_term == own.term));
         });
   }
 
@@ -104,7 +108,8 @@ class ServerElection final : public RunningStep {
       return context.send(context.view().leader().value(),
                           node::TransferLeadership{context.new_id(), node_});
     speed_up_clock(context);
-    mute_rivals(context);
+    if (context.wire() != nullptr) return mute_rivals(context);
+    separate_rivals(context);
   }
 
   void speed_up_clock(RunContext& context) {
@@ -131,6 +136,27 @@ class ServerElection final : public RunningStep {
         context);
   }
 
+  void separate_rivals(RunContext& context) const {
+    const std::vector<raft::NodeId> rivals = rivals_of(node_, context.view());
+    const std::vector<raft::NodeId> leading = context.view().leading();
+    std::vector<proxy::Link> links;
+    for (const raft::NodeId rival : rivals) {
+      const bool may_reach_node = rounds_ % 2 == 0 || !contains(leading, rival);
+      for (const raft::NodeId other : context.view().all()) {
+        if (other == rival || (other == node_ && may_reach_node)) continue;
+        links.push_back(
+            {static_cast<proxy::Address>(rival.value), static_cast<proxy::Address>(other.value)});
+      }
+    }
+    if (links.empty()) return;
+    const proxy::Rule rule{kMutedRivals, {.links = links}, proxy::Partition{}};
+    begin_until_healed({.id = kMutedRivals,
+                        .fault = std::string(proxy::Partition::kName),
+                        .targets = {},
+                        .rule = rule},
+                       context);
+  }
+
   static void stop_trying(RunContext& context) {
     context.faults().heal(kFastClock);
     context.faults().heal(kMutedRivals);
@@ -143,9 +169,12 @@ class ServerElection final : public RunningStep {
     const std::string text = fmt::format("{} is elected within {}", node::node_name(node_),
                                          scenario::duration_text(step_.timeout));
     if (is_elected) {
+      const std::uint64_t term = context.view().leaders().rbegin()->first.value;
       outcome = StepResult{
           true, text,
-          fmt::format("it leads term {}", context.view().leaders().rbegin()->first.value)};
+          context.wire() != nullptr ? fmt::format("it leads term {}", term) : "it leads"};
+    } else if (!step_.may_fail && context.wire() == nullptr) {
+      outcome = impossible(text, "its status never said that it leads");
     } else if (!step_.may_fail) {
       outcome =
           impossible(text, could_win(node_, context.view())

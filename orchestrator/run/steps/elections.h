@@ -14,7 +14,7 @@ void freeze_rivals(raft::NodeId node, RunContext& context);
 
 bool could_win(raft::NodeId node, const ClusterView& view);
 
-// For an unmodified server whose messages are decoded.
+// For an unmodified server.
 Running begin_server_election(const scenario::ElectStep& step, raft::NodeId node,
                               RunContext& context);
 

@@ -149,8 +149,8 @@ class Turn final : public Chain {
         result.about = Expectation::About::scenario;
       }
     }
-    if (!result.met && step_.is_premise && result.about != Expectation::About::safety &&
-        !std::exchange(result.is_premise, true)) {
+    if (!result.met && (step_.is_premise || scenario::is_steered_by_status(context.scenario())) &&
+        result.about != Expectation::About::safety && !std::exchange(result.is_premise, true)) {
       result.observed += "; the run did not reach this premise";
       result.is_unsupported = result.is_unsupported || step_.skips_if_unmet;
       result.about = Expectation::About::scenario;

@@ -6,6 +6,7 @@
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/elections.h"
 #include "orchestrator/run/steps/running_step.h"
+#include "orchestrator/scenario/kinds/raft_words.h"
 
 namespace run {
 namespace {
@@ -84,7 +85,9 @@ Running begin(const scenario::MarkStep& step, int number, RunContext& context) {
 
 Running begin(const scenario::ElectStep& step, int number, RunContext&) {
   return begin_with_nodes(step.node, number, [&step](const Nodes& nodes, RunContext& then) {
-    if (nodes.size() == 1 && then.wire()) return begin_server_election(step, nodes[0], then);
+    const bool is_server =
+        then.wire() != nullptr || scenario::is_steered_by_status(then.scenario());
+    if (nodes.size() == 1 && is_server) return begin_server_election(step, nodes[0], then);
     if (nodes.size() == 1) return Running(std::make_unique<RunningElect>(step, nodes[0], then));
     if (step.may_fail) return ended_with();
     return ended_with(impossible(fmt::format("'{}' matches one node", describe(step.node)),

@@ -32,7 +32,8 @@ bool speaks_of_raft(const Step* step) {
 }  // namespace
 
 bool has_timers_in_clock(const NodeKind& kind) {
-  return kind.has_wire() && std::ranges::count(kind.server().tolerated_clocks, "rate") > 0;
+  return (kind.has_wire() || has(kind, can::kLeader)) &&
+         std::ranges::count(kind.server().tolerated_clocks, "rate") > 0;
 }
 
 bool controls_timers(const Step& step) {
@@ -48,8 +49,16 @@ bool is_steered_by_wire(const Scenario& scenario) {
           std::ranges::any_of(all_steps(scenario.steps), speaks_of_raft));
 }
 
+bool is_steered_by_status(const Scenario& scenario) {
+  const NodeKind& kind = kind_of(scenario.cluster.settings);
+  return !kind.has_wire() && has_timers_in_clock(kind) &&
+         std::ranges::any_of(all_steps(scenario.steps),
+                             [](const Step* step) { return controls_timers(*step); });
+}
+
 bool has_premise(const Scenario& scenario) {
-  return is_steered_by_wire(scenario) || !scenario.points.empty() ||
+  return is_steered_by_wire(scenario) || is_steered_by_status(scenario) ||
+         !scenario.points.empty() ||
          std::ranges::any_of(all_steps(scenario.steps), &Step::is_premise);
 }
 

@@ -10,6 +10,10 @@ namespace scenario {
 // Whether the nodes are such servers, and the scenario has such a word.
 bool is_steered_by_wire(const Scenario& scenario);
 
+// Whether they are servers without `wire`, and the scenario controls their timers. squall then
+// sees only who leads, so each of its steps is a premise.
+bool is_steered_by_status(const Scenario& scenario);
+
 // Whether a run can miss the situation that the scenario tests.
 bool has_premise(const Scenario& scenario);
 
