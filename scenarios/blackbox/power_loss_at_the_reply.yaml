@@ -5,7 +5,7 @@
 version: 1
 name: blackbox power loss at the reply
 description: An acknowledged write is on the disk of each node that made its quorum.
-tags: [blackbox, crash, disk]
+tags: [blackbox, crash, disk, experiment]
 needs: [time_scale]
 cluster: {nodes: 3}
 steps:

@@ -4,7 +4,7 @@
 version: 1
 name: blackbox write without a quorum
 description: A leader without followers acknowledges nothing.
-tags: [blackbox, crash]
+tags: [blackbox, crash, experiment]
 needs: [time_scale]
 cluster: {nodes: 3}
 steps:

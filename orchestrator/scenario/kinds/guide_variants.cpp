@@ -105,7 +105,8 @@ void use_plain_writes(YamlNode& file) {
 }
 
 bool needs_twins(const Scenario& scenario) {
-  return is_of_guide(scenario) && scenario.cluster.nodes == 3 &&
+  const bool is_experiment = std::ranges::count(scenario.tags, "experiment") > 0;
+  return (is_of_guide(scenario) || is_experiment) && scenario.cluster.nodes == 3 &&
          size_for(kind_of(scenario.cluster.settings), 3) == 5;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Rewrites a scenario of the guide for a server that cannot play it as it stands. The run's folder
-// has the result.
+// Rewrites a scenario of the guide, or an experiment, for a server that cannot play it as it
+// stands. The run's folder has the result.
 #pragma once
 
 #include "orchestrator/scenario/scenario.h"
