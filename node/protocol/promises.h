@@ -66,10 +66,10 @@ struct Promises {
   // Of a kind that ignores the scenario's election timeout, by its time scale; else 0.
   std::chrono::microseconds own_election_timeout{};
   std::vector<std::string> departs_from{};  // the ids of rules of Raft that it breaks on purpose
-  // The ids of rules on fsyncs that it seems to break routinely, but whose experiment it has
-  // passed.
+  // The ids of rules that it seems to break routinely, but whose experiment it has passed.
   std::vector<std::string> judged_by_experiment{};
   std::vector<std::string> undecided_by_experiment{};  // the same, where it could not tell
+  bool leaves_syncs_to_other_runs = false;  // it breaks their rules routinely, and they say so
 
   // Twice the ten election timeouts that Raft itself gets, since clients must also find the leader.
   std::chrono::microseconds grace(std::chrono::microseconds election_timeout) const {

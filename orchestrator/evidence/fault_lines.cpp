@@ -114,6 +114,7 @@ void write_promises(JsonLine& line, const node::Promises& promises) {
     write_array(line, "judged_by_experiment", promises.judged_by_experiment, std::identity{});
   if (!promises.undecided_by_experiment.empty())
     write_array(line, "undecided_by_experiment", promises.undecided_by_experiment, std::identity{});
+  if (promises.leaves_syncs_to_other_runs) line.field("leaves_syncs_to_other_runs", true);
   for (const auto& [key, flag] : node::kPromisedFlags)
     if (promises.*flag) line.field(key, true);
   if (!promises.fresh_fetches) line.field("fresh_fetches", false);
@@ -159,6 +160,8 @@ node::Promises read_promises(Fields&& f) {
     promises.judged_by_experiment = f.texts("judged_by_experiment");
   if (f.has("undecided_by_experiment"))
     promises.undecided_by_experiment = f.texts("undecided_by_experiment");
+  promises.leaves_syncs_to_other_runs =
+      f.has("leaves_syncs_to_other_runs") && f.flag("leaves_syncs_to_other_runs");
   for (const auto& [key, flag] : node::kPromisedFlags)
     promises.*flag = f.has(key) && f.flag(key);
   promises.fresh_fetches = !f.has("fresh_fetches") || f.flag("fresh_fetches");

@@ -118,4 +118,12 @@ inline const Rule kForbiddenText{
     "a server prints no sanitizer report, and no line that its kind forbids.",
     by::kWipe | by::kListedFault};
 
+// The detail of an early reply that had a quorum, but for the leader's own fsync.
+inline constexpr std::string_view kBeforeLeadersSync = "before the leader's sync";
+
+// Whether only a power loss can turn the violation into harm.
+inline bool is_about_syncs(std::string_view rule, std::string_view detail) {
+  return rule == kEarlyAck.id || rule == kVoteNotDurable.id || detail == kBeforeLeadersSync;
+}
+
 }  // namespace checks

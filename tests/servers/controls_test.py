@@ -3,11 +3,12 @@
 import json
 import os
 import shutil
+import subprocess
 from unittest import mock
 
 import designs_test
 from designs_test import FAILOVER, NO_LEADER, OLDER_LOG, setups
-from kit import FAIL, PASS, UNKNOWN
+from kit import FAIL, PASS, SQUALL, UNKNOWN
 
 EARLY_ACK = "acknowledged_when_durable.early_ack"
 VOLATILE_VOTE = "election_safety.vote_not_durable"
@@ -54,6 +55,27 @@ class Experiments(designs_test.Designs):
                     says="departs_from")
         keys["wire"]["departs_from"] = [VOLATILE_VOTE]
         self.squall(PASS, "run", "--simulate", "--kind", self.kind(**keys), NO_LEADER)
+
+
+class RoutineViolations(designs_test.Designs):
+    def test_a_misreading_without_harm_is_a_question(self):
+        for bug, verdict in ("", UNKNOWN), ("early_reply", FAIL):
+            keys = setups.kind(f"BUG={bug}")
+            keys["wire"]["mapping"] = {"append_entries": {"commit_index": "leaderCommit + 1"}}
+            self.squall(verdict, "run", "--simulate", "--kind", self.kind(**keys), NO_LEADER)
+            self.assertIn("commit_safety", self.checks("fail" if bug else "unknown"))
+
+    def test_a_missing_sync_is_told_once_and_hides_no_other_bug(self):
+        kind = self.kind_of("BUG=no_sync,ignores_logs")
+        done = subprocess.run([SQUALL, "run", "--simulate", "--json", "--kind", kind, AT_THE_REPLY,
+                               OLDER_LOG, "guide/lab_2b_replication"], cwd=self.folder, text=True,
+                              capture_output=True, check=False)
+        results = [line for line in map(json.loads, done.stdout.splitlines())
+                   if line["event"] == "result"]
+        self.assertEqual(done.returncode, FAIL)
+        self.assertCountEqual([result.get("rule", "") for result in results],
+                              [VOLATILE_VOTE, "conformance.up_to_date", ""])
+        self.breaks(EARLY_ACK, "BUG=no_sync", "guide/lab_2b_replication")
 
 
 class Meanings(designs_test.Designs):

@@ -144,7 +144,7 @@ void Matches::judge_heartbeats() {
   for (Suspicion& suspicion : std::exchange(suspicions_, {})) {
     const KnownLog& log = leaders_[suspicion.cluster][suspicion.term];
     if (log.last_up_to(suspicion.previous.index) == suspicion.previous)
-      report(std::move(suspicion.violation));
+      report_if_decided(std::move(suspicion.violation));
   }
 }
 

@@ -187,7 +187,7 @@ void QuorumAnswers::judge_own_copy(const NamedWrite& write, const NodeSet& holde
     return period.first <= answer.at && period.second >= write.invoked_at;
   };
   if (!needs_own_copy || !knows_syncs || std::ranges::any_of(machine.syncs, may_cover_it)) return;
-  accuse({kEarlyReply, "before the leader's sync"}, write, answer,
+  accuse({kEarlyReply, std::string(kBeforeLeadersSync)}, write, answer,
          fmt::format("acknowledged the write {} of {} at {}. Only {} had that write then, and the "
                      "leader {} had not synced its log since the request at {}. It has counted its "
                      "own copy before that was durable.",
@@ -225,14 +225,14 @@ void QuorumAnswers::accuse(Offence offence, const NamedWrite& write, const Answe
   report_found();
   std::string account =
       fmt::format("{} {} {}", offence.rule->with_source(), node::node_name(answer.node), deed);
-  report({.broken = std::move(offence),
-          .account = std::move(account),
-          .lines = {answer.where, write.sent.value().where},
-          .seen = answer.at,
-          .nodes = {{answer.node, answer.at}},
-          .needs_whole_evidence = true,
-          .misses_only_that = true,
-          .is_of_one_step = true});
+  report_if_decided({.broken = std::move(offence),
+                     .account = std::move(account),
+                     .lines = {answer.where, write.sent.value().where},
+                     .seen = answer.at,
+                     .nodes = {{answer.node, answer.at}},
+                     .needs_whole_evidence = true,
+                     .misses_only_that = true,
+                     .is_of_one_step = true});
 }
 
 }  // namespace checks::from_wire

@@ -86,8 +86,34 @@ void WireCheck::report_found() {
   std::ranges::stable_sort(found_, {}, &Violation::seen);
   for (Violation& violation : std::exchange(found_, {})) {
     date_forgetting(violation);
-    report(std::move(violation));
+    report_if_decided(std::move(violation));
   }
+}
+
+// See engine/kinds/experiments.h.
+void WireCheck::report_if_decided(Violation violation) {
+  const node::Promises& promises = run().incidents().promises();
+  const Rule& rule = *violation.broken.rule;
+  const bool is_on_syncs = is_about_syncs(rule.id, violation.broken.detail);
+  if (is_on_syncs && promises.leaves_syncs_to_other_runs)
+    return suspend(rule, violation.seen,
+                   "the server breaks it routinely, which the runs with a power loss report");
+  if (is_left_to_experiment(rule))
+    return suspend(rule, violation.seen, "an experiment of the survey decides it");
+  if (is_on_syncs || !is_undecided(rule)) return report(std::move(violation));
+  if (!question_.empty()) return;
+  question_ = fmt::format(
+      "{} The server seems to do that in every run, yet no experiment has shown any harm, so "
+      "squall "
+      "may have misread its messages. Do they mean that? If not, correct the `mapping` or the "
+      "`decoder`. If they do and it is safe, say `departs_from: [{}]` under `wire`.",
+      violation.account, rule.id);
+}
+
+bool WireCheck::is_undecided(const Rule& rule) const {
+  const node::Promises& promises = run().incidents().promises();
+  return std::ranges::count(promises.undecided_by_experiment, rule.id) > 0 &&
+         std::ranges::count(promises.departs_from, rule.id) == 0;
 }
 
 // A node that may lose data in a power loss can help elect a second leader in a term, or one that
@@ -135,7 +161,7 @@ Findings WireCheck::conclude(const Ending& /*ending*/) {
     const replay::wire::Membership& members = key.first->membership;
     if (members.waits_for_commits() ||
         (!run().incidents().promises().members_may_change && !members.has_changed_since_formed())) {
-      report(std::move(violation));
+      report_if_decided(std::move(violation));
     } else if (!run().wire().is_forming(violation.seen)) {
       suspend(*violation.broken.rule, violation.seen, kHalfMaySuffice);
     }
@@ -185,16 +211,13 @@ void WireCheck::contradicted(const Rule& rule, const Cited& message, const std::
 void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,
                                   const Arrival& learned) {
   const bool has_restarted = learned.incarnation != step.event.incarnation;
-  const auto& undecided = run().incidents().promises().undecided_by_experiment;
-  const bool is_departure =
-      std::ranges::count(run().incidents().promises().departs_from, rule.id) > 0;
-  if (learned.is_synced_by(step) && !is_departure && std::ranges::count(undecided, rule.id) > 0) {
+  if (learned.is_synced_by(step) && is_undecided(rule)) {
     if (!question_.empty()) return;
     question_ = fmt::format(
         "{} {} at {}, when nothing that it had written since the request seemed durable. No power "
         "loss could test that on this kind. Does it sync after the write, and sync the folder "
-        "after "
-        "a rename? If it recovers such data in another way, say `departs_from: [{}]` under `wire`.",
+        "after a rename? If it recovers such data in another way, say `departs_from: [{}]` under "
+        "`wire`.",
         node::node_name(step.event.node), deed, clock(step.event.at), rule.id);
     return;
   }

@@ -142,6 +142,8 @@ class WireCheck : public Check {
                                            const std::string& deed, Lines more);
 
   void report_found();
+  // As report(), unless the survey has found that the server breaks the rule routinely.
+  void report_if_decided(Violation violation);
 
  private:
   struct Provisional {
@@ -150,6 +152,7 @@ class WireCheck : public Check {
     const Cluster* with_half_of = nullptr;
   };
 
+  bool is_undecided(const Rule& rule) const;
   void decide_provisional();
   void note_unseen_traffic();
   void date_forgetting(Violation& violation) const;

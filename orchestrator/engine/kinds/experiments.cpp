@@ -2,7 +2,7 @@
 #include "orchestrator/engine/kinds/experiments.h"
 
 #include <algorithm>
-#include <array>
+#include <set>
 
 #include "orchestrator/policy/ledger.h"
 #include "orchestrator/policy/shared_rules.h"
@@ -15,20 +15,22 @@
 namespace engine {
 namespace {
 
+using RuleIds = std::vector<std::string>;
+
 struct Experiment {
-  const checks::Rule* rule;
   const char* scenario;
   bool reads;  // so stale reads would hide the harm
 };
 
-constexpr std::array kExperiments{
-    Experiment{&checks::kEarlyAck, "blackbox/power_loss_at_the_reply", true},
-    Experiment{&checks::kVoteNotDurable, "disk/power_loss_after_a_vote", false}};
+constexpr Experiment kLossAtReply{"blackbox/power_loss_at_the_reply", true};
+constexpr Experiment kLossAfterVote{"disk/power_loss_after_a_vote", false};
+constexpr Experiment kWriteWithoutQuorum{"blackbox/write_without_a_quorum", true};
 
 scenario::Scenario without_faults(const scenario::NodeKind& kind, unsigned nodes) {
   constexpr int kWrites = 4;
   std::string text =
-      "version: 1\nname: survey\nchecks: [acknowledged_when_durable, election_safety]\n"
+      "version: 1\nname: survey\nchecks: [acknowledged_when_durable, election_safety, "
+      "log_matching, leader_completeness, commit_safety, conformance]\n"
       "finish: {converge: false}\nsteps:\n";
   for (int i = 0; i < kWrites && kind.takes_requests(); ++i)
     text += "- put: {key: k1, value: one, may_fail: true, timeout: 2s}\n";
@@ -56,25 +58,73 @@ std::optional<scenario::Scenario> scenario_of(const Experiment& experiment,
   return std::move(*scenario);
 }
 
+// Those that the run breaks at most of their chances.
+RuleIds routine_on_syncs(const checks::Result& control) {
+  RuleIds rules;
+  for (const checks::LedgerEntry& entry : checks::ledger_of(control.checks)) {
+    if (entry.is_broken_routinely()) rules.push_back(entry.rule);
+  }
+  return rules;
+}
+
+// Sorted. It has none on fsyncs, and none that the harness or the clients have seen.
+RuleIds broken_on_wire(const checks::Result& control) {
+  std::set<std::string> rules;
+  for (const checks::CheckResult& check : control.checks) {
+    for (const auto& [id, detail] : check.broken) {
+      const checks::Rule* rule = checks::find_rule(id);
+      if (rule != nullptr && rule->permits(checks::by::kDeparture) &&
+          !checks::is_about_syncs(id, detail))
+        rules.insert(id);
+    }
+  }
+  return {rules.begin(), rules.end()};
+}
+
 }  // namespace
 
 scenario::ExperimentResults decide_routine_violations(const scenario::NodeKind& kind,
                                                       unsigned nodes, const RunWithout& run) {
-  if (!kind.persists || !kind.server().promises.survives_power_loss) return {};
-  std::vector<std::string> routine;
-  for (const checks::LedgerEntry& entry :
-       checks::ledger_of(run(without_faults(kind, nodes), {}).result.checks)) {
-    if (entry.is_broken_routinely()) routine.push_back(entry.rule);
+  scenario::Scenario control = without_faults(kind, nodes);
+  const checks::Result first = run(control, {}).result;
+  // A rare violation may have come by chance, and then needs no experiment.
+  RuleIds others;
+  if (const RuleIds once = broken_on_wire(first); !once.empty()) {
+    ++control.seed;
+    std::ranges::set_intersection(once, broken_on_wire(run(control, {}).result),
+                                  std::back_inserter(others));
   }
-  scenario::ExperimentResults results;
-  for (const Experiment& experiment : kExperiments) {
-    if (std::ranges::count(routine, experiment.rule->id) == 0) continue;
+  const RuleIds on_syncs = routine_on_syncs(first);
+  RuleIds routine = others;
+  std::ranges::copy(on_syncs, std::back_inserter(routine));
+  const auto outcome_of = [&](const Experiment& experiment) {
     const std::optional<scenario::Scenario> scenario = scenario_of(experiment, kind);
-    const int exit_code = scenario ? run(*scenario, routine).exit_code : kUnknown;
-    if (exit_code == kFail) continue;
-    (exit_code == kPass ? results.harmless : results.undecided).emplace_back(experiment.rule->id);
+    return scenario ? run(*scenario, routine).exit_code : kUnknown;
+  };
+
+  scenario::ExperimentResults results;
+  for (const std::string& rule : on_syncs) {
+    const int outcome = outcome_of(rule == checks::kEarlyAck.id ? kLossAtReply : kLossAfterVote);
+    if (outcome == kFail) {
+      results.has_harmful_syncs = true;
+    } else {
+      (outcome == kPass ? results.harmless : results.undecided).push_back(rule);
+    }
   }
+  if (!others.empty() && outcome_of(kWriteWithoutQuorum) != kFail &&
+      outcome_of(kLossAtReply) != kFail)
+    std::ranges::copy(others, std::back_inserter(results.undecided));
   return results;
+}
+
+bool shows_harm_of_syncs(const scenario::Scenario& scenario) {
+  const auto cuts_power = [](const scenario::Step* step) {
+    const auto* fault = std::get_if<scenario::FaultStep>(&step->action);
+    const auto* kill = fault != nullptr ? std::get_if<scenario::KillFault>(&fault->fault) : nullptr;
+    return kill != nullptr && kill->how.end == node::ProcessEnd::power_lost;
+  };
+  return scenario.checks.empty() && scenario::kinds_of(scenario).size() == 1 &&
+         std::ranges::any_of(scenario::all_steps(scenario.steps), cuts_power);
 }
 
 }  // namespace engine

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// A rule that a server breaks at most of its chances is more likely misread than broken. So the
-// survey lets an experiment decide it: a scenario of the suite that cuts the power at the promise.
+// A rule that a server breaks routinely is more likely misread than broken. So the survey lets an
+// experiment decide it: a scenario of the suite in which that mistake would do visible harm.
 //
-//   a run without faults       the experiment       the runs of the command
-//   keeps the rule             is not needed        judge the rule
-//   breaks it routinely        passes               do not, and say why
-//   breaks it routinely        fails                judge the rule
-//   breaks it routinely        cannot tell          fail a promise without any fsync, and else ask
+//   runs without faults    the experiment          the runs of the command
+//   keep the rule          is not needed           judge the rule
+//   break it routinely     fails                   judge the rule
+//   break it routinely     passes, and decides it  do not, and say why
+//   break it routinely     cannot tell             ask; a promise without any fsync still fails
+//
+// A power loss at the promise decides a rule on fsyncs. No single scenario decides another rule.
 #pragma once
 
 #include <functional>
@@ -21,5 +23,8 @@ using RunWithout =
 
 scenario::ExperimentResults decide_routine_violations(const scenario::NodeKind& kind,
                                                       unsigned nodes, const RunWithout& run);
+
+// Whether a run of it would report a routine mistake in the fsyncs, and could show the harm.
+bool shows_harm_of_syncs(const scenario::Scenario& scenario);
 
 }  // namespace engine

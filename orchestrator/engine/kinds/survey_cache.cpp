@@ -85,7 +85,7 @@ std::uint64_t hash_of_text(const std::string& text) {
 template <class Archive, class Survey>
 void transfer_survey(Archive& archive, std::string& wire, Survey& survey) {
   archive(wire, survey.wire.rpc.proto, survey.notes, survey.samples, survey.experiments.harmless,
-          survey.experiments.undecided, survey.nodes);
+          survey.experiments.has_harmful_syncs, survey.nodes);
 }
 
 }  // namespace

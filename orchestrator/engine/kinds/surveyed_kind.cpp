@@ -202,6 +202,9 @@ squall::Result<scenario::Scenario> KindSurveys::complete(scenario::Scenario scen
   if (std::ranges::none_of(scenario::kinds_of(scenario), is_open) ||
       !why_not_here(scenario, simulate).empty())
     return scenario;
+  const bool may_leave_syncs =
+      !shows_harm_of_syncs(scenario) &&
+      with_power_loss_.contains(identity_of(scenario::kind_of(scenario.cluster.settings)));
   std::vector all{&scenario.cluster.settings};
   for (auto& [node, settings] : scenario.cluster.node_settings)
     all.push_back(&settings);
@@ -209,7 +212,18 @@ squall::Result<scenario::Scenario> KindSurveys::complete(scenario::Scenario scen
   for (scenario::NodeSettings* settings : all)
     if (const auto done = complete_kind(*settings, scenario.cluster.nodes, simulate); !done)
       return squall::Error{done.error()};
+  if (may_leave_syncs &&
+      scenario::kind_of(scenario.cluster.settings).server().experiments.has_harmful_syncs) {
+    NodeKind kind = *scenario.cluster.settings.kind;
+    kind.as_server().experiments.leaves_syncs_to_other_runs = true;
+    scenario.cluster.settings.kind = std::move(kind);
+  }
   return scenario;
+}
+
+void KindSurveys::will_run(const scenario::Scenario& scenario) {
+  const NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
+  if (kind.has_wire() && shows_harm_of_syncs(scenario)) with_power_loss_.insert(identity_of(kind));
 }
 
 const WireSurvey* KindSurveys::find(const NodeKind& kind) const {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/scenario/scenario.h"
@@ -37,6 +38,9 @@ class KindSurveys {
   // The scenario as the nodes run it. The error is a mistake in a kind's files, or a question on
   // its wire: a run would be meaningless, or could accuse a correct server.
   squall::Result<scenario::Scenario> complete(scenario::Scenario scenario, bool simulate);
+  // The command will run it. If the server's fsyncs are routinely wrong, the runs with a power loss
+  // say so. The others then go on, and show its other bugs.
+  void will_run(const scenario::Scenario& scenario);
   // Null unless complete() has surveyed it.
   const WireSurvey* find(const scenario::NodeKind& kind) const;
   // The exit code for a signal that has ended a survey, or 0. A caller that serves signals must
@@ -52,6 +56,7 @@ class KindSurveys {
   void run_experiments(const scenario::NodeKind& kind, const Words& key, bool simulate);
 
   Earlier earlier_;
+  std::set<Words> with_power_loss_;  // the kinds of which the command has such a scenario
   std::map<Words, WireSurvey> surveys_;
   std::map<Words, squall::Result<node::client::Config>> clients_;
 };

@@ -178,6 +178,7 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
                           files.size() == 1 ? Replayed::alone : Replayed::among_others);
     if (const auto surveyed = options.surveys->complete(file.scenario, options.simulate); !surveyed)
       return squall::Error{report::indented(surveyed.error(), 0)};
+    options.surveys->will_run(file.scenario);
   }
   return files;
 }

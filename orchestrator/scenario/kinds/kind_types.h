@@ -95,6 +95,8 @@ struct FixedSettings {
 struct ExperimentResults {
   std::vector<std::string> harmless{};
   std::vector<std::string> undecided{};
+  bool has_harmful_syncs = false;
+  bool leaves_syncs_to_other_runs = false;  // of this command
 
   friend bool operator==(const ExperimentResults&, const ExperimentResults&) = default;
 };

@@ -87,6 +87,7 @@ node::Promises promises_of(const Scenario& scenario) {
     const ExperimentResults& found = kind->server().experiments;
     std::ranges::copy(found.harmless, std::back_inserter(weakest.judged_by_experiment));
     std::ranges::copy(found.undecided, std::back_inserter(weakest.undecided_by_experiment));
+    weakest.leaves_syncs_to_other_runs = kinds.size() == 1 && found.leaves_syncs_to_other_runs;
   }
   if (scenario.promises == Scenario::HeldTo::all) return weakest;
   const bool has_registers = !scenario.workload || scenario.workload->is_of_registers();
