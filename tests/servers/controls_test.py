@@ -31,6 +31,14 @@ class Syncs(designs_test.Designs):
 
     def test_a_rename_needs_a_sync_of_its_folder(self):
         self.tells_apart("DESIGN=state_file", "no_folder_sync", VOLATILE_VOTE, NO_LEADER)
+        self.breaks(VOLATILE_VOTE, "DESIGN=state_file SETUP=loopback BUG=no_folder_sync", NO_LEADER)
+
+    def test_a_power_loss_shows_a_forgotten_vote_without_the_wire(self):
+        for bug in ("", "no_folder_sync"):
+            keys = setups.kind(f"DESIGN=state_file BUG={bug}")
+            del keys["wire"]
+            self.squall(FAIL if bug else PASS, "run", "--simulate", "--kind", self.kind(**keys),
+                        "blackbox/power_loss_at_the_vote")
 
 
 class Experiments(designs_test.Designs):

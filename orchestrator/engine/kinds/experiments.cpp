@@ -24,6 +24,7 @@ struct Experiment {
 
 constexpr Experiment kLossAtReply{"blackbox/power_loss_at_the_reply", true};
 constexpr Experiment kLossAfterVote{"disk/power_loss_after_a_vote", false};
+constexpr Experiment kLossAtVote{"blackbox/power_loss_at_the_vote", true};
 constexpr Experiment kWriteWithoutQuorum{"blackbox/write_without_a_quorum", true};
 
 scenario::Scenario without_faults(const scenario::NodeKind& kind, unsigned nodes) {
@@ -104,8 +105,10 @@ scenario::ExperimentResults decide_routine_violations(const scenario::NodeKind& 
 
   scenario::ExperimentResults results;
   for (const std::string& rule : on_syncs) {
-    const int outcome = outcome_of(rule == checks::kEarlyAck.id ? kLossAtReply : kLossAfterVote);
-    if (outcome == kFail) {
+    const bool is_on_votes = rule == checks::kVoteNotDurable.id;
+    const int outcome = outcome_of(is_on_votes ? kLossAfterVote : kLossAtReply);
+    // The one for three nodes can miss a forgotten vote, so only its failure counts.
+    if (outcome == kFail || (is_on_votes && outcome != kPass && outcome_of(kLossAtVote) == kFail)) {
       results.has_harmful_syncs = true;
     } else {
       (outcome == kPass ? results.harmless : results.undecided).push_back(rule);
