@@ -119,7 +119,8 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
     found.wire.rpc = std::move(trial.spec);
     found.questions = std::move(trial.questions);
     found.notes = std::move(trial.notes);
-    if (run.was_too_slow)
+    found.was_cut = run.was_too_slow;
+    if (found.was_cut)
       found.notes.emplace_back(
           "The survey was cut short, because a node kept itself busy. Does it retry without a "
           "pause, or forward a request to itself?");

@@ -23,6 +23,7 @@ struct WireSurvey {
   scenario::ExperimentResults experiments{};
   unsigned nodes = 0;
   bool is_complete = false;  // its last run went as planned
+  bool was_cut = false;      // because a node kept itself busy
 };
 
 // That of a kind with `client`, with its schema, after a test of each request.

@@ -122,6 +122,11 @@ int verify_kind(const scenario::NodeKind& kind, unsigned nodes, bool simulate, P
   if (!kind.speaks.has_driver) return verify_repetition(kind, nodes, surveys, page);
   const auto [exit_code, serves] = verify_server(kind, nodes, simulate, surveys, page);
   if (exit_code > kSignalled || !serves) return exit_code;
+  if (const WireSurvey* survey = surveys->find(kind); survey != nullptr && survey->was_cut) {
+    page.print(report::indented(
+        kind.name + " was not tested for determinism, because a node keeps itself busy.", 0));
+    return exit_code;
+  }
   // Real time is the default for a server, so the simulator does not affect the exit code.
   const int simulated = verify_repetition(kind, nodes, surveys, page);
   return simulated > kSignalled ? simulated : exit_code;
