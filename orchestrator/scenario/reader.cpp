@@ -89,6 +89,11 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
     use_plain_writes(variant);
     replace_by(std::move(variant), document.root, scenario, reading.file);
   }
+  if (reading.errors.empty() && times_a_server(scenario)) {
+    YamlNode variant = document.root;
+    make_premises(variant);
+    replace_by(std::move(variant), document.root, scenario, reading.file);
+  }
   if (reading.errors.empty()) fit_to_kinds(document.root, scenario, reading);
   if (reading.errors.empty() && !is_generated && !scenario.scaled_by &&
       is_written_for_its_kind(document.root, scenario))

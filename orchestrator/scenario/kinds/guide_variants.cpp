@@ -28,6 +28,11 @@ void name_twins(YamlNode& nodes) {
   nodes.children = std::move(all);
 }
 
+void make_premise(YamlNode& step) {
+  if (step.find("expect") != nullptr && step.find("premise") == nullptr)
+    step.children.push_back({.kind = YamlNode::Kind::scalar, .text = "true", .key = "premise"});
+}
+
 void add_twins_to_steps(YamlNode& node) {
   const bool is_fault = node.find("fault") != nullptr;
   for (YamlNode& entry : node.children) {
@@ -43,8 +48,7 @@ void add_twins_to_steps(YamlNode& node) {
       add_twins_to_steps(entry);
     }
   }
-  if (node.find("expect") != nullptr && node.find("premise") == nullptr)
-    node.children.push_back({.kind = YamlNode::Kind::scalar, .text = "true", .key = "premise"});
+  make_premise(node);
 }
 
 bool is_of_guide(const Scenario& scenario) {
@@ -116,6 +120,17 @@ void add_twins(YamlNode& file) {
     if (entry.key == "description")
       entry.text += " n4 shares the faults of n2, and n5 those of n3.";
   }
+}
+
+bool times_a_server(const Scenario& scenario) {
+  return std::ranges::count(scenario.needs, "speed") > 0 &&
+         std::ranges::count(scenario.tags, "lab") > 0 &&
+         kind_of(scenario.cluster.settings).speaks.sends_packets;
+}
+
+void make_premises(YamlNode& file) {
+  for (YamlNode& step : std::ranges::find(file.children, "steps", &YamlNode::key)->children)
+    make_premise(step);
 }
 
 }  // namespace scenario

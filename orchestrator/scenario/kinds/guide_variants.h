@@ -29,4 +29,10 @@ bool needs_plain_writes(const Scenario& scenario);
 // type of message, stay, and the kind refuses them.
 void use_plain_writes(YamlNode& file);
 
+// Whether it holds a server to the speed that the labs ask for. Raft does not: a leader may keep
+// its entries until the next heartbeat.
+bool times_a_server(const Scenario& scenario);
+// Of the expectations among its steps.
+void make_premises(YamlNode& file);
+
 }  // namespace scenario
