@@ -22,12 +22,14 @@ struct Experiment {
   bool reads;  // so stale reads would hide the harm
 };
 
-constexpr Experiment kLossAtReply{"blackbox/power_loss_at_the_reply", true};
-constexpr Experiment kLossAfterVote{"disk/power_loss_after_a_vote", false};
-constexpr Experiment kLossAtVote{"blackbox/power_loss_at_the_vote", true};
-constexpr Experiment kWriteWithoutQuorum{"blackbox/write_without_a_quorum", true};
+constexpr Experiment kLossAtReply{"blackbox/power_loss_at_the_reply.yaml", true};
+constexpr Experiment kLossAfterVote{"disk/power_loss_after_a_vote.yaml", false};
+constexpr Experiment kVoteAmongThree{"disk/parts/vote_among_three.yml", false};
+constexpr Experiment kLossAtVote{"blackbox/power_loss_at_the_vote.yaml", true};
+constexpr Experiment kWriteWithoutQuorum{"blackbox/write_without_a_quorum.yaml", true};
 
-scenario::Scenario without_faults(const scenario::NodeKind& kind, unsigned nodes) {
+scenario::Scenario without_faults(const scenario::NodeKind& kind, unsigned nodes,
+                                  std::string_view last_steps = {}) {
   constexpr int kWrites = 4;
   std::string text =
       "version: 1\nname: survey\nchecks: [acknowledged_when_durable, election_safety, "
@@ -36,6 +38,7 @@ scenario::Scenario without_faults(const scenario::NodeKind& kind, unsigned nodes
   for (int i = 0; i < kWrites && kind.takes_requests(); ++i)
     text += "- put: {key: k1, value: one, may_fail: true, timeout: 2s}\n";
   text += kind.takes_requests() ? "- sleep: 50ms\n" : "- sleep: 1s\n";
+  text += last_steps;
   auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(text, "survey"));
   scenario = scenario::fitted_to_time_scale(scenario, kind.time_scale.value_or(5));
   scenario.cluster.settings.kind = kind;
@@ -49,8 +52,7 @@ std::optional<scenario::Scenario> scenario_of(const Experiment& experiment,
   if (experiment.reads && !kind.server().promises.fresh_reads) return std::nullopt;
   const scenario::YamlNode source{
       .kind = scenario::YamlNode::Kind::scalar, .text = kind.source, .quoted = true};
-  const std::filesystem::path file =
-      scenario::shipped_scenarios() / (std::string(experiment.scenario) + ".yaml");
+  const std::filesystem::path file = scenario::shipped_scenarios() / experiment.scenario;
   scenario::ReadResult read =
       scenario::read_scenario(file, {"cluster.kind=" + scenario::write_inline(source)});
   auto* scenario = std::get_if<scenario::Scenario>(&read);
@@ -66,6 +68,13 @@ RuleIds routine_on_syncs(const checks::Result& control) {
     if (entry.is_broken_routinely()) rules.push_back(entry.rule);
   }
   return rules;
+}
+
+// A founder that the others join has needed none.
+bool has_judged_a_vote(const checks::Result& control) {
+  return std::ranges::any_of(checks::ledger_of(control.checks), [](const auto& entry) {
+    return entry.rule == checks::kVoteNotDurable.id && (entry.chances > 0 || entry.is_suspended());
+  });
 }
 
 // Sorted. It has none on fsyncs, and none that the harness or the clients have seen.
@@ -95,20 +104,28 @@ scenario::ExperimentResults decide_routine_violations(const scenario::NodeKind& 
     std::ranges::set_intersection(once, broken_on_wire(run(control, {}).result),
                                   std::back_inserter(others));
   }
-  const RuleIds on_syncs = routine_on_syncs(first);
+  constexpr std::string_view kFailover = "- {fault: kill, target: leader}\n- sleep: 1s\n";
+  const RuleIds on_syncs = routine_on_syncs(
+      has_judged_a_vote(first) ? first : run(without_faults(kind, nodes, kFailover), {}).result);
   RuleIds routine = others;
   std::ranges::copy(on_syncs, std::back_inserter(routine));
   const auto outcome_of = [&](const Experiment& experiment) {
     const std::optional<scenario::Scenario> scenario = scenario_of(experiment, kind);
     return scenario ? run(*scenario, routine).exit_code : kUnknown;
   };
+  // Three nodes need two experiments: one can only show harm, and the other only its absence.
+  const auto outcome_on_votes = [&]() -> int {
+    if (const int outcome = outcome_of(kLossAfterVote); outcome == kPass || outcome == kFail)
+      return outcome;
+    if (outcome_of(kLossAtVote) == kFail) return kFail;
+    return outcome_of(kVoteAmongThree) == kPass ? kPass : kUnknown;
+  };
 
   scenario::ExperimentResults results;
   for (const std::string& rule : on_syncs) {
-    const bool is_on_votes = rule == checks::kVoteNotDurable.id;
-    const int outcome = outcome_of(is_on_votes ? kLossAfterVote : kLossAtReply);
-    // The one for three nodes can miss a forgotten vote, so only its failure counts.
-    if (outcome == kFail || (is_on_votes && outcome != kPass && outcome_of(kLossAtVote) == kFail)) {
+    const int outcome =
+        rule == checks::kVoteNotDurable.id ? outcome_on_votes() : outcome_of(kLossAtReply);
+    if (outcome == kFail) {
       results.has_harmful_syncs = true;
     } else {
       (outcome == kPass ? results.harmless : results.undecided).push_back(rule);
