@@ -146,7 +146,12 @@ CheckResult Check::finish(std::string name, const Ending& ending) {
     const Rule* rule = find_rule(extension.rule);
     if (rule != nullptr && rule->check() == name) ledger_.allow(*rule, extension.what);
   }
-  if (findings.judged == 0 && ledger_.is_suspended_throughout() &&
+  const bool is_judged_by_experiment =
+      std::ranges::all_of(ledger_.entries(), [this](const LedgerEntry& entry) {
+        return std::ranges::count(run().incidents().promises().judged_by_experiment, entry.rule) >
+               0;
+      });
+  if (findings.judged == 0 && ledger_.is_suspended_throughout() && !is_judged_by_experiment &&
       run().incidents().was_asked_for(name)) {
     findings.applies = true;
     findings.unknown =
