@@ -232,7 +232,8 @@ void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std:
         {learned.where});
   }
   const std::string whole = fmt::format(
-      "{} at {}, without an fsync since the request arrived at {}{}. Persistent state is \"updated "
+      "{} at {}, without an fsync of a file since the request arrived at {}{}. Persistent state is "
+      "\"updated "
       "on stable storage before responding to RPCs\"",
       deed, clock(step.event.at), clock(learned.at), has_restarted ? ", before its restart" : "");
   if (auto violation = first_violation({rule, has_restarted ? "after a restart" : ""}, Cited(step),
