@@ -19,7 +19,7 @@ steps:
   - heal: replies
   - {wait_for: {operation: {client: ann, is: ok}}, premise: true}
   - {fault: kill, target: n1}
-  - {fault: loss, percent: 100, id: no_entries, messages: [append_entries], entries: some}
+  - {fault: loss, percent: 100, id: no_entries, messages: [append_entries], entries: some, may_not_match: true}
   - elect: {node: n2, keep: true}
   - get: {client: bob, key: x, at: n2, retry: false, may_fail: true, timeout: 500ms}
   - heal: no_entries
