@@ -74,6 +74,7 @@ struct PlannedExit {
 struct ConfirmedReplies {
   std::set<std::string> remarks{};  // the paths of the flags and texts that any of them had set
   std::set<std::string> stated{};   // the types of reply whose `success` the kind itself maps
+  std::set<std::string> denials{};  // the words of replies that certainly said no
 
   friend bool operator==(const ConfirmedReplies&, const ConfirmedReplies&) = default;
 };

@@ -81,7 +81,11 @@ std::string named_part(const Tree& body) {
   if (family_of(type) != Family::none) return type;
   const bool has_raft_number = std::ranges::any_of(
       fields_of(body), [](const NamedValue& one) { return raft_name_of(one.path).has_value(); });
-  return has_raft_number ? variant_in(body) : "";
+  std::string variant = variant_in(body);
+  // A client may append to a key, too.
+  const bool is_raft_by_name = family_of(variant) != Family::none &&
+                               (family_of(variant) != Family::append || names_a_log(variant));
+  return has_raft_number || is_raft_by_name ? variant : "";
 }
 
 // A field that holds a union names its member.

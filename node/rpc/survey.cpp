@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "node/rpc/mapping/by_values.h"
 #include "node/rpc/mapping/guess.h"
 #include "node/rpc/mapping/id_field.h"
 #include "proxy/wire/base64.h"
@@ -267,6 +268,21 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
       {fmt::format("The traffic is in no framing and encoding that squall knows. It begins with "
                    "{:?}. State `framing`, `prefix` and `encoding` under `wire`. {}",
                    first_bytes.substr(0, 32), kOfferOfDecoder)}};
+}
+
+Trial survey_with_controls(const RpcSpec& given, const Trial& first, const Traffic& traffic) {
+  RAFT_ASSERT(!first.spec.framing.empty());
+  RpcSpec spec = first.spec;
+  spec.mapping = given.mapping;
+  spec.confirmed = {};
+  const Reading reading = read_as(spec, traffic);
+  if (!is_readable(reading)) return first;
+  const ShownByValues shown = shown_by_values(spec, reading.calls);
+  const Trial trial = try_mapping(spec, reading.calls, shown);
+  const bool maps_more = trial.questions.empty() && trial.notes.size() < first.notes.size();
+  const bool is_better =
+      !shown.mapping.empty() && trial.has_seen_leader && (!first.questions.empty() || maps_more);
+  return is_better ? trial : first;
 }
 
 bool is_spoken(WireSpec::Protocol protocol, const Traffic& traffic) try {

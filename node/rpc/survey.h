@@ -20,6 +20,10 @@ using Traffic = std::vector<Piece>;
 // Completes what `given` leaves open. The traffic must not be empty.
 Trial survey(const RpcSpec& given, const Traffic& traffic);
 
+// The same for a control run (mapping/by_values.h). `first` is the survey of a quiet run, whose
+// framing and encoding it keeps.
+Trial survey_with_controls(const RpcSpec& given, const Trial& first, const Traffic& traffic);
+
 // Whether the built-in decoder reads all of the traffic, and finds messages in it.
 bool is_spoken(WireSpec::Protocol protocol, const Traffic& traffic);
 

@@ -52,10 +52,12 @@ class Experiments(designs_test.Designs):
         setup = "DESIGN=lazy_sync HABIT=odd_names"
         self.assertEqual(self.judged_by_experiment(setup), [EARLY_ACK])
         self.breaks(EARLY_ACK, f"{setup} BUG=no_sync", NO_LEADER)
+        self.squall(PASS, "kinds", "--verify", "--simulate", self.kind_of(setup))
 
     def test_a_restart_may_finish_a_rename(self):
-        self.assertEqual(self.judged_by_experiment("DESIGN=state_file,recovers_temp"),
-                         [VOLATILE_VOTE])
+        for more in ("", ",pre_vote SETUP=loopback", " SETUP=joins"):
+            self.assertEqual(self.judged_by_experiment(f"DESIGN=state_file,recovers_temp{more}"),
+                             [VOLATILE_VOTE])
 
     def test_without_the_experiment_it_asks(self):
         keys = setups.kind("DESIGN=state_file,recovers_temp,lease")
@@ -101,6 +103,18 @@ class Meanings(designs_test.Designs):
         for style in ("copies", "xml"):
             self.tells_apart(f"CLIENT=http DESIGN=redirect KIND=no_cas LATE={style}",
                              "timeout_is_success", "linearizable", FAILOVER)
+
+
+class MeaninglessNames(designs_test.Designs):
+    def test_values_show_the_positions(self):
+        self.tells_apart("HABIT=numbered,zeros", "ignores_logs", "conformance.up_to_date", OLDER_LOG)
+
+    def test_values_show_the_outcomes(self):
+        self.tells_apart("PEERS=http DESIGN=pre_vote,heartbeat_rpc HABIT=numbered,reject,zeros",
+                         "no_sync", EARLY_ACK, NO_LEADER)
+
+    def test_a_snapshot_has_the_term_of_an_append(self):
+        self.passes("HABIT=numbered", "snapshots/restart_after_installing")
 
 
 class KeptSurveys(designs_test.Designs):
@@ -165,6 +179,10 @@ class AsTheyAre(designs_test.Designs):
 
     def test_local_reads_without_a_no_op(self):
         self.passes("DESIGN=no_noop SETUP=local_reads", OLDER_LOG)
+
+    def test_a_server_need_not_have_the_speed_of_the_labs(self):
+        self.simulate(UNKNOWN, "DESIGN=lazy_sync", "lab/kv_snapshot_speed")
+        self.simulate(PASS, "PEERS=lines", "lab/kv_snapshot_speed")
 
     def test_a_winner_must_lead(self):
         scenario = self.write("wait.yaml", "{version: 1, name: wait, steps: [put: {key: x}, "

@@ -54,9 +54,12 @@ CallTypes assign_types(const RpcSpec& given, const std::vector<ObservedCall>& ca
     const std::optional<WireType> type =
         named
             ? named
-            : shape.type(request != requests.end() ? std::optional(request->second) : std::nullopt);
+            : shape.type(request != requests.end() ? std::optional(request->second) : std::nullopt,
+                         shape.has_term_of(given.mapping));
     if (!type) {
-      if ((shape.has_term() || shape.is_positional()) && !shape.is_named_by_request)
+      const bool may_be_raft =
+          shape.has_term() || shape.has_term_of(given.mapping) || shape.is_positional();
+      if (may_be_raft && !shape.is_named_by_request)
         found.questions.push_back(question_on_call(
             WireType::append_entries,
             fmt::format("Which of Raft's messages is {}? If it is none, list it under "

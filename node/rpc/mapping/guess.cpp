@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -220,12 +221,14 @@ class Guesser {
     RAFT_ASSERT(guess_.rule.type == WireType::append_entries);
     std::vector<std::string> content;
     std::vector<std::string> paths;
+    std::map<std::string, std::set<std::string>> texts;
     for (const Tree& value : entries.values) {
       if (value.is_zero() || value.is_scalar()) continue;
       const Tree& entry = value.kind == Tree::Kind::list ? value.children.front() : value;
       for (std::size_t i = 0; i < entry.children.size(); ++i) {
         const Tree& part = entry.children[i];
         const std::string path = entry.kind == Tree::Kind::list ? std::to_string(i) : part.key;
+        if (!part.integer() && !part.is_zero()) texts[path].insert(json_of(part));
         if (std::ranges::count(paths, path) > 0) continue;
         paths.push_back(path);
         const std::optional<FieldName> name = raft_name_of(path);
@@ -234,6 +237,14 @@ class Guesser {
           guess_.rule.entry_term = Selector(path);
         if (names_content(path) || (part.key.empty() && !part.integer())) content.push_back(path);
       }
+    }
+    // Whatever its name, it has changed with each write. A state, such as "applied", has few
+    // values.
+    constexpr std::size_t kFewestContents = 3;
+    if (content.empty()) {
+      std::ranges::copy_if(paths, std::back_inserter(content), [&texts](const std::string& path) {
+        return texts[path].size() >= kFewestContents && !names_a_detail(path);
+      });
     }
     if (is_open(Role::entry_content))
       guess_.rule.entry_content = Selector(fmt::format("{}", fmt::join(content, ", ")));
@@ -315,6 +326,13 @@ const Shape::Field* Shape::find(std::string_view path) const {
   return found == fields.end() ? nullptr : &*found;
 }
 
+std::string Shape::namesake_of(const std::string& path) const {
+  if (path.empty() || find(path) != nullptr) return path;
+  const auto found =
+      std::ranges::find(fields, leaf_of(path), [](const Field& one) { return leaf_of(one.path); });
+  return found == fields.end() ? "" : found->path;
+}
+
 bool Shape::has_term() const {
   // A client's request in one struct with the others has a term of 0. So may a cluster's founder.
   const auto is_of_log = [](const Field& one) {
@@ -328,6 +346,16 @@ bool Shape::has_term() const {
   });
 }
 
+bool Shape::has_term_of(const RpcSpec::Mapping& mapping) const {
+  return std::ranges::any_of(mapping, [this](const auto& rule) {
+    const auto term = rule.second.find("term");
+    const std::string path = term == rule.second.end() ? "" : Selector(term->second).path;
+    const bool is_position = Tree::of_text(leaf_of(path)).integer().has_value();
+    const Field* same = find(namesake_of(path));
+    return !is_position && same != nullptr && same->values.front().integer() >= 1;
+  });
+}
+
 bool Shape::is_positional() const {
   constexpr std::size_t kFewestFields = 4;  // of a request of Raft
   return fields.size() >= kFewestFields && std::ranges::all_of(fields, [](const Field& one) {
@@ -335,7 +363,7 @@ bool Shape::is_positional() const {
          });
 }
 
-std::optional<WireType> Shape::type(std::optional<WireType> request) const {
+std::optional<WireType> Shape::type(std::optional<WireType> request, bool has_mapped_term) const {
   std::vector<NamedValue> named;
   for (const Field& field : fields)
     named.push_back({field.path, &field.values.front()});
@@ -343,7 +371,8 @@ std::optional<WireType> Shape::type(std::optional<WireType> request) const {
   if (is_reply) {
     // The transport's own acknowledgement is empty, and so is the reply to a failed call.
     const auto is_outcome = [](const Field& one) { return !outcome_in(one).empty(); };
-    if (!has_term() && std::ranges::none_of(fields, is_outcome)) return std::nullopt;
+    if (!has_term() && !has_mapped_term && std::ranges::none_of(fields, is_outcome))
+      return std::nullopt;
     if (request && (rpc::is_reply(*request) || request == WireType::timeout_now))
       return std::nullopt;
     if (is_named_by_request || (request && family == Family::none))

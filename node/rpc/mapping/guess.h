@@ -23,10 +23,14 @@ class Shape {
   void add(const Call& call);
 
   const Field* find(std::string_view path) const;
+  // The path of its outermost field with the last key of this one. Empty if it has none.
+  std::string namesake_of(const std::string& path) const;
   // `request` is the type of the request that it answers, if that is known.
-  std::optional<WireType> type(std::optional<WireType> request) const;
+  std::optional<WireType> type(std::optional<WireType> request, bool has_mapped_term = false) const;
   // Whether it states a term. Every message of Raft does, and a client's request does not.
   bool has_term() const;
+  // Whether it has the field in which the mapped calls state theirs, whatever its name.
+  bool has_term_of(const RpcSpec::Mapping& mapping) const;
   // Whether its fields have only positions, so that no name rules out that it is Raft's.
   bool is_positional() const;
   std::string text() const;  // "RequestVote (term, candidate_id)"

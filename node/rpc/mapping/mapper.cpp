@@ -113,16 +113,24 @@ const CallRule* Mapper::learn(const Call& call, decoders::Decoded& out) {
   const Shape shape(call);
   const CallRule* asked = call.request ? rule_for(*call.request) : nullptr;
   const bool is_receipt = call.is_named_by_request && asked == nullptr;
-  const std::optional<WireType> type =
-      shape.type(asked ? std::optional(asked->type) : std::nullopt);
-  if (is_receipt || (!shape.has_term() && !shape.is_positional() && !(type && is_reply(*type))))
-    return nullptr;
+  const std::optional<WireType> type = shape.type(asked ? std::optional(asked->type) : std::nullopt,
+                                                  shape.has_term_of(spec_.mapping));
+  const bool may_be_raft = shape.has_term() || shape.has_term_of(spec_.mapping) ||
+                           shape.is_positional() || (type && is_reply(*type));
+  if (is_receipt || !may_be_raft) return nullptr;
   if (call.is_reply && family_of(call.name) == Family::timeout_now) return nullptr;
 
   const auto given = type ? spec_.mapping.find(std::string(name_of(*type))) : spec_.mapping.end();
   const bool has_overrides = given != spec_.mapping.end() && !given->second.contains("call");
-  Guess guess = guess_rule(type.value_or(heartbeat), shape,
-                           has_overrides ? given->second : CallRule::Roles{});
+  CallRule::Roles roles = has_overrides ? given->second : CallRule::Roles{};
+  // A field that has passed its trial in an append means the same here, whatever its name.
+  const CallRule* tried = rule_of(type && is_reply(*type) ? append_entries_reply : append_entries);
+  for (const Role role : {Role::term, Role::success}) {
+    Selector same = tried != nullptr ? (*tried)[role] : Selector();
+    same.path = shape.namesake_of(same.path);
+    if (same.is_mapped()) roles.try_emplace(std::string(name_of(role)), same.text());
+  }
+  Guess guess = guess_rule(type.value_or(heartbeat), shape, roles);
   CallRule& rule = guess.rule;
   const bool is_snapshot =
       type == install_snapshot && rule.log_index.is_mapped() && rule.log_term.is_mapped();

@@ -16,12 +16,14 @@ bool states_yes(const Selector& success, const Tree& body) {
 }
 
 // No run without faults shows the words for a rejection, and success may have a second one.
-bool is_unknown_word(const Selector& success, const Tree& body) {
+bool is_unknown_word(const Selector& success, const Tree& body, const ConfirmedReplies& confirmed) {
   // Figure 2's reasons to reject.
   constexpr std::array kReasons{"stale",     "outdated", "alreadyvoted",
                                 "inconsist", "mismatch", "conflict"};
   const Tree* field = body.find(success.path);
   if (!success.compared_with || field == nullptr || field->text.empty()) return false;
+  // Where a yes has no word, as in `error == false`, each word is a reason.
+  if (success.compared_with == "false" || confirmed.denials.contains(field->text)) return false;
   const std::string letters = letters_of(field->text);
   const auto is_reason = [&letters](std::string_view reason) {
     return letters.find(reason) != std::string::npos;
@@ -97,7 +99,8 @@ ReplyOutcome outcome_of(const CallRule& rule, const Call& reply,
     return has_new_remark && !is_listed_word ? ReplyOutcome::unclear : ReplyOutcome::yes;
   }
   const bool is_guess = !confirmed.stated.contains(std::string(name_of(rule.type)));
-  return is_guess && is_unknown_word(success, body) ? ReplyOutcome::unclear : ReplyOutcome::no;
+  return is_guess && is_unknown_word(success, body, confirmed) ? ReplyOutcome::unclear
+                                                               : ReplyOutcome::no;
 }
 
 }  // namespace node::rpc

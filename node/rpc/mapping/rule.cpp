@@ -27,7 +27,15 @@ constexpr std::array<std::pair<std::string_view, Selector CallRule::*>, 11> kRol
      {"entry_term", &CallRule::entry_term},
      {"entry_content", &CallRule::entry_content}}};
 
-// Equal for equal content, whatever the order of the keys and whichever zeros were omitted.
+// JSON carries bytes in base64.
+void append_texts(const Tree& tree, std::string& texts) {
+  if (!tree.text.empty()) texts += squall::from_base64(tree.text).value_or(tree.text) + '\n';
+  for (const Tree& child : tree.children)
+    append_texts(child, texts);
+}
+
+}  // namespace
+
 std::string canonical_digest(const Tree& tree) {
   if (tree.is_zero()) return {};
   if (tree.is_scalar()) return decoders::content_digest(tree.shown());
@@ -38,15 +46,6 @@ std::string canonical_digest(const Tree& tree) {
   if (tree.kind == Tree::Kind::map) std::ranges::sort(parts);
   return decoders::content_digest(fmt::format("{}", fmt::join(parts, ",")));
 }
-
-// JSON carries bytes in base64.
-void append_texts(const Tree& tree, std::string& texts) {
-  if (!tree.text.empty()) texts += squall::from_base64(tree.text).value_or(tree.text) + '\n';
-  for (const Tree& child : tree.children)
-    append_texts(child, texts);
-}
-
-}  // namespace
 
 Selector::Selector(std::string_view text) : path(text == "none" ? "" : text) {
   constexpr std::int64_t kMaxOffset = 1000;
@@ -94,7 +93,8 @@ bool Selector::holds(const Tree& body) const {
   const auto is_listed = [this](const std::string& value) {
     return ('|' + *compared_with + '|').find('|' + value + '|') != std::string::npos;
   };
-  return (is_zero ? is_listed("0") || is_listed("false") : is_listed(field->shown())) != is_negated;
+  return (is_zero ? is_listed("0") || is_listed("false") || is_listed("null")
+                  : is_listed(field->shown())) != is_negated;
 }
 
 CallRule::CallRule(WireType its_type, const Roles& roles) : type(its_type) {

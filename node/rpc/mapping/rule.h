@@ -73,6 +73,9 @@ struct CallRule {
   Selector entry_content;  // paths, separated by commas
 };
 
+// Equal for equal content, whatever the order of the keys and whichever zeros were omitted.
+std::string canonical_digest(const Tree& tree);
+
 std::string_view name_of(WireType type);
 // Precondition: it is the name of one.
 WireType type_named(std::string_view name);

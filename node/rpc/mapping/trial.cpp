@@ -19,8 +19,12 @@ using enum WireType;
 
 class Examiner {
  public:
-  Examiner(RpcSpec given, const std::vector<ObservedCall>& calls)
-      : trial_{std::move(given)}, given_(trial_.spec.mapping), calls_(calls) {}
+  Examiner(RpcSpec given, const std::vector<ObservedCall>& calls, const ShownByValues& shown)
+      : trial_{std::move(given)}, given_(trial_.spec.mapping), calls_(calls) {
+    for (const auto& [type, roles] : shown.mapping)
+      trial_.spec.mapping[type].insert(roles.begin(), roles.end());
+    trial_.spec.confirmed.denials = shown.denials;
+  }
 
   Trial run() {
     const CallTypes types = assign_types(trial_.spec, calls_);
@@ -28,7 +32,7 @@ class Examiner {
     trial_.spec.ignore.insert(trial_.spec.ignore.end(), types.receipts.begin(),
                               types.receipts.end());
     for (const auto& [type, shape] : types.shapes) {
-      Guess guess = guess_rule(type, shape, given_[std::string(name_of(type))]);
+      Guess guess = guess_rule(type, shape, trial_.spec.mapping[std::string(name_of(type))]);
       rules_.emplace(type, std::move(guess.rule));
       trial_.questions.insert(trial_.questions.end(), guess.questions.begin(),
                               guess.questions.end());
@@ -41,6 +45,7 @@ class Examiner {
     confirm_replies();
     for (const auto& [type, rule] : rules_) {
       CallRule::Roles& roles = trial_.spec.mapping[std::string(name_of(type))];
+      roles = given_[std::string(name_of(type))];
       for (const auto& [role, text] : rule.roles())
         roles[role] = text;
     }
@@ -90,7 +95,12 @@ class Examiner {
       if (!rule[role].is_mapped() && !is_given(rule.type, role))
         open.push_back(fmt::format("{}: FIELD", name_of(role)));
     }
+    const Shape::Field* entries = shape.find(rule.entries.path);
+    if (entries != nullptr && !entries->values.front().is_zero() &&
+        !rule.entry_content.is_mapped() && !is_given(rule.type, Role::entry_content))
+      open.emplace_back("entry_content: FIELD");
     if (open.empty()) return;
+    trial_.has_open_roles = true;
     trial_.notes.push_back(fmt::format(
         "Some rules cannot be checked, because fields of {} are not mapped. If it has them, add "
         "`mapping: {{{}: {{{}}}}}` under `wire`.",
@@ -212,11 +222,13 @@ class Examiner {
 
   // The first field that differs, and that nothing explains.
   std::string difference(const Tree& one, const Tree& other) const {
+    const CallRule& rule = rules_.at(request_vote);
     for (const auto& [first, second] : {std::pair(&one, &other), std::pair(&other, &one)}) {
       for (const auto& [path, value] : fields_of(*first)) {
         const bool may_be_flag = value->kind != Tree::Kind::number || value->number <= 2;
         if (may_be_flag && !value->is_zero() && !raft_name_of(path) && !names_a_detail(path) &&
-            path != trial_.spec.id_field && second->text_at(path) != value->shown())
+            path != trial_.spec.id_field && path != rule.term.path && path != rule.log_index.path &&
+            path != rule.log_term.path && second->text_at(path) != value->shown())
           return path;
       }
     }
@@ -270,6 +282,7 @@ class Examiner {
       if (one.rule.count_entries(one.body) > 0 && (!lowest || position < lowest)) lowest = position;
     }
     if (!lowest) {
+      trial_.has_open_roles = true;
       trial_.notes.emplace_back("No entry was replicated, so only terms and votes are mapped.");
       return false;
     }
@@ -464,8 +477,9 @@ class Examiner {
 
 }  // namespace
 
-Trial try_mapping(RpcSpec given, const std::vector<ObservedCall>& calls) {
-  return Examiner(std::move(given), calls).run();
+Trial try_mapping(RpcSpec given, const std::vector<ObservedCall>& calls,
+                  const ShownByValues& shown) {
+  return Examiner(std::move(given), calls, shown).run();
 }
 
 }  // namespace node::rpc

@@ -26,9 +26,18 @@ struct Trial {
   bool has_seen_raft = false;
   bool has_seen_leader = false;
   bool has_seen_second_election = false;
+  bool has_open_roles = false;  // fields that most servers have are not mapped
 };
 
-// The calls of each node are in order. What `given` maps is kept, and is not doubted.
-Trial try_mapping(RpcSpec given, const std::vector<ObservedCall>& calls);
+// What a control run has shown, whatever the names. See by_values.h.
+struct ShownByValues {
+  RpcSpec::Mapping mapping{};
+  std::set<std::string> denials{};  // the words by which replies have said no
+};
+
+// The calls of each node are in order. What `given` maps is kept, and is not doubted. What is
+// `shown` takes the place of a guess.
+Trial try_mapping(RpcSpec given, const std::vector<ObservedCall>& calls,
+                  const ShownByValues& shown = {});
 
 }  // namespace node::rpc

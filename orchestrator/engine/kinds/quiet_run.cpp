@@ -55,6 +55,26 @@ constexpr std::string_view kQuietEndWithWrites = R"(
   - sleep: 900ms
 )";
 
+// The follower that returns has a short log, so it gets no vote, and rejects the next leader's
+// first append. It meets the other followers first, so that it asks them before it has caught up.
+constexpr std::string_view kControls = R"(
+  - sleep: 300ms
+  - {fault: partition, id: behind, isolate: follower}
+  - put: {key: k2, value: four, at: leader, may_fail: true, timeout: 2s}
+  - put: {key: k3, value: five, at: leader, may_fail: true, timeout: 2s}
+  - put: {key: k1, value: six, at: leader, may_fail: true, timeout: 2s}
+  - sleep: 900ms
+  - {fault: partition, id: apart, links: [[leader, behind], [behind, leader]]}
+  - heal: behind
+  - sleep: 400ms
+  - {fault: partition, isolate: leader}
+  - heal: apart
+  - sleep: 1500ms
+  - put: {key: k2, value: seven, may_fail: true, timeout: 2s}
+  - put: {key: k3, value: eight, may_fail: true, timeout: 2s}
+  - sleep: 600ms
+)";
+
 class Recorder final : public decoders::Decoder {
  public:
   Recorder(node::rpc::Traffic& traffic, node::rpc::Piece piece)
@@ -177,6 +197,37 @@ NetworkUses read_network_uses(const evidence::RunFolder& folder) {
   return uses;
 }
 
+QuietRun record(scenario::NodeKind kind, const std::string& steps, unsigned nodes,
+                unsigned time_scale, bool simulate) {
+  const int first_byte = std::exchange(kind.as_server().spec.wire, {}).first_byte;
+  const std::vector<node::Port> ports = kind.server().spec.layout.ports;
+  // Without the wire, a follower that refuses clients is awaited for a third of this.
+  if (!kind.server().serves_within)
+    kind.as_server().serves_within = time_scale * std::chrono::seconds(4);
+  if (kind.server().has_client) {
+    node::client::Config client = kind.server().client;
+    client.survey_time_scale = time_scale;
+    kind.as_server().set_client(std::move(client));
+  }
+  auto scenario = std::get<scenario::Scenario>(
+      scenario::read_scenario(std::string(kQuietHead) + steps, "survey"));
+  scenario = scenario::fitted_to_time_scale(scenario, time_scale);
+  scenario.cluster.settings.kind = std::move(kind);
+  scenario.cluster.nodes = nodes;
+  scenario.log_network = scenario::Scenario::LogNetwork::pcap;
+
+  QuietRun run;
+  const auto read = [&](const evidence::RunFolder& folder) {
+    read_traffic(folder, nodes, first_byte, ports, run);
+    read_samples(folder, run);
+  };
+  const FinishedRun finished =
+      run_for_survey(scenario, {.simulate = simulate, .run_again = ""}, read);
+  run.exit_code = finished.exit_code;
+  run.was_too_slow = finished.was_too_slow;
+  return run;
+}
+
 }  // namespace
 
 FinishedRun run_for_survey(const scenario::Scenario& scenario, ScenarioRunOptions options,
@@ -221,39 +272,20 @@ DeadEnds find_dead_ends(const scenario::NodeKind& kind, unsigned nodes, int& exi
 }
 
 QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate) {
-  const int first_byte = std::exchange(kind.as_server().spec.wire, {}).first_byte;
-  const std::vector<node::Port> ports = kind.server().spec.layout.ports;
-  // Without the wire, a follower that refuses clients is awaited for a third of this.
-  if (!kind.server().serves_within)
-    kind.as_server().serves_within = time_scale * std::chrono::seconds(4);
-  std::string text =
-      std::string(kQuietHead) + std::string(kind.takes_requests() ? kQuietWrites : "");
+  std::string steps(kind.takes_requests() ? kQuietWrites : "");
   if (kind.server().has_client) {
-    node::client::Config client = kind.server().client;
-    client.survey_time_scale = time_scale;
-    kind.as_server().set_client(std::move(client));
     for (const unsigned node : {1U, 2U})
-      text += fmt::format(fmt::runtime(kWriteAtNode), node);
-    text += fmt::format(fmt::runtime(kQuietEndWithWrites), node::client::kControlKey);
+      steps += fmt::format(fmt::runtime(kWriteAtNode), node);
+    steps += fmt::format(fmt::runtime(kQuietEndWithWrites), node::client::kControlKey);
   } else {
-    text += kQuietEnd;
+    steps += kQuietEnd;
   }
-  auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(text, "survey"));
-  scenario = scenario::fitted_to_time_scale(scenario, time_scale);
-  scenario.cluster.settings.kind = std::move(kind);
-  scenario.cluster.nodes = nodes;
-  scenario.log_network = scenario::Scenario::LogNetwork::pcap;
+  return record(std::move(kind), steps, nodes, time_scale, simulate);
+}
 
-  QuietRun run;
-  const auto read = [&](const evidence::RunFolder& folder) {
-    read_traffic(folder, nodes, first_byte, ports, run);
-    read_samples(folder, run);
-  };
-  const FinishedRun finished =
-      run_for_survey(scenario, {.simulate = simulate, .run_again = ""}, read);
-  run.exit_code = finished.exit_code;
-  run.was_too_slow = finished.was_too_slow;
-  return run;
+QuietRun run_controls(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate) {
+  return record(std::move(kind), std::string(kQuietWrites) + std::string(kControls), nodes,
+                time_scale, simulate);
 }
 
 }  // namespace engine

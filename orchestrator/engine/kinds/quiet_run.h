@@ -24,6 +24,8 @@ struct QuietRun {
 
 // It is stretched by `time_scale`.
 QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate);
+// The control run of node/rpc/mapping/by_values.h. Precondition: the kind takes requests.
+QuietRun run_controls(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate);
 
 // Starts the nodes without a client, in real time, and watches what they dial and look up.
 // `exit_code` is that of this run.

@@ -116,6 +116,14 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
       continue;
     }
     node::rpc::Trial trial = node::rpc::survey(given, traffic->second);
+    const bool needs_controls = (!trial.questions.empty() || trial.has_open_roles) &&
+                                !trial.spec.framing.empty() && kind.takes_requests();
+    if (needs_controls && !has_broken_off) {
+      const QuietRun controls = run_controls(kind, nodes, scale, simulate);
+      if (passes_on_signal(controls.exit_code)) return interrupted_survey(controls.exit_code);
+      if (controls.traffic.contains(found.wire.port))
+        trial = node::rpc::survey_with_controls(given, trial, controls.traffic.at(found.wire.port));
+    }
     found.wire.rpc = std::move(trial.spec);
     found.questions = std::move(trial.questions);
     found.notes = std::move(trial.notes);

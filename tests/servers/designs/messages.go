@@ -155,6 +155,9 @@ type dialect struct {
 
 var otherNames = map[string]string{"MatchIndex": "Flushed", "ConflictIndex": "NextIndex"}
 
+// The envelope pairs the calls, and a survey sees no snapshot.
+var keepsName = regexp.MustCompile("^(Type|ID|From|Error|VotedFor|LastIncluded.*|Offset|Data|Done)$")
+
 var wordBoundary = regexp.MustCompile("([a-z])([A-Z])")
 
 func snakeCase(name string) string {
@@ -190,6 +193,9 @@ func (d *dialect) typeFor(shape reflect.Type) reflect.Type {
 		tag := d.spell(name)
 		if odd, found := otherNames[name]; found && oddNames {
 			tag = d.spell(odd)
+		}
+		if numbered && !keepsName.MatchString(name) {
+			tag = fmt.Sprint("f", field.Index[0])
 		}
 		if !statesZeros && name != "Term" {
 			tag += ",omitempty"

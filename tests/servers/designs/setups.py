@@ -31,7 +31,7 @@ DESIGNS = {
     "no_disk": 0.05}
 HABITS = {**dict.fromkeys(["warm_up", "reject", "maps", "no_match_index"], 0.3),
           "upgrade": 0.3, "head": 0.3, "json_errors": 0.5, "zeros": 0.5, "short_deadline": 0.08,
-          "envelope": 0.5, "odd_names": 0.2, "names_vote": 0.2}
+          "envelope": 0.5, "odd_names": 0.2, "numbered": 0.2, "names_vote": 0.2}
 KIND_HABITS = {"no_status": 0.4, "no_cas": 0.3, "no_refused": 0.5, "states_missing": 0.3}
 PEERS = ["lines", "length_prefix", "gob_stream", "one_shot", "http", "http_query", "gob", "jsonrpc"]
 REPLY_STYLES = {"LATE": ["504", "202", "uncommitted", "text", "copies", "xml"],
@@ -106,7 +106,8 @@ def client_in_http(habits: set[str]) -> dict[str, Any]:
 def wire(peers: str, design: set[str], habits: set[str]) -> dict[str, Any]:
     """JSON that omits its zeros shows no outcome until a peer says no. Nobody can guess that field,
     so the author names it."""
-    if "reject" not in habits or "zeros" in habits or "gob" in peers or peers == "jsonrpc":
+    if ("reject" not in habits or {"zeros", "numbered"} & habits or "gob" in peers
+            or peers == "jsonrpc"):
         return {"port": 7000}
     votes = (["request_vote_reply"] * ("names_vote" not in habits)
              + ["pre_vote_reply"] * ("pre_vote" in design))

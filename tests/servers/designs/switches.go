@@ -63,6 +63,7 @@ var (
 	checksHealth  = habit("head")           // in HTTP, a HEAD precedes each request for a vote
 	inEnvelope    = habit("envelope")       // on lines, {from, msg: {Variant: {...}}}, as serde has it
 	oddNames      = habit("odd_names")      // the match index is "flushed", and a hint "next_index"
+	numbered      = habit("numbered")       // in JSON, Raft's fields are called f3, f5 and so on
 
 	// The reply to a vote names the candidate that has it, and has no flag.
 	namesVote = habit("names_vote") && transport != "gob" && transport != "jsonrpc"
