@@ -24,7 +24,8 @@ steps:
     latency: 40ms
   - parallel:
       - restart: n2
-      - {wait_for: {event: {type: disk_call, by: n3}}, premise: true}
+      - {wait_for: {event: {type: disk_call, by: n3}}, premise: true, if_supported: true}
+      - {wait_for: {event: {type: vote_granted, by: n3}}, premise: true, if_supported: true}
   - sleep: 15ms
   - {fault: partition, id: cut, isolate: n2}
   - {fault: freeze_timers, target: n2}
@@ -34,5 +35,5 @@ steps:
   - {put: {key: x, value: new, at: n1, timeout: 10s}, premise: true}
   - {fault: kill, target: n1}
   - heal: cut
-  - {fault: reset, target: n2, may_not_match: true}
+  - {fault: reset, target: n2, may_not_match: true, if_supported: true}
   - get: {key: x, at: n2, may_fail: true, timeout: 1s}

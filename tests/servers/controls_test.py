@@ -8,7 +8,7 @@ from unittest import mock
 
 import designs_test
 from designs_test import FAILOVER, NO_LEADER, OLDER_LOG, setups
-from kit import FAIL, PASS, SQUALL, UNKNOWN
+from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE
 
 EARLY_ACK = "acknowledged_when_durable.early_ack"
 VOLATILE_VOTE = "election_safety.vote_not_durable"
@@ -107,7 +107,11 @@ class Meanings(designs_test.Designs):
 
 class MeaninglessNames(designs_test.Designs):
     def test_values_show_the_positions(self):
-        self.tells_apart("HABIT=numbered,zeros", "ignores_logs", "conformance.up_to_date", OLDER_LOG)
+        self.passes("HABIT=numbered,zeros", OLDER_LOG, "conformance.up_to_date")
+
+    def test_a_bug_that_spoils_a_control_leads_to_a_question(self):
+        self.squall(USAGE, "run", "--simulate", "--kind",
+                    self.kind_of("HABIT=numbered,zeros BUG=ignores_logs"), OLDER_LOG)
 
     def test_values_show_the_outcomes(self):
         self.tells_apart("PEERS=http DESIGN=pre_vote,heartbeat_rpc HABIT=numbered,reject,zeros",
