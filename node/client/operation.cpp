@@ -57,7 +57,8 @@ Operation::Operation(const Description& client, ReplyShapes& shapes, bool is_sur
     succeed(abilities);
   } else if (steps_.empty() || std::ranges::count(steps_, nullptr, &Step::described) > 0) {
     fail(kUnsupported, "the kind's `client` has no such request");
-  } else if (is_survey && line.text_at("body.key") == kControlKey) {
+  } else if (is_survey &&
+             line.text_at("body.key") == (type_ == "read" ? kWrittenKey : kControlKey)) {
     is_control_ = true;
   } else if (is_survey && type_ == "write" && shapes.first("write", Meaning::done) == nullptr) {
     probe_.emplace(client, id);
@@ -85,8 +86,9 @@ void Operation::on_reply(const Reply& reply) {
                          : on_lost(reply.quoted());
   const Asked asked{client_, *described(), values()};
   if (is_control_) {
-    if (may_be_success(asked, reply))
-      samples_.emplace_back(type_, Meaning::without_quorum, reply, values());
+    const bool may_mislead = type_ == "read" ? outcome_of(asked, reply, shapes_).kind == missing
+                                             : may_be_success(asked, reply);
+    if (may_mislead) samples_.emplace_back(type_, Meaning::without_quorum, reply, values());
     return on_lost(reply.quoted());
   }
   const Outcome outcome = outcome_of(asked, reply, shapes_);

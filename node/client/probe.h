@@ -18,8 +18,9 @@ namespace node::client {
 
 // Begins each line on stderr with which squall-client reports a sample to the survey.
 inline constexpr std::string_view kSampleMark = "sample=";
-// The survey writes this key only to a node without a quorum.
+// The survey writes the first key, and reads the second, only at a node without a quorum.
 inline constexpr std::string_view kControlKey = "unwritten";
+inline constexpr std::string_view kWrittenKey = "k1";
 
 // A read may lag behind its write, so it is repeated after these pauses.
 class Backoff {

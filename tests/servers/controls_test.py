@@ -104,6 +104,10 @@ class Meanings(designs_test.Designs):
             self.tells_apart(f"CLIENT=http DESIGN=redirect KIND=no_cas LATE={style}",
                              "timeout_is_success", "linearizable", FAILOVER)
 
+    def test_a_read_without_a_quorum_that_differs_from_a_missing_key_by_a_number(self):
+        self.tells_apart("CLIENT=http DESIGN=redirect KIND=no_cas VALUE=counted",
+                         "missing_without_leader", "linearizable", FAILOVER)
+
 
 class MeaninglessNames(designs_test.Designs):
     def test_values_show_the_positions(self):

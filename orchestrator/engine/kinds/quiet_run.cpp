@@ -45,13 +45,16 @@ constexpr std::string_view kQuietEnd = R"(
   - {fault: partition, isolate: leader, may_not_match: true}
   - sleep: 1500ms
 )";
-// The negative control of a write: at once, and again when the leader may have noticed the cut.
+// The negative controls of a write and of a missing key: at once, and again when the leader may
+// have noticed the cut.
 constexpr std::string_view kQuietEndWithWrites = R"(
   - sleep: 600ms
   - {{fault: partition, id: cut, isolate: leader}}
   - put: {{client: early, key: {0}, value: five, at: cut, wait: false, retry: false, may_fail: true}}
+  - get: {{client: early_read, key: {1}, at: cut, wait: false, retry: false, may_fail: true}}
   - sleep: 600ms
   - put: {{client: late, key: {0}, value: six, at: cut, wait: false, retry: false, may_fail: true}}
+  - get: {{client: late_read, key: {1}, at: cut, wait: false, retry: false, may_fail: true}}
   - sleep: 900ms
 )";
 
@@ -276,7 +279,8 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
   if (kind.server().has_client) {
     for (const unsigned node : {1U, 2U})
       steps += fmt::format(fmt::runtime(kWriteAtNode), node);
-    steps += fmt::format(fmt::runtime(kQuietEndWithWrites), node::client::kControlKey);
+    steps += fmt::format(fmt::runtime(kQuietEndWithWrites), node::client::kControlKey,
+                         node::client::kWrittenKey);
   } else {
     steps += kQuietEnd;
   }

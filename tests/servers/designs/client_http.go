@@ -57,6 +57,8 @@ func (n *Node) serveHTTPClients(l net.Listener) {
 		switch result := n.onClient(Request{Command: c}, 2*electionMin); {
 		case c.Op == "status":
 			sendJSON(w, http.StatusOK, object{"leader": result.Leader})
+		case c.Op == "get" && valueStyle == "counted" && result != refused && result.Status != "moved":
+			n.sendCounted(w, result)
 		case result.Status == "ok" && c.Op == "get":
 			sendValue(w, c.Key, result.Value)
 		case result.Status == "ok" && lateStyle == "text":
@@ -95,6 +97,17 @@ func sendValue(w http.ResponseWriter, key, value string) {
 	default:
 		sendJSON(w, http.StatusOK, object{"value": value})
 	}
+}
+
+// sendCounted says how many nodes stand behind a read. Without a quorum it has no value.
+func (n *Node) sendCounted(w http.ResponseWriter, result Result) {
+	body := object{"value": nil, "witnesses": n.quorum()}
+	if result.Status == "ok" {
+		body["value"] = result.Value
+	} else if result.Status != "missing" {
+		body["witnesses"] = 1
+	}
+	sendJSON(w, http.StatusOK, body)
 }
 
 // sendUnknown answers a request that has not committed in time, and still may.

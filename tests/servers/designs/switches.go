@@ -76,7 +76,7 @@ var (
 var (
 	lateStyle     = oneOf("LATE", "504", "202", "uncommitted", "text", "copies", "xml")
 	noLeaderStyle = oneOf("NO_LEADER", "503", "404")
-	valueStyle    = oneOf("VALUE", "field", "string", "text", "keyed")
+	valueStyle    = oneOf("VALUE", "field", "string", "text", "keyed", "counted")
 )
 
 var electionMin, heartbeat, callTimeout = timers() // the longest election timeout is twice the first
