@@ -285,6 +285,11 @@ Trial survey_with_controls(const RpcSpec& given, const Trial& first, const Traff
   return is_better ? trial : first;
 }
 
+std::optional<SnapshotTransfer> survey_snapshot(const RpcSpec& spec, const Traffic& traffic) {
+  const Reading reading = read_as(spec, traffic);
+  return is_readable(reading) ? transfer_in(spec, reading.calls) : std::nullopt;
+}
+
 bool is_spoken(WireSpec::Protocol protocol, const Traffic& traffic) try {
   std::map<raft::NodeId, decoders::Factory> factories;
   std::map<std::size_t, std::unique_ptr<decoders::Decoder>> connections;

@@ -3,6 +3,7 @@
 // each encoding, and gives the calls of the best pair to the mapping's trial.
 #pragma once
 
+#include "node/rpc/mapping/snapshots.h"
 #include "node/rpc/mapping/trial.h"
 
 namespace node::rpc {
@@ -23,6 +24,9 @@ Trial survey(const RpcSpec& given, const Traffic& traffic);
 // The same for a control run (mapping/by_values.h). `first` is the survey of a quiet run, whose
 // framing and encoding it keeps.
 Trial survey_with_controls(const RpcSpec& given, const Trial& first, const Traffic& traffic);
+
+// The snapshot that a follower has got. `spec` has passed its trial.
+std::optional<SnapshotTransfer> survey_snapshot(const RpcSpec& spec, const Traffic& traffic);
 
 // Whether the built-in decoder reads all of the traffic, and finds messages in it.
 bool is_spoken(WireSpec::Protocol protocol, const Traffic& traffic);

@@ -105,8 +105,9 @@ class Meanings(designs_test.Designs):
                              "timeout_is_success", "linearizable", FAILOVER)
 
     def test_a_read_without_a_quorum_that_differs_from_a_missing_key_by_a_number(self):
-        self.tells_apart("CLIENT=http DESIGN=redirect KIND=no_cas VALUE=counted",
-                         "missing_without_leader", "linearizable", FAILOVER)
+        setup = "CLIENT=http DESIGN=redirect KIND=no_cas VALUE=counted"
+        self.passes(setup, FAILOVER)
+        self.tells_apart(setup, "missing_without_leader", "linearizable", NO_LEADER)
 
 
 class MeaninglessNames(designs_test.Designs):
@@ -121,8 +122,11 @@ class MeaninglessNames(designs_test.Designs):
         self.tells_apart("PEERS=http DESIGN=pre_vote,heartbeat_rpc HABIT=numbered,reject,zeros",
                          "no_sync", EARLY_ACK, NO_LEADER)
 
-    def test_a_snapshot_has_the_term_of_an_append(self):
-        self.passes("HABIT=numbered", "snapshots/restart_after_installing")
+    def test_appends_resume_after_a_snapshot(self):
+        for design in ("chunks,pipeline", "backoff"):
+            self.passes(f"DESIGN={design} HABIT=numbered", "snapshots/restart_after_installing")
+            snapshot = self.recorded_mapping()["mapping"]["install_snapshot"]
+            self.assertEqual((snapshot["log_index"], snapshot["log_term"]), ("f21", "f22"))
 
 
 class KeptSurveys(designs_test.Designs):

@@ -105,7 +105,7 @@ const CallRule* Mapper::rule_of(WireType type) const {
   return found == rules_.end() ? nullptr : &*found;
 }
 
-// A run without faults shows no snapshot, and no reply that only rejects. Such a call has had no
+// The survey may see no snapshot, and no reply that only rejects. Such a call has had no
 // trial, so it counts only if its name and its fields both say what it is.
 const CallRule* Mapper::learn(const Call& call, decoders::Decoded& out) {
   using enum WireType;

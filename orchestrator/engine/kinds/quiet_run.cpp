@@ -16,8 +16,10 @@
 #include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/evidence/look_up.h"
+#include "orchestrator/scenario/kinds/capabilities.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/time_scale.h"
+#include "raft/assert.h"
 
 namespace engine {
 namespace {
@@ -77,6 +79,23 @@ constexpr std::string_view kControls = R"(
   - put: {key: k3, value: eight, may_fail: true, timeout: 2s}
   - sleep: 600ms
 )";
+
+// A server may keep as many entries behind its snapshot as there are between two snapshots.
+constexpr std::string_view kPastSnapshot = R"(
+  - sleep: 300ms
+  - {{id: behind, {}: {}}}
+  - put: {{key: k2, times: {}, timeout: 4s}}
+  - {}: behind
+  - sleep: {}ms
+  - put: {{key: k3, value: four, may_fail: true, timeout: 2s}}
+  - sleep: 300ms
+)";
+constexpr unsigned kThresholdOfSurvey = 5;  // for a kind that lets a scenario set it
+
+unsigned threshold_in_survey(const scenario::NodeKind& kind) {
+  const unsigned fixed = kind.server().fixed.snapshot_threshold;
+  return fixed > 0 ? fixed : kThresholdOfSurvey;
+}
 
 class Recorder final : public decoders::Decoder {
  public:
@@ -201,7 +220,7 @@ NetworkUses read_network_uses(const evidence::RunFolder& folder) {
 }
 
 QuietRun record(scenario::NodeKind kind, const std::string& steps, unsigned nodes,
-                unsigned time_scale, bool simulate) {
+                unsigned time_scale, bool simulate, unsigned snapshot_threshold = 0) {
   const int first_byte = std::exchange(kind.as_server().spec.wire, {}).first_byte;
   const std::vector<node::Port> ports = kind.server().spec.layout.ports;
   // Without the wire, a follower that refuses clients is awaited for a third of this.
@@ -217,6 +236,7 @@ QuietRun record(scenario::NodeKind kind, const std::string& steps, unsigned node
   scenario = scenario::fitted_to_time_scale(scenario, time_scale);
   scenario.cluster.settings.kind = std::move(kind);
   scenario.cluster.nodes = nodes;
+  if (snapshot_threshold > 0) scenario.cluster.settings.snapshot_threshold = snapshot_threshold;
   scenario.log_network = scenario::Scenario::LogNetwork::pcap;
 
   QuietRun run;
@@ -290,6 +310,27 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
 QuietRun run_controls(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate) {
   return record(std::move(kind), std::string(kQuietWrites) + std::string(kControls), nodes,
                 time_scale, simulate);
+}
+
+bool can_provoke_snapshot(const scenario::NodeKind& kind) {
+  constexpr unsigned kLargestThreshold = 100;
+  return kind.takes_requests() && has(kind, scenario::can::kSnapshots) &&
+         threshold_in_survey(kind) <= kLargestThreshold;
+}
+
+QuietRun run_past_snapshot(scenario::NodeKind kind, unsigned nodes, unsigned time_scale,
+                           bool simulate, bool after_failover) {
+  RAFT_ASSERT(can_provoke_snapshot(kind));
+  const unsigned threshold = threshold_in_survey(kind);
+  const auto to_catch_up = std::chrono::ceil<std::chrono::milliseconds>(
+      std::chrono::seconds(1) + kind.server().promises.recovers_within / time_scale);
+  const std::string steps =
+      std::string(kQuietWrites) +
+      fmt::format(fmt::runtime(kPastSnapshot),
+                  kind.persists ? "fault: kill, target" : "fault: partition, isolate",
+                  after_failover ? "leader" : "follower", (after_failover ? 3 : 2) * threshold + 2,
+                  kind.persists ? "restart" : "heal", to_catch_up.count());
+  return record(std::move(kind), steps, nodes, time_scale, simulate, threshold);
 }
 
 }  // namespace engine

@@ -26,6 +26,13 @@ struct QuietRun {
 QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate);
 // The control run of node/rpc/mapping/by_values.h. Precondition: the kind takes requests.
 QuietRun run_controls(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate);
+// A follower is killed, misses a snapshot, and restarts; one without a disk is only cut off. With
+// `after_failover` it is the leader, and the snapshot has a later index and term. Precondition:
+// can_provoke_snapshot(kind).
+QuietRun run_past_snapshot(scenario::NodeKind kind, unsigned nodes, unsigned time_scale,
+                           bool simulate, bool after_failover);
+// With few enough writes for a survey.
+bool can_provoke_snapshot(const scenario::NodeKind& kind);
 
 // Starts the nodes without a client, in real time, and watches what they dial and look up.
 // `exit_code` is that of this run.

@@ -72,6 +72,27 @@ bool suits_size(const WireSurvey& survey, unsigned nodes) {
          std::ranges::none_of(survey.samples, has_decisive_field);
 }
 
+// Maps a snapshot whose names do not tell its fields. Returns the exit code of its last run.
+int survey_snapshots(node::WireSpec& wire, const NodeKind& kind, unsigned nodes, unsigned scale,
+                     bool simulate) {
+  node::RpcSpec::Mapping& mapping = wire.rpc.mapping;
+  const auto stated = mapping.find("install_snapshot");
+  if (!can_provoke_snapshot(kind) || (stated != mapping.end() && stated->second.contains("call")))
+    return kPass;
+  std::vector<node::rpc::SnapshotTransfer> transfers;
+  for (const bool after_failover : {false, true}) {
+    const QuietRun run = run_past_snapshot(kind, nodes, scale, simulate, after_failover);
+    const auto traffic = run.traffic.find(wire.port);
+    if (traffic == run.traffic.end()) return run.exit_code;
+    const auto transfer = node::rpc::survey_snapshot(wire.rpc, traffic->second);
+    if (!transfer || transfer->fits_its_names) return run.exit_code;
+    transfers.push_back(*transfer);
+  }
+  for (const auto& [type, roles] : snapshot_rules(mapping, transfers.front(), transfers.back()))
+    mapping[type].insert(roles.begin(), roles.end());
+  return kPass;
+}
+
 WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
   WireSurvey found{kind.server().spec.wire};
   node::RpcSpec given = found.wire.rpc;
@@ -79,7 +100,9 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
   if (!schema) return {.questions = {schema.error() + '.'}};
   given.schema = *schema;
   bool has_watched_dials = false;
+  unsigned last_scale = 1;
   for (const unsigned scale : scales_to_try(kind)) {
+    last_scale = scale;
     const QuietRun run = run_quietly(kind, nodes, scale, simulate);
     if (passes_on_signal(run.exit_code)) return interrupted_survey(run.exit_code);
     const bool has_broken_off =
@@ -135,6 +158,10 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
     const bool is_unreadable = !found.questions.empty() && found.wire.rpc.framing.empty();
     if (has_broken_off || trial.has_seen_second_election || is_unreadable) break;
     if (trial.has_seen_leader && (!found.questions.empty() || scale > 1)) break;
+  }
+  if (found.is_complete && found.questions.empty() && !found.wire.rpc.mapping.empty()) {
+    const int exit_code = survey_snapshots(found.wire, kind, nodes, last_scale, simulate);
+    if (passes_on_signal(exit_code)) return interrupted_survey(exit_code);
   }
   return found;
 }

@@ -155,8 +155,8 @@ type dialect struct {
 
 var otherNames = map[string]string{"MatchIndex": "Flushed", "ConflictIndex": "NextIndex"}
 
-// The envelope pairs the calls, and a survey sees no snapshot.
-var keepsName = regexp.MustCompile("^(Type|ID|From|Error|VotedFor|LastIncluded.*|Offset|Data|Done)$")
+// The envelope pairs the calls.
+var keepsName = regexp.MustCompile("^(Type|ID|From|Error|VotedFor)$")
 
 var wordBoundary = regexp.MustCompile("([a-z])([A-Z])")
 
