@@ -123,10 +123,11 @@ class MeaninglessNames(designs_test.Designs):
                          "no_sync", EARLY_ACK, NO_LEADER)
 
     def test_appends_resume_after_a_snapshot(self):
-        for design in ("chunks,pipeline", "backoff"):
-            self.passes(f"DESIGN={design} HABIT=numbered", "snapshots/restart_after_installing")
+        for setup in ("DESIGN=chunks,pipeline", "DESIGN=backoff KIND=no_status"):
+            self.passes(f"{setup} HABIT=numbered", "snapshots/restart_after_installing")
             snapshot = self.recorded_mapping()["mapping"]["install_snapshot"]
             self.assertEqual((snapshot["log_index"], snapshot["log_term"]), ("f21", "f22"))
+        self.simulate(FAIL, "HABIT=numbered BUG=loads_late_snapshot", "snapshots/overtaken_snapshot")
 
 
 class KeptSurveys(designs_test.Designs):
