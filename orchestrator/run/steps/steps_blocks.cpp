@@ -387,6 +387,13 @@ Running begin_choice(const std::vector<scenario::Step>& steps, int number, RunCo
   return std::make_unique<Turn>(steps[chosen]);
 }
 
+bool lacks_commit_index(const scenario::NodeKind& kind) {
+  const node::RpcSpec::Mapping& mapping = kind.server().spec.wire.rpc.mapping;
+  return !mapping.empty() && std::ranges::none_of(mapping, [](const auto& rule) {
+    return rule.second.contains("commit_index") && rule.second.at("commit_index") != "none";
+  });
+}
+
 }  // namespace
 
 void record_outcome(const StepResult& result, RunContext& context) {
@@ -401,6 +408,13 @@ void record_outcome(const StepResult& result, RunContext& context) {
     outcome.about = Expectation::About::scenario;
     outcome.observed += "; but only the wire shows the leader, and it was not decoded in full";
     is_premise = false;
+  }
+  // Nor does a node seem to apply anything, if the mapping lacks the commit index.
+  if (!outcome.met && outcome.about == Expectation::About::time && context.wire() != nullptr &&
+      lacks_commit_index(scenario::kind_of(context.scenario().cluster.settings))) {
+    outcome.about = Expectation::About::scenario;
+    outcome.observed +=
+        "; but the kind's `mapping` has no `commit_index`, which shows what is applied";
   }
   context.record(Expectation{context.number_of(outcome.step),
                              outcome.step ? outcome.step->line : 0,
