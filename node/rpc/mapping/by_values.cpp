@@ -157,7 +157,7 @@ class ValueReader {
         return false;
       distinct.insert(word_at(one, own));
     }
-    return distinct.size() == ids.size();
+    return ids.size() > 1 && distinct.size() == ids.size();
   }
 
   bool find_term() {
@@ -309,17 +309,15 @@ class ValueReader {
     return number_at(append, previous_) + std::ssize(entries_of(append));
   }
 
+  // It need not rise: calls overtake each other, and some announce only what the follower has.
   bool is_like_a_commit_index(const std::string& path) const {
-    std::map<raft::NodeId, std::int64_t> commits;
-    std::map<raft::NodeId, std::int64_t> ends;
+    std::map<Reign, std::int64_t> ends;
     std::int64_t most = 0;
     for (const ObservedCall* append : appends_) {
       const std::int64_t commit = number_at(append, path);
-      std::int64_t& end = ends.try_emplace(append->node, end_of(append)).first->second;
+      std::int64_t& end = ends.try_emplace(reign_of(append), end_of(append)).first->second;
       const bool covers_new_entry = end_of(append) > end && commit >= end_of(append);
-      std::int64_t& before = commits.try_emplace(append->node, commit).first->second;
-      if (covers_new_entry || commit < before) return false;
-      before = commit;
+      if (covers_new_entry) return false;
       end = std::max(end, end_of(append));
       most = std::max(most, commit);
     }
@@ -435,9 +433,16 @@ class ValueReader {
       if (is_append && number_at(one, previous_) <= end) end = std::max(end, end_of(one));
       if (one->is_sent) term = std::max(term, reign_of(one).second);
     }
-    if (request != request_vote) return controls;
+    if (request == append_entries) return controls;
     for (const Reign& reign : winning_votes_ | std::views::keys) {
-      const Calls before = campaign_of(reign);
+      Calls before = campaign_of(reign);
+      // The pre-vote was won before the first request for a vote.
+      const auto asks_for_vote = [&](const ObservedCall* one) {
+        return one->is_sent && one->call.name == names_.at(request_vote) && reign_of(one) == reign;
+      };
+      if (request == pre_vote)
+        before.erase(before.begin(),
+                     std::find_if(before.rbegin(), before.rend(), asks_for_vote).base());
       const auto decisive = std::ranges::find_if(
           before, [&](const auto* one) { return !one->is_sent && one->call.name == reply; });
       if (decisive != before.end()) controls.yes.push_back(*decisive);
@@ -456,8 +461,12 @@ class ValueReader {
       const Tree& sample = field.values.front();
       const bool is_code = !sample.integer() || names_a_status(field.path) ||
                            (field.values.size() <= 2 && yes == "1");
-      if (sample.is_scalar() && is_code && field.path != namesake(reply, term_) &&
-          yes.find_first_of(" |") == std::string::npos &&
+      // A denial may be a reply to a pre-vote, and then differs in whatever names its call.
+      const auto is_ever_yes = [&](const ObservedCall* denial) {
+        return std::ranges::any_of(sent(denial->call.name), says_yes);
+      };
+      if (sample.is_scalar() && is_code && is_ever_yes(controls.no.back()) &&
+          field.path != namesake(reply, term_) && yes.find_first_of(" |") == std::string::npos &&
           std::ranges::all_of(controls.yes, says_yes) &&
           std::ranges::none_of(controls.no, says_yes) && !names_the_sender(field.path, sent(reply)))
         (yes == "false" ? by_absence : stated).push_back(selector_for(field.path, yes));
@@ -467,7 +476,7 @@ class ValueReader {
 
   void find_outcomes() {
     std::map<WireType, Selector> outcomes;
-    for (const WireType request : {request_vote, append_entries}) {
+    for (const WireType request : {request_vote, pre_vote, append_entries}) {
       const WireType type = reply_to(request);
       const std::string reply = names_.contains(request) ? answer_to(request) : "";
       if (reply.empty()) continue;
@@ -493,19 +502,25 @@ class ValueReader {
     // The run may lack a denial of one kind. Other replies with the same field mean it alike.
     for (const auto& [request, like] :
          {std::pair(pre_vote, request_vote), std::pair(heartbeat, append_entries),
-          std::pair(request_vote, append_entries), std::pair(append_entries, request_vote)}) {
+          std::pair(request_vote, pre_vote), std::pair(request_vote, append_entries),
+          std::pair(append_entries, request_vote)}) {
       const WireType type = reply_to(request);
       const std::string reply = names_.contains(request) ? answer_to(request) : "";
       if (reply.empty() || outcomes.contains(request) || !outcomes.contains(like) ||
           reply == names_.at(reply_to(like)))
         continue;
       Selector success = outcomes.at(like);
-      success.path = namesake(reply, success.path);
+      // A flag that only denies is omitted from each grant.
+      const bool is_omitted = like == pre_vote && success.compared_with == "false" &&
+                              success.path == leaf_of(success.path);
+      if (!is_omitted) success.path = namesake(reply, success.path);
       if (success.is_mapped()) name_call(type, reply);
       if (!names_.contains(type) && reply == names_.at(request) + " reply") name_call(type, reply);
       if (!names_.contains(type)) continue;
       show_term(type);
-      if (success.is_mapped()) show(type, "success", success.text());
+      if (!success.is_mapped()) continue;
+      show(type, "success", success.text());
+      outcomes[request] = success;
     }
   }
 

@@ -65,11 +65,11 @@ std::optional<SnapshotTransfer> transfer_to_node(const RpcSpec& spec,
       appends, {}, [](const ReadCall& one) { return one.message.value().log_index; });
   const WireMessage& append = next.message.value();
   const bool skips_entries = append.log_index > last_appended({calls.begin(), after});
-  const bool is_accepted = std::ranges::any_of(later, [&append](const ReadCall& one) {
-    return one.observed->is_sent && one.message && one.message->acknowledges() &&
+  const bool goes_on = std::ranges::any_of(later, [&append](const ReadCall& one) {
+    return !one.observed->is_sent && one.message && one.message->is_append() &&
            one.message->log_index > append.log_index;
   });
-  if (!skips_entries || !is_accepted) return std::nullopt;
+  if (!skips_entries || !goes_on) return std::nullopt;
 
   const auto reply = std::ranges::find_if(later, [&chunk](const ReadCall& one) {
     return one.is_new && one.observed->is_sent && one.observed->peer == chunk.observed->peer &&

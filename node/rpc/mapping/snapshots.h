@@ -3,7 +3,7 @@
 //
 //   a follower has the entries up to 3, and restarts
 //   it gets   Ship   {t: 1, a: 40, b: 1, version: 1}
-//   it gets   an append after index 40 of term 1, and acknowledges it
+//   it gets   an append after index 40 of term 1, and then later ones
 //
 // So Ship is the snapshot, and `a` may be its index. A second transfer, with another index and
 // term, shows that, and that its term is `b` and not `version`.

@@ -239,7 +239,15 @@ class Examiner {
     const std::vector<Seen> replies = seen({type});
     const auto successes = std::ranges::count_if(
         replies, [](const Seen& reply) { return reply.rule.success.holds(reply.body); });
-    const bool is_rare = type == append_entries_reply && 2 * successes < std::ssize(replies);
+    // A follower that joins late may reject many appends, but not the last one.
+    std::map<raft::NodeId, bool> ends_well;
+    for (const Seen& reply : replies) {
+      if (reply.observed.is_sent)
+        ends_well[reply.observed.node] = reply.rule.success.holds(reply.body);
+    }
+    const bool is_rare =
+        type == append_entries_reply && 2 * successes < std::ssize(replies) &&
+        std::ranges::any_of(ends_well, [](const auto& one) { return !one.second; });
     if (trial_.has_seen_leader && !replies.empty() && rules_.at(type).success.is_mapped() &&
         (successes == 0 || is_rare))
       doubt(type, Role::success, contradiction);
