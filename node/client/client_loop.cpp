@@ -145,6 +145,8 @@ class ClientLoop {
 
   void answer_finished() {
     for (Open& one : open_) {
+      if (one.operation.has_voided_samples())
+        std::fputs((std::string(kSampleMark) + '\n').c_str(), stderr);
       for (const ReplyShapes::Sample& sample : one.operation.take_samples())
         std::fputs((std::string(kSampleMark) + sample.word() + '\n').c_str(), stderr);
     }

@@ -71,6 +71,40 @@ bool apply(Sample& control, Meaning meaning, Samples& samples) {
   return true;
 }
 
+// No control shows the timeout of a leader that resigns first, or that holds a lease. So a number
+// that was never below a majority, nor above all nodes, is taken to count them.
+void mark_counts(Samples& samples, std::int64_t nodes) {
+  const std::int64_t majority = nodes / 2 + 1;
+  const auto is_confirmed = [](const Sample& one) {
+    return one.meaning == Meaning::done || one.meaning == Meaning::missing;
+  };
+  for (Sample& sample : samples) {
+    if (majority == 1 || !is_confirmed(sample)) continue;
+    const auto counts_nodes = [&](const Tree& field) {
+      const auto is_in_range = [&](const Sample& one) {
+        const auto same = std::ranges::find(one.fields.children, field.key, &Tree::key);
+        return !is_confirmed(one) || same == one.fields.children.end() ||
+               (same->integer() >= majority && same->integer() <= nodes);
+      };
+      const bool has_other_job = field.key == kStatusKey || rpc::names_a_status(field.key) ||
+                                 rpc::names_a_quantity(field.key) || field.key == sample.place.text;
+      return !has_other_job && std::ranges::all_of(samples, is_in_range);
+    };
+    const auto count = std::ranges::find_if(sample.fields.children, counts_nodes);
+    if (count == sample.fields.children.end()) continue;
+    const auto is_no_fewer = [&](const Sample& one) {
+      const auto same = std::ranges::find(one.fields.children, count->key, &Tree::key);
+      return one.decisive == count->key && !is_confirmed(one) && same->integer() >= majority;
+    };
+    // A control has shown that another field decides, or that this one is a code.
+    if ((!sample.decisive.empty() && sample.decisive != count->key) ||
+        std::ranges::any_of(samples, is_no_fewer))
+      continue;
+    sample.decisive = count->key;
+    sample.least = majority;
+  }
+}
+
 }  // namespace
 
 Samples controlled(std::vector<Samples> of_nodes) {
@@ -94,6 +128,7 @@ Samples controlled(std::vector<Samples> of_nodes) {
   for (Samples& samples : of_nodes)
     std::ranges::move(samples, std::back_inserter(all));
   std::ranges::move(failures, std::back_inserter(all));
+  mark_counts(all, std::ssize(of_nodes));
   return all;
 }
 

@@ -60,8 +60,10 @@ Operation::Operation(const Description& client, ReplyShapes& shapes, bool is_sur
   } else if (is_survey &&
              line.text_at("body.key") == (type_ == "read" ? kWrittenKey : kControlKey)) {
     is_control_ = true;
-  } else if (is_survey && type_ == "write" && shapes.first("write", Meaning::done) == nullptr) {
-    probe_.emplace(client, id);
+  } else if (is_survey && type_ == "write") {
+    probes_again_ = line.text_at("body.key") == kProbeKey;
+    if (probes_again_) shapes = {};
+    if (shapes.first("write", Meaning::done) == nullptr) probe_.emplace(client, id);
   }
 }
 
@@ -95,7 +97,8 @@ void Operation::on_reply(const Reply& reply) {
   if (outcome.kind == refused) return on_unsent(reply.quoted());
   const bool may_have_worked = outcome.kind == unclear && (reply.is_good || reply.says_not_found());
   // The survey judges nothing. It reads only to learn that the nodes have started.
-  if (type_ == "read" && is_survey_ && may_have_worked) return on_read({missing});
+  if (type_ == "read" && is_survey_ && may_have_worked)
+    return on_read(reply.says_not_found() ? Outcome{missing} : Outcome{ok, "unconfirmed"});
   // The survey changes no members, so only the status can confirm such a reply.
   looks_at_members_ =
       type_ == "change_members" && outcome.kind == unclear && may_be_success(asked, reply);

@@ -25,6 +25,8 @@ class Operation {
   bool is_probing() const { return probe_.has_value(); }
   // Those that it has added to the shapes since the last call.
   std::vector<ReplyShapes::Sample> take_samples() { return std::exchange(samples_, {}); }
+  // True once, if it has discarded the node's earlier ones. See kProbeKey.
+  bool has_voided_samples() { return std::exchange(probes_again_, false); }
 
   void on_reply(const Reply& reply);
   // Nothing has reached the server.
@@ -56,6 +58,7 @@ class Operation {
   std::deque<Step> steps_;  // a change of several members takes one for each
   std::optional<Probe> probe_;
   std::vector<ReplyShapes::Sample> samples_;
+  bool probes_again_ = false;
   bool is_control_ = false;        // see kControlKey
   bool looks_at_members_ = false;  // to see what the reply to the present step has meant
   Backoff backoff_;

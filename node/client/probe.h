@@ -18,6 +18,8 @@ namespace node::client {
 
 // Begins each line on stderr with which squall-client reports a sample to the survey.
 inline constexpr std::string_view kSampleMark = "sample=";
+// A write to this key has the node probed again. A mark without a sample voids its earlier ones.
+inline constexpr std::string_view kProbeKey = "again";
 // The survey writes the first key, and reads the second, only at a node without a quorum.
 inline constexpr std::string_view kControlKey = "unwritten";
 inline constexpr std::string_view kWrittenKey = "k1";

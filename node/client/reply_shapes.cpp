@@ -127,7 +127,7 @@ ReplyShapes::Sample::Sample(std::string its_request, Meaning its_meaning, const 
 
 ReplyShapes::Sample::Sample(std::string_view word) {
   const Tree all = rpc::parse_json(squall::from_base64(word).value_or(""));
-  constexpr std::size_t kParts = 9;
+  constexpr std::size_t kParts = 10;
   if (all.children.size() != kParts) throw rpc::Undecodable("a sample of a reply is damaged");
   request = all.children[0].text;
   meaning = static_cast<Meaning>(all.children[1].number);
@@ -137,16 +137,17 @@ ReplyShapes::Sample::Sample(std::string_view word) {
   place = all.children[5];
   had_line_break = !all.children[6].is_zero();
   has_other_keys = !all.children[7].is_zero();
-  decisive = all.children.back().text;
+  decisive = all.children[8].text;
+  least = all.children.back().number;
 }
 
 std::string ReplyShapes::Sample::word() const {
-  return squall::base64_of(
-      rpc::json_of({.kind = Tree::Kind::list,
-                    .children = {Tree::of_text(request), Tree::of_number(static_cast<int>(meaning)),
-                                 fields, Tree::of_flag(has_good_status), Tree::of_text(condition),
-                                 place, Tree::of_flag(had_line_break),
-                                 Tree::of_flag(has_other_keys), Tree::of_text(decisive)}}));
+  return squall::base64_of(rpc::json_of(
+      {.kind = Tree::Kind::list,
+       .children = {Tree::of_text(request), Tree::of_number(static_cast<int>(meaning)), fields,
+                    Tree::of_flag(has_good_status), Tree::of_text(condition), place,
+                    Tree::of_flag(had_line_break), Tree::of_flag(has_other_keys),
+                    Tree::of_text(decisive), Tree::of_number(least)}}));
 }
 
 bool ReplyShapes::Sample::is_whole(std::string_view word) try {
@@ -228,6 +229,7 @@ bool ReplyShapes::fits(std::string_view request, Meaning meaning, const Tree& le
       const Tree* seen = counterpart(sample->fields, field);
       if (seen == nullptr) return false;
       const bool must_be_equal = seen->key == sample->decisive && !seen->key.empty();
+      if (must_be_equal && sample->least > 0) return field.integer() >= sample->least;
       return must_be_equal ? filled(seen->shown(), values) == field.shown()
                            : is_alike(*seen, field, values, is_loose);
     });

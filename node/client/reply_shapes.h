@@ -45,6 +45,7 @@ class ReplyShapes {
     Tree place{};                 // of the value, in a read that is done
     bool has_other_keys = false;  // such a read has returned more of the store
     std::string decisive;         // the field that alone tells it from a failure, so must be equal
+    std::int64_t least = 0;       // if it may count copies, any number from this one on will do
   };
 
   ReplyShapes() = default;

@@ -107,6 +107,7 @@ class Meanings(designs_test.Designs):
     def test_a_read_without_a_quorum_that_differs_from_a_missing_key_by_a_number(self):
         setup = "CLIENT=http DESIGN=redirect KIND=no_cas VALUE=counted"
         self.passes(setup, FAILOVER)
+        self.passes(setup.replace("redirect", "redirect,check_quorum"), "blackbox/late_replies")
         self.tells_apart(setup, "missing_without_leader", "linearizable", NO_LEADER)
 
 
@@ -121,6 +122,22 @@ class MeaninglessNames(designs_test.Designs):
     def test_values_show_the_outcomes(self):
         self.tells_apart("PEERS=http DESIGN=pre_vote,heartbeat_rpc HABIT=numbered,reject,zeros",
                          "no_sync", EARLY_ACK, NO_LEADER)
+
+    def test_a_denied_pre_vote_shows_the_flag_of_a_vote(self):
+        self.passes("PEERS=length_prefix DESIGN=pre_vote HABIT=numbered", OLDER_LOG)
+        mapping = self.recorded_mapping()["mapping"]
+        self.assertEqual(mapping["request_vote_reply"]["success"], "f7")
+        self.passes("PEERS=http DESIGN=pre_vote HABIT=numbered,reject", OLDER_LOG)
+        mapping = self.recorded_mapping()["mapping"]
+        self.assertEqual(mapping["request_vote_reply"]["success"], "f8 == false")
+
+    def test_a_commit_index_may_stop_at_the_end_of_its_append(self):
+        self.passes("DESIGN=one_entry,pipeline,backoff HABIT=numbered", "lab/fail_agree")
+
+    def test_without_a_commit_index_nobody_is_accused_of_not_applying(self):
+        keys = setups.kind("PEERS=lines")
+        keys["wire"]["mapping"] = {"append_entries": {"commit_index": "none"}}
+        self.squall(UNKNOWN, "run", "--simulate", "--kind", self.kind(**keys), "lab/fail_agree")
 
     def test_appends_resume_after_a_snapshot(self):
         for setup in ("DESIGN=chunks,pipeline", "DESIGN=backoff KIND=no_status"):
@@ -189,6 +206,10 @@ class AsTheyAre(designs_test.Designs):
             self.squall(FAIL if bug else PASS, "run", "--simulate", "--kind", self.kind(**keys),
                         OLDER_LOG)
         self.assertIn("linearizable", self.checks("fail"))
+
+    def test_nodes_that_join_late(self):
+        self.passes("CLIENT=http DESIGN=pre_vote,forward HABIT=warm_up KIND=no_status SETUP=joins"
+                    " LATE=copies", "blackbox/halves")
 
     def test_local_reads_without_a_no_op(self):
         self.passes("DESIGN=no_noop SETUP=local_reads", OLDER_LOG)

@@ -41,7 +41,7 @@ constexpr std::string_view kQuietWrites = R"(
 )";
 // A follower's replies may differ from the leader's, whether it refuses a request or passes it on.
 constexpr std::string_view kWriteAtNode =
-    "  - put: {{key: k3, value: four, at: n{}, retry: false, may_fail: true, timeout: 2s}}\n";
+    "  - put: {{key: {}, value: four, at: n{}, retry: false, may_fail: true, timeout: 2s}}\n";
 constexpr std::string_view kQuietEnd = R"(
   - sleep: 600ms
   - {fault: partition, isolate: leader, may_not_match: true}
@@ -196,6 +196,10 @@ void read_samples(const evidence::RunFolder& folder, QuietRun& run) {
           const std::string& line = printed->full_text.empty() ? printed->text : printed->full_text;
           if (!line.starts_with(mark)) return true;
           const std::string word = line.substr(mark.size());
+          if (word.empty()) {
+            samples.clear();
+            seen.clear();
+          }
           if (Sample::is_whole(word) && seen.insert(word).second) samples.emplace_back(word);
           return samples.size() < kMaxSamplesOfNode;
         });
@@ -231,11 +235,10 @@ QuietRun record(scenario::NodeKind kind, const std::string& steps, unsigned node
     client.survey_time_scale = time_scale;
     kind.as_server().set_client(std::move(client));
   }
-  auto scenario = std::get<scenario::Scenario>(
-      scenario::read_scenario(std::string(kQuietHead) + steps, "survey"));
+  auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(
+      fmt::format("cluster: {{nodes: {}}}{}{}", nodes, kQuietHead, steps), "survey"));
   scenario = scenario::fitted_to_time_scale(scenario, time_scale);
   scenario.cluster.settings.kind = std::move(kind);
-  scenario.cluster.nodes = nodes;
   if (snapshot_threshold > 0) scenario.cluster.settings.snapshot_threshold = snapshot_threshold;
   scenario.log_network = scenario::Scenario::LogNetwork::pcap;
 
@@ -298,7 +301,13 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
   std::string steps(kind.takes_requests() ? kQuietWrites : "");
   if (kind.server().has_client) {
     for (const unsigned node : {1U, 2U})
-      steps += fmt::format(fmt::runtime(kWriteAtNode), node);
+      steps += fmt::format(fmt::runtime(kWriteAtNode), "k3", node);
+    // A founder that is still alone may answer otherwise.
+    if (kind.server().spec.starts == node::Starts::joining) {
+      steps += "  - sleep: 600ms\n";
+      for (unsigned node = 1; node <= nodes; ++node)
+        steps += fmt::format(fmt::runtime(kWriteAtNode), node::client::kProbeKey, node);
+    }
     steps += fmt::format(fmt::runtime(kQuietEndWithWrites), node::client::kControlKey,
                          node::client::kWrittenKey);
   } else {

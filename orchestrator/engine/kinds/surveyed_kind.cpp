@@ -93,6 +93,17 @@ int survey_snapshots(node::WireSpec& wire, const NodeKind& kind, unsigned nodes,
   return kPass;
 }
 
+// A sole node never lacks a quorum.
+NodeKind::Words samples_for(unsigned nodes, NodeKind::Words samples) {
+  if (nodes > 1) return samples;
+  for (std::string& word : samples) {
+    node::client::ReplyShapes::Sample sample(word);
+    if (sample.meaning != node::client::Meaning::refuted) sample.decisive.clear();
+    word = sample.word();
+  }
+  return samples;
+}
+
 WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
   WireSurvey found{kind.server().spec.wire};
   node::RpcSpec given = found.wire.rpc;
@@ -275,10 +286,18 @@ int KindSurveys::interrupted_with() const {
 
 const WireSurvey& KindSurveys::survey_of(const NodeKind& kind, unsigned nodes, bool simulate) {
   constexpr unsigned kFewestForFailover = 3;
-  const unsigned size = scenario::size_for(kind, std::clamp(nodes, kFewestForFailover, 5U));
+  constexpr unsigned kUsuallyEnough = 5;
+  const unsigned size = scenario::size_for(kind, std::max(nodes, kFewestForFailover));
   Words key = identity_of(kind);
-  if (surveys_.contains(key) && !suits_size(surveys_.at(key), size))
-    key.push_back(std::to_string(size));
+  const WireSurvey& first =
+      survey_under(key, kind, scenario::size_for(kind, std::min(size, kUsuallyEnough)), simulate);
+  if (suits_size(first, size)) return first;
+  key.push_back(std::to_string(size));
+  return survey_under(key, kind, size, simulate);
+}
+
+const WireSurvey& KindSurveys::survey_under(const Words& key, const NodeKind& kind, unsigned size,
+                                            bool simulate) {
   if (surveys_.contains(key)) return surveys_.at(key);
   const SurveyCache cache(kind, size, simulate);
   if (auto kept = earlier_ == Earlier::reuse ? cache.load() : std::nullopt)
@@ -330,7 +349,7 @@ squall::Result<void> KindSurveys::complete_kind(scenario::NodeSettings& settings
   kind.as_server().experiments = survey.experiments;
   if (server.has_client) {
     node::client::Config client = kind.server().client;
-    client.samples = survey.samples;
+    client.samples = samples_for(nodes, survey.samples);
     kind.as_server().set_client(std::move(client));
   }
   settings.kind = std::move(kind);

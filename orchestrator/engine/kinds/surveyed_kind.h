@@ -54,6 +54,8 @@ class KindSurveys {
   squall::Result<void> complete_kind(scenario::NodeSettings& settings, unsigned nodes,
                                      bool simulate);
   const WireSurvey& survey_of(const scenario::NodeKind& kind, unsigned nodes, bool simulate);
+  const WireSurvey& survey_under(const Words& key, const scenario::NodeKind& kind, unsigned size,
+                                 bool simulate);
   void run_experiments(const scenario::NodeKind& kind, const Words& key, bool simulate);
 
   Earlier earlier_;

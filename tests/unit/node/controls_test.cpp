@@ -44,6 +44,14 @@ TEST(Controls, a_number_may_be_all_that_differs) {
   EXPECT_FALSE(is_done({{"copies=2"}}, "copies=1", "copies=1"));
 }
 
+TEST(Controls, a_number_that_was_always_a_majority_must_stay_one) {
+  const Bodies two{R"({"copies":2})"};
+  EXPECT_TRUE(is_done({two, two, two}, "", R"({"copies":3})"));
+  EXPECT_FALSE(is_done({two, two, two}, "", R"({"copies":1})"));
+  EXPECT_TRUE(is_done({two, two, {R"({"copies":1})"}}, "", R"({"copies":1})"));
+  EXPECT_FALSE(is_done({two, two, two}, R"({"copies":3})", R"({"copies":3})"));
+}
+
 TEST(Controls, a_server_that_acknowledges_without_a_quorum_is_held_to_it) {
   EXPECT_TRUE(is_done({{R"({"n":7})", R"({"n":8})"}}, R"({"n":9})", R"({"n":12})"));
   EXPECT_TRUE(is_done({{"OK"}, {"OK relayed"}}, "OK", "OK"));
