@@ -123,6 +123,10 @@ class MeaninglessNames(designs_test.Designs):
         self.tells_apart("PEERS=http DESIGN=pre_vote,heartbeat_rpc HABIT=numbered,reject,zeros",
                          "no_sync", EARLY_ACK, NO_LEADER)
 
+    def test_a_term_is_no_id_and_may_arrive_late(self):
+        self.passes("PEERS=http_query HABIT=numbered SETUP=loopback,from_zero", OLDER_LOG)
+        self.passes("PEERS=one_shot HABIT=numbered,warm_up", OLDER_LOG)
+
     def test_a_denied_pre_vote_shows_the_flag_of_a_vote(self):
         self.passes("PEERS=length_prefix DESIGN=pre_vote HABIT=numbered", OLDER_LOG)
         mapping = self.recorded_mapping()["mapping"]

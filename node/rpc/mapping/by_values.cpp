@@ -58,7 +58,8 @@ class ValueReader {
   std::string word_at(const ObservedCall* one, const std::string& path) const {
     const std::string own = namesake(one->call.name, path);
     const Tree* field = own.empty() ? nullptr : one->call.body.find(own);
-    return field == nullptr || field->is_zero() ? "false" : field->shown();
+    const bool is_zero = field == nullptr || field->is_zero() || field->integer() == 0;
+    return is_zero ? "false" : field->shown();
   }
 
   Calls sent(const std::string& name) const {
@@ -133,8 +134,10 @@ class ValueReader {
     std::map<raft::NodeId, std::int64_t> latest;
     for (const ObservedCall* append : appends_) {
       const std::int64_t term = number_at(append, path);
-      if (leaders.try_emplace(term, append->node).first->second != append->node ||
-          std::exchange(latest[append->node], term) > term ||
+      // An append of an earlier term may still be on its way after a partition.
+      const auto [leader, is_new] = leaders.try_emplace(term, append->node);
+      if (leader->second != append->node ||
+          (is_new && std::exchange(latest[append->node], term) > term) ||
           std::ranges::count(leaders | std::views::values, append->node) > kMostTermsOfLeader)
         return false;
     }
