@@ -148,7 +148,8 @@ class MeaninglessNames(designs_test.Designs):
             self.passes(f"{setup} HABIT=numbered", "snapshots/restart_after_installing")
             snapshot = self.recorded_mapping()["mapping"]["install_snapshot"]
             self.assertEqual((snapshot["log_index"], snapshot["log_term"]), ("f21", "f22"))
-        self.simulate(FAIL, "HABIT=numbered BUG=loads_late_snapshot", "snapshots/overtaken_snapshot")
+        self.simulate(FAIL, "HABIT=numbered BUG=loads_late_snapshot",
+                      "snapshots/overtaken_snapshot")
 
 
 class KeptSurveys(designs_test.Designs):

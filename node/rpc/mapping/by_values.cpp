@@ -3,8 +3,8 @@
 
 #include <algorithm>
 #include <functional>
-#include <ranges>
 #include <set>
+#include <span>
 
 #include <fmt/format.h>
 
@@ -138,7 +138,8 @@ class ValueReader {
       const auto [leader, is_new] = leaders.try_emplace(term, append->node);
       if (leader->second != append->node ||
           (is_new && std::exchange(latest[append->node], term) > term) ||
-          std::ranges::count(leaders | std::views::values, append->node) > kMostTermsOfLeader)
+          std::ranges::count(leaders, append->node, [](const auto& one) { return one.second; }) >
+              kMostTermsOfLeader)
         return false;
     }
     return leaders.size() > 1 && std::ranges::any_of(calls_, [&](const ObservedCall* one) {
@@ -238,14 +239,14 @@ class ValueReader {
   // A call with the fields of a vote that comes before it is its pre-vote.
   void find_votes() {
     std::set<std::string> broadcasts;
-    for (const Reign& reign : first_appends_ | std::views::keys)
+    for (const auto& [reign, append] : first_appends_)
       broadcasts.insert(broadcast_before(reign));
     broadcasts.erase("");  // a founder, or a winner that has reached one peer
     if (broadcasts.size() == 1) name_call(request_vote, *broadcasts.begin());
     if (!names_.contains(request_vote)) return;
     const std::string vote = names_.at(request_vote);
     std::set<std::string> pre_votes;
-    for (const Reign& reign : first_appends_ | std::views::keys) {
+    for (const auto& [reign, append] : first_appends_) {
       for (const ObservedCall* one : campaign_of(reign)) {
         const std::string& name = one->call.name;
         if (!one->is_sent || one->call.is_reply) continue;
@@ -288,8 +289,9 @@ class ValueReader {
       const Selector part(last.kind == Tree::Kind::list ? std::to_string(i) : last.children[i].key);
       const auto term_of = [&part](const auto& entry) { return part.raw(*entry.second); };
       const auto is_of_a_leader = [&](const auto& entry) {
-        return term_of(entry) == 0 || std::ranges::count(first_appends_ | std::views::keys,
-                                                         term_of(entry), &Reign::second) > 0;
+        return term_of(entry) == 0 ||
+               std::ranges::count(first_appends_, term_of(entry),
+                                  [](const auto& one) { return one.first.second; }) > 0;
       };
       if (std::ranges::is_sorted(log_, {}, term_of) && std::ranges::all_of(log_, is_of_a_leader) &&
           term_of(*log_.begin()) < term_of(*log_.rbegin()))
@@ -437,7 +439,8 @@ class ValueReader {
       if (one->is_sent) term = std::max(term, reign_of(one).second);
     }
     if (request == append_entries) return controls;
-    for (const Reign& reign : winning_votes_ | std::views::keys) {
+    for (const auto& won : winning_votes_) {
+      const Reign& reign = won.first;
       Calls before = campaign_of(reign);
       // The pre-vote was won before the first request for a vote.
       const auto asks_for_vote = [&](const ObservedCall* one) {

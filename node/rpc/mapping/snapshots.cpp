@@ -2,7 +2,7 @@
 #include "node/rpc/mapping/snapshots.h"
 
 #include <algorithm>
-#include <ranges>
+#include <span>
 
 #include "node/rpc/mapping/guess.h"
 #include "node/rpc/mapping/mapper.h"
@@ -59,10 +59,10 @@ std::optional<SnapshotTransfer> transfer_to_node(const RpcSpec& spec,
   const ReadCall& chunk = *std::prev(after);
   const std::span later(after, calls.end());
 
-  auto appends = later | std::views::filter(&ReadCall::brings_entries);
-  if (appends.empty()) return std::nullopt;
-  const ReadCall& next = *std::ranges::min_element(
-      appends, {}, [](const ReadCall& one) { return one.message.value().log_index; });
+  if (std::ranges::none_of(later, &ReadCall::brings_entries)) return std::nullopt;
+  const ReadCall& next = *std::ranges::min_element(later, {}, [](const ReadCall& one) {
+    return one.brings_entries() ? one.message.value().log_index.value() : UINT64_MAX;
+  });
   const WireMessage& append = next.message.value();
   const bool skips_entries = append.log_index > last_appended({calls.begin(), after});
   const bool goes_on = std::ranges::any_of(later, [&append](const ReadCall& one) {

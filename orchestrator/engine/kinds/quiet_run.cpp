@@ -52,7 +52,8 @@ constexpr std::string_view kQuietEnd = R"(
 constexpr std::string_view kQuietEndWithWrites = R"(
   - sleep: 600ms
   - {{fault: partition, id: cut, isolate: leader}}
-  - put: {{client: early, key: {0}, value: five, at: cut, wait: false, retry: false, may_fail: true}}
+  - put: {{client: early, key: {0}, value: five, at: cut,
+           wait: false, retry: false, may_fail: true}}
   - get: {{client: early_read, key: {1}, at: cut, wait: false, retry: false, may_fail: true}}
   - sleep: 600ms
   - put: {{client: late, key: {0}, value: six, at: cut, wait: false, retry: false, may_fail: true}}

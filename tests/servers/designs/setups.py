@@ -35,7 +35,8 @@ HABITS = {**dict.fromkeys(["warm_up", "reject", "maps", "no_match_index"], 0.3),
 KIND_HABITS = {"no_status": 0.4, "no_cas": 0.3, "no_refused": 0.5, "states_missing": 0.3}
 PEERS = ["lines", "length_prefix", "gob_stream", "one_shot", "http", "http_query", "gob", "jsonrpc"]
 REPLY_STYLES = {"LATE": ["504", "202", "uncommitted", "text", "copies", "xml"],
-                "NO_LEADER": ["503", "404"], "VALUE": ["field", "string", "text", "keyed", "counted"]}
+                "NO_LEADER": ["503", "404"],
+                "VALUE": ["field", "string", "text", "keyed", "counted"]}
 ADDRESSES = ["", "", "", "loopback", "loopback,from_zero", "names", "names,from_zero"]
 # A chroot gives a node no host names.
 if " / " not in pathlib.Path("/proc/self/mounts").read_text():
