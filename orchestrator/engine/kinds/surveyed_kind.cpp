@@ -104,16 +104,15 @@ NodeKind::Words samples_for(unsigned nodes, NodeKind::Words samples) {
   return samples;
 }
 
-WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
+WireSurvey survey_quietly(const NodeKind& kind, unsigned nodes, bool simulate) {
   WireSurvey found{kind.server().spec.wire};
   node::RpcSpec given = found.wire.rpc;
   const squall::Result<std::string> schema = schema_of(given.proto, kind);
   if (!schema) return {.questions = {schema.error() + '.'}};
   given.schema = *schema;
   bool has_watched_dials = false;
-  unsigned last_scale = 1;
   for (const unsigned scale : scales_to_try(kind)) {
-    last_scale = scale;
+    found.time_scale = scale;
     const QuietRun run = run_quietly(kind, nodes, scale, simulate);
     if (passes_on_signal(run.exit_code)) return interrupted_survey(run.exit_code);
     const bool has_broken_off =
@@ -170,11 +169,15 @@ WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
     if (has_broken_off || trial.has_seen_second_election || is_unreadable) break;
     if (trial.has_seen_leader && (!found.questions.empty() || scale > 1)) break;
   }
-  if (found.is_complete && found.questions.empty() && !found.wire.rpc.mapping.empty()) {
-    const int exit_code = survey_snapshots(found.wire, kind, nodes, last_scale, simulate);
-    if (passes_on_signal(exit_code)) return interrupted_survey(exit_code);
-  }
   return found;
+}
+
+WireSurvey survey_anew(const NodeKind& kind, unsigned nodes, bool simulate) {
+  WireSurvey found = survey_quietly(kind, nodes, simulate);
+  if (!found.is_complete || !found.questions.empty() || found.wire.rpc.mapping.empty())
+    return found;
+  const int exit_code = survey_snapshots(found.wire, kind, nodes, found.time_scale, simulate);
+  return passes_on_signal(exit_code) ? interrupted_survey(exit_code) : found;
 }
 
 // The same file with another binary may speak another protocol. A soak's thresholds do not.

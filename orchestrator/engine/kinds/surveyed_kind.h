@@ -22,6 +22,7 @@ struct WireSurvey {
   int interrupted_with = 0;            // the exit code for a signal that has ended it
   scenario::ExperimentResults experiments{};
   unsigned nodes = 0;
+  unsigned time_scale = 1;   // at which the server has answered
   bool is_complete = false;  // its last run went as planned
   bool was_cut = false;      // because a node kept itself busy
 };
