@@ -132,12 +132,15 @@ class ZooKeeper(Driver):
             f"{self.address}:{CLIENT_PORT}", timeout=60,
             connection_retry={"max_tries": -1, "delay": 0.05, "backoff": 1, "max_jitter": 0})
         # A server closes the connections of its clients whenever it gives up its role.
-        self.client.add_listener(self.forget_status)
+        self.client.add_listener(self.on_change)
         self.client.start_async()
 
-    def forget_status(self, _: object) -> None:
+    def forget_status(self) -> None:
+        self.known_status = None
+
+    def on_change(self, _: object) -> None:
         """Called from one of kazoo's threads."""
-        self.loop.call_soon_threadsafe(setattr, self, "known_status", None)
+        self.loop.call_soon_threadsafe(self.forget_status)
 
     def relay(self) -> tuple[asyncio.Future[Any], Callable[[Any], None]]:
         """A future, and a function that completes it from one of kazoo's threads."""
@@ -302,7 +305,7 @@ class ZooKeeper(Driver):
         return Replica(before, digest_of(content, "znodes"))
 
     async def voters(self) -> list[str]:
-        config, _ = await self.call(self.client.get_async, "/zookeeper/config", self.forget_status)
+        config, _ = await self.call(self.client.get_async, "/zookeeper/config", self.on_change)
         listed = re.findall(r"^server\.\d+=([\d.]+):", config.decode(), re.MULTILINE)
         return sorted(name for name, address in self.addresses.items() if address in listed)
 
