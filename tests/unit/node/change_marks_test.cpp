@@ -35,35 +35,35 @@ class ChangeMarksTest : public testing::Test {
   static constexpr FileId kOther = 3;
 
   void write(FileId file, std::uint64_t offset = 0, const std::string& bytes = "x") {
-    undo.before_write(medium, file, "f", offset, bytes.size());
-    medium.write(file, offset, bytes);
+    undo_.before_write(medium_, file, "f", offset, bytes.size());
+    medium_.write(file, offset, bytes);
   }
   void save_by_rename() {
-    const FileId file = ++last_file;
-    undo.name_changed({.file = file, .to = FolderEntry{kFolder, "tmp"}});
+    const FileId file = ++last_file_;
+    undo_.name_changed({.file = file, .to = FolderEntry{kFolder, "tmp"}});
     write(file);
-    undo.file_synced(file);
-    undo.name_changed(
+    undo_.file_synced(file);
+    undo_.name_changed(
         {file, FolderEntry{kFolder, "tmp"}, FolderEntry{kFolder, "vote"}, FileId{file - 1}});
   }
-  void arrive() { arrival = undo.written_mark(); }
-  bool is_durable() const { return undo.durable_mark() > arrival; }
+  void arrive() { arrival_ = undo_.written_mark(); }
+  bool is_durable() const { return undo_.durable_mark() > arrival_; }
 
-  ContentsMedium medium;
-  UndoLog undo;
-  FileId last_file = 10;
-  std::uint64_t arrival = 0;
+  ContentsMedium medium_;
+  UndoLog undo_;
+  FileId last_file_ = 10;
+  std::uint64_t arrival_ = 0;
 };
 
 TEST_F(ChangeMarksTest, only_the_sync_of_a_later_write_counts) {
   write(kLog);
   arrive();
-  undo.file_synced(kLog);
+  undo_.file_synced(kLog);
   write(kLog);
-  undo.file_synced(kOther);
-  undo.folder_synced(kFolder);
+  undo_.file_synced(kOther);
+  undo_.folder_synced(kFolder);
   EXPECT_FALSE(is_durable());
-  undo.file_synced(kLog);
+  undo_.file_synced(kLog);
   EXPECT_TRUE(is_durable());
 }
 
@@ -73,7 +73,7 @@ TEST_F(ChangeMarksTest, a_rename_hides_its_file_until_the_folder_is_synced) {
   EXPECT_FALSE(is_durable());
   save_by_rename();  // which commits the first rename: the term is safe, and the vote is not
   EXPECT_FALSE(is_durable());
-  undo.folder_synced(kFolder);
+  undo_.folder_synced(kFolder);
   EXPECT_TRUE(is_durable());
   save_by_rename();  // a reply may leave while the next version is on its way
   EXPECT_TRUE(is_durable());
@@ -81,36 +81,36 @@ TEST_F(ChangeMarksTest, a_rename_hides_its_file_until_the_folder_is_synced) {
 
 TEST_F(ChangeMarksTest, a_name_can_hold_a_promise) {
   arrive();
-  undo.name_changed({kOther, FolderEntry{kFolder, "vote-1"}, FolderEntry{kFolder, "vote-2"}});
+  undo_.name_changed({kOther, FolderEntry{kFolder, "vote-1"}, FolderEntry{kFolder, "vote-2"}});
   EXPECT_FALSE(is_durable());
-  undo.folder_synced(kFolder);
+  undo_.folder_synced(kFolder);
   EXPECT_TRUE(is_durable());
 }
 
 TEST_F(ChangeMarksTest, the_sync_of_an_untracked_file_counts) {
-  undo.stop_tracking(kLog, "f", "unseen");
+  undo_.stop_tracking(kLog, "f", "unseen");
   arrive();
-  undo.file_synced(kLog);
+  undo_.file_synced(kLog);
   EXPECT_TRUE(is_durable());
 }
 
 TEST_F(ChangeMarksTest, marks_go_on_after_a_wipe) {
   write(kLog);
   arrive();
-  undo.clear();
+  undo_.clear();
   write(kLog);
-  undo.file_synced(kLog);
+  undo_.file_synced(kLog);
   EXPECT_TRUE(is_durable());
 }
 
 TEST_F(ChangeMarksTest, a_synchronous_write_covers_only_its_pages) {
-  medium.contents[kLog] = std::string(kPageBytes, 'o');
+  medium_.contents[kLog] = std::string(kPageBytes, 'o');
   write(kLog, kPageBytes - 1, std::string(kPageBytes + 2, 'a'));
   write(kLog, 2 * kPageBytes + 1, "s");
-  undo.pages_synced(medium, kLog, {2 * kPageBytes + 1, 2 * kPageBytes + 2});
+  undo_.pages_synced(medium_, kLog, {2 * kPageBytes + 1, 2 * kPageBytes + 2});
   write(kLog, 2 * kPageBytes + 2, "late");
-  make_crash_image(medium, undo.release(), {.loses = Loses::all}, 1);
-  EXPECT_EQ(medium.contents[kLog],
+  make_crash_image(medium_, undo_.release(), {.loses = Loses::all}, 1);
+  EXPECT_EQ(medium_.contents[kLog],
             std::string(kPageBytes, 'o') + std::string(kPageBytes, '\0') + "as");
 }
 
