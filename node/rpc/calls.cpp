@@ -54,11 +54,14 @@ std::string variant_in(const Tree& tree) {
   if (tree.kind != Tree::Kind::map || names_entries(tree.key)) return {};
   if (tree.children.size() == 1 && tree.children.front().kind == Tree::Kind::map) {
     const Tree& member = tree.children.front();
-    const bool is_named_like_type = std::isupper(static_cast<unsigned char>(member.key[0])) != 0 &&
-                                    !names_a_payload(member.key);
+    const auto is_named_like_type = [](const Tree& one) {
+      return std::isupper(static_cast<unsigned char>(one.key[0])) != 0 && !names_a_payload(one.key);
+    };
     if (family_of(member.key) != Family::none) return member.key;
     if (std::string inner = variant_in(member); !inner.empty()) return inner;
-    return is_named_like_type && !tree.key.empty() && stated_term(member) ? member.key : "";
+    // The term of a union within a union may be in the envelope.
+    const bool is_message = is_named_like_type(tree) || (!tree.key.empty() && stated_term(member));
+    return is_named_like_type(member) && is_message ? member.key : "";
   }
   // Below the fields of a message lies a client's data.
   const auto is_of_message = [](const Tree& one) {

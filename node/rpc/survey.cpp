@@ -89,7 +89,9 @@ Reading read_as(RpcSpec spec, const Traffic& traffic) {
         connection = readers.try_emplace(piece.node, reading.spec).first->second.open(piece.link);
       for (Call& call : piece.bytes.empty() ? connection->close(piece.from)
                                             : connection->feed(piece.from, piece.bytes)) {
-        reading.with_fields += call.body.is_scalar() ? 0U : 1U;
+        // Under another framing, each header of net/rpc would count as a call of its own.
+        const bool is_header = call.body.find("ServiceMethod") != nullptr;
+        reading.with_fields += call.body.is_scalar() || is_header ? 0U : 1U;
         reading.with_term += stated_term(call.body) ? 1U : 0U;
         reading.compressed += call.is_compressed ? 1U : 0U;
         if (hides_a_message(call) && !is_ignored(reading.spec, call) && ++problems == 1)

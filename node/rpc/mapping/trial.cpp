@@ -37,7 +37,8 @@ class Examiner {
       trial_.questions.insert(trial_.questions.end(), guess.questions.begin(),
                               guess.questions.end());
     }
-    trial_.has_seen_raft = !rules_.empty();
+    trial_.has_seen_raft =
+        std::ranges::any_of(rules_, [](const auto& rule) { return !is_reply(rule.first); });
     trial_.has_seen_leader = rules_.contains(append_entries) || rules_.contains(heartbeat);
     for (const auto& [type, shape] : types.shapes)
       note_open_roles(rules_.at(type), shape);
@@ -399,16 +400,18 @@ class Examiner {
     return problems;
   }
 
-  // In the pause all is committed. A commit index that stays lower accuses nobody, so only one that
-  // lies beyond the log is lowered: it counts the entries.
+  // In the pause all is committed. A commit index that lies beyond the log counts the entries. One
+  // that ends a step short is raised only if an append may name its first entry, whatever the name.
   void fit_commit_index(WireType type) {
     if (!rules_.contains(type) || !rules_.at(type).commit_index.is_mapped()) return;
     std::int64_t most = 0;
-    for (const Seen& one : seen({type}))
+    for (const Seen& one : seen({append_entries, heartbeat}))
       most = std::max(most, one.rule.commit_index.raw(one.body));
     if (most + base_ > highest_ + 1)
       doubt(type, Role::commit_index, fmt::format("It was {}, after {} entries.", most, highest_));
-    fit(rules_.at(type).commit_index, most + base_ == highest_ + 1 ? base_ - 1 : base_);
+    const std::int64_t shortfall = highest_ - (most + base_);
+    const bool is_off_by_one = shortfall == -1 || (shortfall == 1 && base_ < 0);
+    fit(rules_.at(type).commit_index, is_off_by_one ? base_ + shortfall : base_);
   }
 
   // After the pause, a candidate's log ends with the last entry that it has got.

@@ -107,6 +107,39 @@ TEST(Mapping, a_field_that_has_no_known_name_gets_a_note_with_the_line_to_paste)
   EXPECT_THAT(survey({}, quiet_traffic({})).notes, IsEmpty());
 }
 
+TEST(Mapping, a_union_within_a_union_may_leave_its_term_to_the_envelope) {
+  const auto wrapped = [](const char* variant, const char* fields) {
+    return fmt::format(R"({{"hdr":{{"term":T}},"body":{{"Outer":{{"{}":{{{}}}}}}}}})", variant,
+                       fields);
+  };
+  const Dialect nested{
+      .vote = wrapped("Canvass", R"("lastLogIndex":I,"lastLogTerm":L)"),
+      .granted = wrapped("Mark", R"("granted":true)"),
+      .append = wrapped("Offer", R"("preLogIndex":I,"preLogTerm":L,"commit":C,"entries":[E])"),
+      .accepted = wrapped("Receipt", R"("success":true)")};
+  EXPECT_EQ(survey({}, quiet_traffic(nested)).spec.mapping.at("append_entries_reply").at("call"),
+            "Receipt");
+}
+
+TEST(Mapping, the_index_of_a_first_entry_does_not_shift_the_commit_index) {
+  const Dialect first{
+      .append = R"({"type":"append","term":T,"at":I,"preLogTerm":L,"commit":C,"entries":[E]})",
+      .first_index = 2,
+      .commit_ahead = -1};
+  const Trial trial =
+      survey({.mapping = {{"append_entries", {{"log_index", "at - 1"}}}}}, quiet_traffic(first));
+  EXPECT_EQ(trial.spec.mapping.at("append_entries").at("commit_index"), "commit");
+}
+
+TEST(Mapping, a_mapped_reply_alone_is_no_mapping) {
+  const Dialect odd{.vote = R"({"type":"a","x":T})",
+                    .granted = R"({"type":"b","x":T})",
+                    .append = R"({"type":"c","x":T})",
+                    .accepted = R"({"type":"d","x":T})"};
+  EXPECT_THAT(questions_on(odd, {.mapping = {{"heartbeat_reply", {{"call", "d"}}}}}),
+              testing::Not(IsEmpty()));
+}
+
 TEST(Mapping, a_union_may_lie_within_an_envelope) {
   const auto wrapped = [](const char* variant, const char* fields) {
     return fmt::format(R"({{"from":1,"msg":{{"{}":{{"term":T,{}}}}}}})", variant, fields);
