@@ -204,6 +204,11 @@ class AsTheyAre(designs_test.Designs):
             self.tells_apart("SETUP=loopback,five", "ignores_logs", "conformance.up_to_date",
                              scenario)
 
+    def test_a_twin_may_lead_in_an_experiment(self):
+        kind = self.kind_of("SETUP=loopback,five")
+        self.squall(PASS, "run", "--simulate", "--repeat", "3", "--kind", kind, AT_THE_REPLY,
+                    "blackbox/write_without_a_quorum", says="6 of 6 passed")
+
     def test_the_guide_without_the_wire(self):
         for bug in ("", "ignores_logs"):
             keys = setups.kind(f"BUG={bug}")

@@ -33,19 +33,20 @@ void make_premise(YamlNode& step) {
     step.children.push_back({.kind = YamlNode::Kind::scalar, .text = "true", .key = "premise"});
 }
 
-void add_twins_to_steps(YamlNode& node) {
+// A scenario of the guide elects its leaders. In an experiment, a twin may lead.
+void add_twins_to_steps(YamlNode& node, bool is_experiment) {
   const bool is_fault = node.find("fault") != nullptr;
   for (YamlNode& entry : node.children) {
     const std::string& key = entry.key;
     const bool is_hit =
         is_fault && (key == "target" || key == "isolate" || key == "src" || key == "dst");
-    const bool may_lead = key == "at" && entry.kind == YamlNode::Kind::sequence;
+    const bool may_lead = key == "at" && (is_experiment || entry.kind == YamlNode::Kind::sequence);
     if (is_hit || may_lead || key == "restart") {
       name_twins(entry);
     } else if (node.key == "agree" && key == "nodes") {
       entry.text = entry.text == "3" ? "5" : "3";
     } else {
-      add_twins_to_steps(entry);
+      add_twins_to_steps(entry, is_experiment);
     }
   }
   make_premise(node);
@@ -115,8 +116,11 @@ bool needs_twins(const Scenario& scenario) {
 }
 
 void add_twins(YamlNode& file) {
+  const YamlNode* tags = file.find("tags");
+  const bool is_experiment =
+      tags != nullptr && std::ranges::count(tags->children, "experiment", &YamlNode::text) > 0;
   for (YamlNode& entry : file.children) {
-    if (entry.key == "steps") add_twins_to_steps(entry);
+    if (entry.key == "steps") add_twins_to_steps(entry, is_experiment);
     if (entry.key == "description")
       entry.text += " n4 shares the faults of n2, and n5 those of n3.";
   }
