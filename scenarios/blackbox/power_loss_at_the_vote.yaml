@@ -2,6 +2,7 @@
 # asks for its vote in the same term. If n3 has forgotten, both lead, and n2 misses what n1 has
 # written. The verdict rests on no message and no fsync. It misses a voter that ignores candidates
 # for a while after its start, since the first leader is gone by then.
+# Fails with the bug: no_folder_sync, on DESIGN=state_file
 version: 1
 name: blackbox power loss at the vote
 description: A vote that has made a leader is on the voter's disk.

@@ -220,10 +220,11 @@ class Situations(Designs):
                  if "# Fails with the bug: " in path.read_text()]
         self.assertTrue(paths)
         for path in paths:
-            bug = re.search(r"# Fails with the bug: (\w+)", path.read_text())[1]
+            bug, design = re.search(r"# Fails with the bug: (\w+)(?:, on (.*))?",
+                                    path.read_text()).groups(self.DESIGN)
             with self.subTest(path.stem):
-                self.simulate(PASS, self.DESIGN, path)
-                self.simulate(FAIL, f"{self.DESIGN} BUG={bug}", path)
+                self.simulate(PASS, design, path)
+                self.simulate(FAIL, f"{design} BUG={bug}", path)
 
 
 class Verify(Designs):
