@@ -67,18 +67,22 @@ class MoreWire(WireCase):
             kind = self.folder / self.rewired("etcd", protocol="etcd", port=port)
             kind.write_text(re.sub(r"(?m)^ *(evidence|serves|step_down):.*|, leader_resigns: true",
                                    "", kind.read_text()))
-            self.simulate(PASS, kind.name, "{fault: kill, target: n1}, sleep: 1s", LOAD,
+            self.simulate(UNKNOWN if port == 1 else PASS, kind.name,
+                          "{fault: kill, target: n1}, sleep: 1s",
+                          LOAD + "\nfinish: {converge: false}",
                           says="no Raft message passed the port" if port == 1 else "100%")
             runs.append(self.evidence("runs")[:2])
         self.assertEqual(*runs)
 
     def test_a_log_that_is_not_found_is_not_judged(self):
-        self.simulate(PASS, self.rewired("etcd", protocol="etcd", port=2380, log_files=["*.log"]),
+        self.simulate(UNKNOWN, self.rewired("etcd", protocol="etcd", port=2380, log_files=["*.x"]),
                       "sleep: 200ms", LOAD, says="no file in {state} matches `log_files`")
+        self.assertIn("declared_evidence", self.checks("unknown"))
         self.assertIn("acknowledged_when_durable", self.checks("not_applicable"))
 
-    def test_tls_keeps_the_verdict_of_the_other_checks(self):
-        self.simulate(PASS, "etcd:TLS=peers", "sleep: 200ms", LOAD,
+    def test_tls_passes_only_without_the_wire(self):
+        self.simulate(PASS, "etcd:TLS=peers WIRE=off", "sleep: 200ms", LOAD)
+        self.simulate(UNKNOWN, "etcd:TLS=peers", "sleep: 200ms", LOAD,
                       says="could not decode a connection: it is TLS")
         self.assertIn("commit_safety", self.checks("not_applicable"))
 
@@ -101,7 +105,7 @@ class MoreWire(WireCase):
 class RolesOnTheWire(WireCase):
     """The kind has no status, and the scenario no expectation, so a guess would be allowed."""
 
-    def resolve_roles(self, **wire):
+    def resolve_roles(self, verdict, **wire):
         kind = self.folder / self.rewired("etcd", protocol="etcd", **wire)
         text = re.sub(r"(?m)^ *(evidence|serves|step_down):.*|, leader_resigns: true", "",
                       kind.read_text())
@@ -109,7 +113,7 @@ class RolesOnTheWire(WireCase):
                                      "  lead: {command: ['true'], target: leader}\n"))
         steps = ("{mark: a, nodes: leader}, {mark: b, nodes: followers}, run: lead, "
                  "{fault: kill, target: leader}, {mark: c, nodes: leader}, restart: all")
-        self.simulate(PASS, kind.name, steps, "seed: 1")
+        self.simulate(verdict, kind.name, steps, "seed: 1")
         return self.events_of("faults.jsonl", "target_resolved")[:5]
 
     def events_of(self, file, name):
@@ -117,7 +121,7 @@ class RolesOnTheWire(WireCase):
         return [line for line in lines if line["event"] == name]
 
     def test_each_word_follows_the_wire(self):
-        targets = self.resolve_roles(port=2380)
+        targets = self.resolve_roles(PASS, port=2380)
         nodes = ["n1", "n2", "n3"]
         leaders = {line["message"]["term"]: node for node in nodes
                    for line in self.events_of(f"nodes/{node}.jsonl", "wire_message")
@@ -128,7 +132,8 @@ class RolesOnTheWire(WireCase):
                          [(one, None) for one in [[first], followers, [first], [first], [second]]])
 
     def test_a_wire_that_shows_nothing_leaves_an_announced_guess(self):
-        self.assertEqual([one.get("guessed") for one in self.resolve_roles(port=1)], [True] * 5)
+        targets = self.resolve_roles(UNKNOWN, port=1)
+        self.assertEqual([one.get("guessed") for one in targets], [True] * 5)
 
 
 class ExternalDecoder(WireCase):
@@ -191,7 +196,7 @@ class ExternalDecoder(WireCase):
     def test_verify_demands_decoded_traffic(self):
         kind = self.decoded_by('while input(): print(\'{"error": "too new"}\\n\', flush=True)')
         self.squall(UNKNOWN, "kinds", "--verify", kind,
-                    says=r"FAILED step \d+: the Raft messages.*too new")
+                    says=r"FAILED step \d+: .*too new")
 
 
 class Consul(WireCase):
@@ -210,7 +215,8 @@ class Consul(WireCase):
         self.passes_all("consul", "--simulate")
 
     def test_a_snapshot_breaks_halfway(self):
-        steps = """{mark: late, nodes: follower}, {fault: kill, target: late}, sleep: 12s,
+        steps = """{mark: late, nodes: follower}, {fault: kill, target: late, machine: down},
+          sleep: 12s,
           {fault: hold, id: half, messages: [install_snapshot], after: 1}, restart: late,
           wait_for: {message: {messages: [install_snapshot], after: 1}, timeout: 30s}, sleep: 1s,
           {fault: reset, target: late}, heal: half, sleep: 15s"""

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # `--kind etcd:READS=serializable` reads from a member's own copy, which etcd allows to be stale.
 # `etcd:RENEWALS=plain` trusts a lease's keep-alive, as the client libraries do.
-# `etcd:TLS=peers` encrypts and authenticates the links between members; it needs openssl.
+# `etcd:TLS=peers WIRE=off` encrypts and authenticates the links between members; it needs openssl.
 # `etcd:PEERS=names` lets the members find each other by name, so that they survive a new address.
 name: etcd
 description: etcd, unmodified, with linearizable reads

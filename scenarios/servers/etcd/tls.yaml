@@ -6,7 +6,7 @@ name: etcd with TLS
 description: Peers that verify each other's certificates reconnect after a crash and a partition.
 tags: [etcd, tls]
 start_date: "2026-03-01"
-cluster: {kind: "etcd:TLS=peers", nodes: 3}
+cluster: {kind: "etcd:TLS=peers WIRE=off", nodes: 3}
 workload: {clients: 4, rate: 100}
 steps:
   - sleep: 300ms
