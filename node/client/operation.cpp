@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "node/protocol/protocol.h"
+#include "node/rpc/mapping/vocabulary.h"
 #include "raft/assert.h"
 
 namespace node::client {
@@ -17,6 +18,14 @@ enum ErrorCode : std::uint8_t {
   kAlreadyDone = 21,
   kMismatch = 22,
 };
+
+// The value by which squall sees that a node has joined is a number in a text.
+bool quotes_a_number(const Reply& reply) {
+  return std::ranges::any_of(rpc::fields_of(reply.fields), [](const rpc::NamedValue& field) {
+    return field.path != kStatusKey && field.value->kind == Tree::Kind::text &&
+           field.value->integer();
+  });
+}
 
 }  // namespace
 
@@ -98,7 +107,7 @@ void Operation::on_reply(const Reply& reply) {
   const bool may_have_worked = outcome.kind == unclear && (reply.is_good || reply.says_not_found());
   // The survey judges nothing. It reads only to learn that the nodes have started.
   if (type_ == "read" && is_survey_ && may_have_worked)
-    return on_read(reply.says_not_found() ? Outcome{missing} : Outcome{ok, "unconfirmed"});
+    return on_read(quotes_a_number(reply) ? Outcome{ok, "unconfirmed"} : Outcome{missing});
   // The survey changes no members, so only the status can confirm such a reply.
   looks_at_members_ =
       type_ == "change_members" && outcome.kind == unclear && may_be_success(asked, reply);
