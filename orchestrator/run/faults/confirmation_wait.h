@@ -24,10 +24,14 @@ class ConfirmationWait {
   bool is_over(const RunContext& context, std::optional<StepResult>& outcome) const {
     if (context.faults().is_settled(id_)) return true;
     if (context.now() < deadline_) return false;
+    // For a server, it is squall's own host that confirms.
+    const bool is_server =
+        scenario::kind_of(context.scenario().cluster.settings).speaks.sends_packets;
+    const auto about = is_server ? Expectation::About::scenario : Expectation::About::time;
     outcome = StepResult{false,
                          fmt::format("the fault{} changes within {}", id_.empty() ? "" : " " + id_,
                                      scenario::duration_text(timeout_)),
-                         "not every node has confirmed it", Expectation::About::time};
+                         "not every node has confirmed it", about};
     return true;
   }
   raft::Time deadline() const { return deadline_; }
