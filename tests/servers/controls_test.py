@@ -54,6 +54,10 @@ class Experiments(designs_test.Designs):
         self.breaks(EARLY_ACK, f"{setup} BUG=no_sync", NO_LEADER)
         self.squall(PASS, "kinds", "--verify", "--simulate", self.kind_of(setup))
 
+    def test_an_experiment_may_have_fewer_copies_than_the_survey(self):
+        self.passes("CLIENT=http LATE=copies DESIGN=lazy_sync,redirect HABIT=odd_names",
+                    "blackbox/bridge")
+
     def test_a_restart_may_finish_a_rename(self):
         for more in ("", ",pre_vote SETUP=loopback", " SETUP=joins"):
             self.assertEqual(self.judged_by_experiment(f"DESIGN=state_file,recovers_temp{more}"),
@@ -122,6 +126,9 @@ class MeaninglessNames(designs_test.Designs):
     def test_values_show_the_outcomes(self):
         self.tells_apart("PEERS=http DESIGN=pre_vote,heartbeat_rpc HABIT=numbered,reject,zeros",
                          "no_sync", EARLY_ACK, NO_LEADER)
+
+    def test_a_snapshot_may_spoil_the_first_control_run(self):
+        self.passes("SNAPSHOT=20 DESIGN=no_noop,redirect HABIT=numbered KIND=no_status", OLDER_LOG)
 
     def test_a_term_is_no_id_and_may_arrive_late(self):
         self.passes("PEERS=http_query HABIT=numbered SETUP=loopback,from_zero", OLDER_LOG)

@@ -317,9 +317,12 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
   return record(std::move(kind), steps, nodes, time_scale, simulate);
 }
 
-QuietRun run_controls(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate) {
-  return record(std::move(kind), std::string(kQuietWrites) + std::string(kControls), nodes,
-                time_scale, simulate);
+QuietRun run_controls(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate,
+                      unsigned more_writes) {
+  std::string steps(kQuietWrites);
+  if (more_writes > 0)
+    steps += fmt::format("  - put: {{key: k2, times: {}, timeout: 2s}}\n", more_writes);
+  return record(std::move(kind), steps + std::string(kControls), nodes, time_scale, simulate);
 }
 
 bool can_provoke_snapshot(const scenario::NodeKind& kind) {

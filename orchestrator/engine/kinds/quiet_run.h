@@ -25,7 +25,8 @@ struct QuietRun {
 // It is stretched by `time_scale`.
 QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate);
 // The control run of node/rpc/mapping/by_values.h. Precondition: the kind takes requests.
-QuietRun run_controls(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate);
+QuietRun run_controls(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate,
+                      unsigned more_writes);
 // A follower is killed, misses a snapshot, and restarts; one without a disk is only cut off. With
 // `after_failover` it is the leader, and the snapshot has a later index and term. Precondition:
 // can_provoke_snapshot(kind).

@@ -72,6 +72,23 @@ bool suits_size(const WireSurvey& survey, unsigned nodes) {
          std::ranges::none_of(survey.samples, has_decisive_field);
 }
 
+// A snapshot spoils a control run, if it falls among the writes that the follower misses. So a
+// second run makes more writes before them. Returns the exit code of the last one.
+int apply_controls(node::rpc::Trial& trial, const node::RpcSpec& given, const NodeKind& kind,
+                   unsigned nodes, unsigned scale, bool simulate) {
+  const node::rpc::Trial first = trial;
+  for (const unsigned more_writes : {0U, 5U}) {
+    const QuietRun run = run_controls(kind, nodes, scale, simulate, more_writes);
+    const auto traffic = run.traffic.find(kind.server().spec.wire.port);
+    if (traffic == run.traffic.end()) return run.exit_code;
+    node::rpc::Trial controlled = node::rpc::survey_with_controls(given, first, traffic->second);
+    if (more_writes == 0 || controlled.questions.size() < trial.questions.size())
+      trial = std::move(controlled);
+    if (trial.questions.empty() || run.was_too_slow) break;
+  }
+  return kPass;
+}
+
 // Maps a snapshot whose names do not tell its fields. Returns the exit code of its last run.
 int survey_snapshots(node::WireSpec& wire, const NodeKind& kind, unsigned nodes, unsigned scale,
                      bool simulate) {
@@ -93,12 +110,12 @@ int survey_snapshots(node::WireSpec& wire, const NodeKind& kind, unsigned nodes,
   return kPass;
 }
 
-// A sole node never lacks a quorum.
+// An experiment may have fewer nodes than the survey, and a sole node never lacks a quorum.
 NodeKind::Words samples_for(unsigned nodes, NodeKind::Words samples) {
-  if (nodes > 1) return samples;
   for (std::string& word : samples) {
     node::client::ReplyShapes::Sample sample(word);
-    if (sample.meaning != node::client::Meaning::refuted) sample.decisive.clear();
+    sample.least = std::min<std::int64_t>(sample.least, nodes / 2 + 1);
+    if (nodes == 1 && sample.meaning != node::client::Meaning::refuted) sample.decisive.clear();
     word = sample.word();
   }
   return samples;
@@ -152,10 +169,8 @@ WireSurvey survey_quietly(const NodeKind& kind, unsigned nodes, bool simulate) {
     const bool needs_controls = (!trial.questions.empty() || trial.has_open_roles) &&
                                 !trial.spec.framing.empty() && kind.takes_requests();
     if (needs_controls && !has_broken_off) {
-      const QuietRun controls = run_controls(kind, nodes, scale, simulate);
-      if (passes_on_signal(controls.exit_code)) return interrupted_survey(controls.exit_code);
-      if (controls.traffic.contains(found.wire.port))
-        trial = node::rpc::survey_with_controls(given, trial, controls.traffic.at(found.wire.port));
+      const int exit_code = apply_controls(trial, given, kind, nodes, scale, simulate);
+      if (passes_on_signal(exit_code)) return interrupted_survey(exit_code);
     }
     found.wire.rpc = std::move(trial.spec);
     found.questions = std::move(trial.questions);
