@@ -58,6 +58,11 @@ class Experiments(designs_test.Designs):
         self.passes("CLIENT=http LATE=copies DESIGN=lazy_sync,redirect HABIT=odd_names",
                     "blackbox/bridge")
 
+    def test_with_local_reads_only_a_sync_that_never_comes_fails(self):
+        setup = "DESIGN=lazy_sync HABIT=odd_names SETUP=local_reads"
+        self.simulate(UNKNOWN, setup, "blackbox/leader_crashes")
+        self.breaks(EARLY_ACK, f"{setup} BUG=no_sync", "blackbox/leader_crashes")
+
     def test_a_restart_may_finish_a_rename(self):
         for more in ("", ",pre_vote SETUP=loopback", " SETUP=joins"):
             self.assertEqual(self.judged_by_experiment(f"DESIGN=state_file,recovers_temp{more}"),

@@ -211,7 +211,11 @@ void WireCheck::contradicted(const Rule& rule, const Cited& message, const std::
 void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,
                                   const Arrival& learned) {
   const bool has_restarted = learned.incarnation != step.event.incarnation;
-  if (learned.is_synced_by(step) && is_undecided(rule)) {
+  // A follower that syncs in the background may state its durable index in a field of its own.
+  constexpr std::chrono::milliseconds kLongestBackgroundSync(500);
+  const bool may_sync_soon =
+      &rule == &kEarlyAck && step.event.at - learned.at < kLongestBackgroundSync;
+  if ((learned.is_synced_by(step) || may_sync_soon) && is_undecided(rule)) {
     if (!question_.empty()) return;
     question_ = fmt::format(
         "{} {} at {}, when nothing that it had written since the request seemed durable. No power "
