@@ -29,6 +29,7 @@ class Acknowledgements final : public WireCheck {
     std::uint64_t term = 0;  // of their leader
     std::uint64_t first = 0;
     std::uint64_t last = 0;
+    std::optional<decltype(at)> acknowledged_at{};  // for the first time
   };
   struct Follower {
     std::map<std::uint64_t, std::uint64_t> arrived;  // the highest index, by the term of the entry
@@ -74,9 +75,13 @@ class Acknowledgements final : public WireCheck {
       ledger().note_chance(kEarlyAck, is_early);
     }
     if (is_early) {
+      // A follower that syncs in the background may state its durable index in a field of its own.
+      constexpr std::chrono::milliseconds kLongestBackgroundSync(500);
+      const auto since = early->acknowledged_at.value_or(step.event.at);
+      early->acknowledged_at = since;
       broke_before_sync(kEarlyAck, step,
                         fmt::format("acknowledged entry {}", std::min(promised, early->last)),
-                        *early);
+                        *early, step.event.at - since < kLongestBackgroundSync);
     }
   }
 

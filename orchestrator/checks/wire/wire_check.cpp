@@ -209,12 +209,8 @@ void WireCheck::contradicted(const Rule& rule, const Cited& message, const std::
 }
 
 void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,
-                                  const Arrival& learned) {
+                                  const Arrival& learned, bool may_sync_soon) {
   const bool has_restarted = learned.incarnation != step.event.incarnation;
-  // A follower that syncs in the background may state its durable index in a field of its own.
-  constexpr std::chrono::milliseconds kLongestBackgroundSync(500);
-  const bool may_sync_soon =
-      &rule == &kEarlyAck && step.event.at - learned.at < kLongestBackgroundSync;
   if ((learned.is_synced_by(step) || may_sync_soon) && is_undecided(rule)) {
     if (!question_.empty()) return;
     question_ = fmt::format(

@@ -124,7 +124,7 @@ class WireCheck : public Check {
   // The server has made a promise that is not durable. If it has not synced since `learned`, the
   // report waits for its next sync.
   void broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,
-                         const Arrival& learned);
+                         const Arrival& learned, bool may_sync_soon = false);
   // The leader of the step has acted with the support of these nodes, which are no quorum.
   void broke_without_quorum(const Rule& rule, const Step& step, const NodeSet& nodes,
                             const std::string& deed, Lines more = {},
