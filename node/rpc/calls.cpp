@@ -80,7 +80,7 @@ std::string named_part(const Tree& body) {
     for (const std::string& name : {part.key, part.text_at(kTypeKey)})
       if (family_of(name) != Family::none) return name;
   }
-  const std::string type = body.text_at(kTypeKey);
+  std::string type = body.text_at(kTypeKey);
   if (family_of(type) != Family::none) return type;
   const bool has_raft_number = std::ranges::any_of(
       fields_of(body), [](const NamedValue& one) { return raft_name_of(one.path).has_value(); });
