@@ -104,6 +104,7 @@ class Meanings(designs_test.Designs):
 
     def test_a_reply_that_names_its_candidate(self):
         self.tells_apart("HABIT=names_vote", "ignores_logs", "conformance.up_to_date", OLDER_LOG)
+        self.passes("DESIGN=sticky HABIT=names_vote", "blackbox/power_loss_at_the_vote")
 
     def test_a_durable_match_index(self):
         self.tells_apart("DESIGN=lazy_sync", "no_sync", EARLY_ACK, NO_LEADER)

@@ -58,6 +58,11 @@ std::optional<ReplyOutcome> outcome_by_name(const CallRule& rule, const Call& re
   if (reply.request &&
       rule.term.raw(reply.body) > stated_term(reply.request->body).value_or(INT64_MAX))
     return ReplyOutcome::no;
+  // So does one with an earlier term: a sticky voter has ignored the request.
+  const bool is_real_vote = rule.type == WireType::request_vote_reply && !rule.pre_vote.is_mapped();
+  if (is_real_vote && reply.request && rule.term.raw(reply.body) > 0 &&
+      rule.term.raw(reply.body) < stated_term(reply.request->body).value_or(0))
+    return ReplyOutcome::no;
   if (candidate == nullptr) return ReplyOutcome::unclear;
   const bool is_omitted_zero = chosen == nullptr && candidate->is_zero();
   if (is_omitted_zero) return ReplyOutcome::unclear;
