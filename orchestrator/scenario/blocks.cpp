@@ -2,6 +2,7 @@
 // The keys of the steps that contain steps.
 #include <algorithm>
 
+#include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
 
@@ -26,6 +27,7 @@ void block_fields(Form& f, BlockStep& step) {
   f.required(kBlockWords[static_cast<std::size_t>(step.kind)],
              has_weights ? list<Step>(step.steps, "steps", step_value) : steps_value(step.steps));
   if (step.kind != BlockStep::Kind::while_starting) return;
+  f.needs("while_starting", can::kRepeatsFirstStart);
   f.check(std::ranges::all_of(all_steps(step.steps), needs_no_cluster), {"while_starting"},
           "'while_starting' takes only fault, heal, restart, sleep, mark and blocks of them");
 }

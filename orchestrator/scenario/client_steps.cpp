@@ -2,6 +2,7 @@
 // The keys of the steps that control clerks and the workload.
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
 
@@ -17,6 +18,8 @@ void clerk_fields(Form& f, OperationStep& step) {
   f.optional("wait", flag(step.wait));
   f.optional("retry", flag(step.retry));
   f.optional("session", flag(step.session));
+  if (!step.retry) f.value_needs("retry", can::kPlainClients);
+  if (!step.session) f.value_needs("session", can::kPlainClients);
   f.optional("times", as_pressure(number(step.times, 1, 1'000'000)));
   f.optional("timeout", as_criterion(duration(step.timeout, milliseconds(1), hours(1))));
   f.optional("may_fail", as_criterion(flag(step.may_fail)));
@@ -31,8 +34,20 @@ void clerk_fields(Form& f, OperationStep& step) {
   if (f.reading() != nullptr) f.reading()->clerks.insert(step.client);
 }
 
+void operation_needs(Form& f, node::OpKind kind) {
+  using enum node::OpKind;
+  const char* verb = node::name_of(kind);
+  f.needs(verb, can::kRequests);
+  if (kind == get) f.needs(verb, can::kReads);
+  if (kind == put || kind == cas) f.needs(verb, can::kWritesOnce);
+  if (kind == cas) f.needs(verb, can::kCas);
+  if (kind == append) f.needs(verb, can::kSessions);
+  if (kind == append) f.needs(verb, can::kAppend);
+}
+
 void operation_fields(Form& f, OperationStep& step) {
   const char* verb = node::name_of(step.kind);
+  operation_needs(f, step.kind);
   f.required(verb, as_criterion(map(verb, [&step](Form& inside) {
                inside.required("key", text(step.key, kLongestKey));
                const bool is_cas = step.kind == node::OpKind::cas;
@@ -40,9 +55,11 @@ void operation_fields(Form& f, OperationStep& step) {
                inside.optional(is_cas ? "to" : "value",
                                maybe<std::string>(step.value, stored_text));
                if (is_cas) inside.optional("swapped", maybe<bool>(step.swapped, flag));
+               if (step.swapped == false) inside.value_needs("swapped", can::kFailedCasValue);
                if (step.kind == node::OpKind::put) {
                  inside.optional("value_size",
                                  nonzero_number(step.value_bytes, 1, node::kMaxValueOfServer));
+                 value_size_needs(inside, step.value_bytes);
                  inside.check(!step.value || step.value_bytes == 0, {"value_size"},
                               "a put has either 'value' or 'value_size'");
                  if (step.past_snapshot || !inside.writing())
@@ -55,6 +72,7 @@ void operation_fields(Form& f, OperationStep& step) {
 }
 
 void resend_fields(Form& f, ResendStep& step) {
+  f.needs("resend", can::kSessions);
   f.required("resend", map("resend", [&step](Form& inside) {
                known_clerk_field(inside, step.client);
                inside.optional("at", target(step.at));

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
 
@@ -52,8 +53,16 @@ Value map_listed_as(const std::string& section, std::string_view name,
   return value;
 }
 
+void election_needs(Form& f, std::string_view key) {
+  f.needs(key, can::kShowsRoles);
+  f.needs(key, can::kShowsElections);
+}
+
 void fields(Form& f, LeaderCondition& c) {
   f.required("leader", word(c.kind, kLeaderKinds));
+  f.needs("leader", can::kShowsRoles);
+  if (c.kind == LeaderKind::two) f.value_needs("leader", can::kShowsElections);
+  f.needs("term", can::kTermNumbers);
   f.optional("is", maybe<Target>(c.is, fixed_target));
   f.optional("is_not", maybe<Target>(c.is_not, fixed_target));
   f.optional("term", maybe<raft::Term>(
@@ -65,13 +74,16 @@ void fields(Form& f, LeaderCondition& c) {
 }
 
 void fields(Form& f, TermsEqualCondition&) {
+  election_needs(f, "terms");
   f.required("terms", constant("equal"));
 }
 
 void fields(Form& f, AppliedCondition& c) {
+  entry_needs(f, "applied");
   f.required("applied", map("applied", [&c](Form& inside) {
                inside.optional("log_index", nonzero_number(c.log_index, 1, kMostNumber));
                inside.optional("commands", start_id(c.commands));
+               index_needs(inside, /*is_expected=*/false);
                inside.check(inside.has("log_index") != inside.has("commands"),
                             {"commands", "log_index"},
                             "applied needs either 'log_index' or 'commands'");
@@ -89,8 +101,10 @@ void fields(Form& f, AppliedCondition& c) {
 }
 
 void fields(Form& f, EntryCondition& c) {
+  f.needs("entry", can::kShowsLog);
   f.required("entry", map("entry", [&c](Form& inside) {
                inside.optional("log_index", nonzero_number(c.log_index, 1, kMostNumber));
+               index_needs(inside, /*is_expected=*/false);
                inside.optional("in", maybe<Target>(c.in, fixed_target));
                inside.optional("committed", maybe<bool>(c.committed, flag));
                inside.optional("commands", start_id(c.commands));
@@ -106,15 +120,18 @@ void fields(Form& f, EntryCondition& c) {
 }
 
 void fields(Form& f, ConvergedCondition&) {
+  f.needs("converged", can::kApplied);
   f.required("converged", constant("true"));
 }
 
 void fields(Form& f, StartedElectionCondition& c) {
+  f.needs("term", can::kTermNumbers);
   f.required("started_election", fixed_target(c.node));
   f.required("term", number(c.term, 1, kMostNumber));
 }
 
 void fields(Form& f, AcknowledgedCondition& c) {
+  f.needs("acknowledged", can::kRequests);
   f.required("acknowledged", map("acknowledged", [&c](Form& inside) {
                inside.required("by", fixed_target(c.by));
                inside.required("since", moment_id(c.since));
@@ -130,17 +147,21 @@ void fields(Form& f, MembersCondition& c) {
 }
 
 void fields(Form& f, SnapshotCondition& c) {
+  f.needs("snapshot", can::kSizes);
   f.required("snapshot", map("snapshot", [&c](Form& inside) {
                inside.required("of", fixed_target(c.of));
                inside.required("log_index", number(c.log_index, 1, kMostNumber));
+               index_needs(inside, /*is_expected=*/false);
              }));
 }
 
 void fields(Form& f, TermAtMostCondition& c) {
+  f.needs("term_at_most", can::kTermNumbers);
   f.required("term_at_most", number(c.term, 1, kMostNumber));
 }
 
 void fields(Form& f, MessagesCondition& c) {
+  f.needs("messages", can::kLabels);
   static constexpr std::string_view kKinds[] = {"request", "reply", "any"};
   static constexpr std::string_view kCounted[] = {"delivered", "sent"};
   const auto keys = [&c](Form& inside) {
@@ -148,6 +169,10 @@ void fields(Form& f, MessagesCondition& c) {
                       return word(type, message_names());
                     }));
     inside.optional("kind", enumerator(c.kind, kKinds));
+    if (c.word == MessagesCondition::Word::bytes) inside.needs("type", can::kOwnLabels);
+    if (c.type == proxy::MessageType::pre_vote) inside.value_needs("type", can::kPreVote);
+    if (c.type == proxy::MessageType::read_index) inside.value_needs("type", can::kReadsAnywhere);
+    if (c.kind != MessagesCondition::Kind::any) inside.value_needs("kind", can::kShowsReplies);
     inside.optional("counted", enumerator(c.counted, kCounted));
     inside.optional(
         "since", fault_id(c.since, &Reading::Id::mark, "the id of an earlier mark without nodes"));
@@ -157,6 +182,8 @@ void fields(Form& f, MessagesCondition& c) {
 }
 
 void fields(Form& f, RoleCondition& c) {
+  election_needs(f, "role");
+  f.needs("term", can::kTermNumbers);
   static constexpr std::string_view kRoles[] = {"follower", "pre_candidate", "candidate", "leader"};
   f.required("role", enumerator(c.role, kRoles));
   f.required("of", fixed_target(c.of));
@@ -164,15 +191,30 @@ void fields(Form& f, RoleCondition& c) {
 }
 
 void fields(Form& f, VoteCondition& c) {
+  f.needs("vote", can::kShowsLog);
   f.required("vote", map("vote", [&c](Form& inside) {
                inside.required("by", fixed_target(c.by));
                inside.required("for", fixed_target(c.candidate));
                inside.optional("term", nonzero_number(c.term, 1, kMostNumber));
+               inside.needs("term", can::kTermNumbers);
                inside.optional("granted", flag(c.granted));
              }));
 }
 
+void gauge_needs(Form& f, const GaugeCondition& c) {
+  using enum GaugeCondition::Word;
+  const std::string_view key = word_of(c);
+  const bool is_position = c.word == commit_index || c.word == applied_index;
+  if (is_position) entry_needs(f, key);
+  if (c.word == last_index || c.word == last_term) f.needs(key, can::kShowsLog);
+  if (is_position || c.word == last_index) f.needs(key, can::kIndexes);
+  if (c.word == current_term || c.word == last_term) f.needs(key, can::kTermNumbers);
+  if (c.word == log_entries || c.word == state_bytes) f.needs(key, can::kStore);
+  if (c.word == log_bytes || c.word == snapshot_bytes) f.needs(key, can::kSizes);
+}
+
 void fields(Form& f, GaugeCondition& c) {
+  gauge_needs(f, c);
   f.required(word_of(c), map_listed_as("numbers of a node", word_of(c), [&c](Form& inside) {
                inside.optional("of", maybe<Target>(c.of, fixed_target));
                count_fields(inside, word_of(c), c.at_least, c.at_most, {"at_least", "at_most"});
@@ -180,6 +222,7 @@ void fields(Form& f, GaugeCondition& c) {
 }
 
 void fields(Form& f, ValueCondition& c) {
+  f.needs("value", can::kStore);
   f.required("value", map("value", [&c](Form& inside) {
                inside.required("key", text(c.key, kLongestKey));
                inside.required("is", stored_text(c.is));
@@ -188,12 +231,16 @@ void fields(Form& f, ValueCondition& c) {
 }
 
 void fields(Form& f, OperationCondition& c) {
+  f.needs("operation", can::kRequests);
   using State = OperationCondition::State;
   f.required("operation", map("operation", [&c](Form& inside) {
                known_clerk_field(inside, c.client);
                inside.required("is", enumerator(c.is, OperationCondition::kStates));
                inside.optional("value", maybe<std::string>(c.value, stored_text));
                inside.optional("log_index", nonzero_number(c.log_index, 1, kMostNumber));
+               index_needs(inside, /*is_expected=*/true);
+               if (c.is == State::accepted) inside.value_needs("is", can::kApplied);
+               if (c.is == State::accepted) inside.value_needs("is", can::kPlainClients);
                inside.check(!c.value || c.is == State::ok, {"value"}, "'value' needs 'is: ok'");
              }));
 }
@@ -244,6 +291,7 @@ void fields(Form& f, AcceptedCondition& c) {
 }
 
 void fields(Form& f, TermChangedCondition& c) {
+  election_needs(f, word_of(c));
   f.required(word_of(c), moment_id(c.since));
 }
 
@@ -262,12 +310,24 @@ void fields(Form& f, ErrorsCondition& c) {
                           return word(type, error_names());
                         }));
         inside.optional("since", moment_id(c.since));
+        inside.needs("type", can::kStore);
         inside.optional("at_most_percent", maybe<double>(c.at_most_percent, percent));
         inside.check(!c.type || !c.at_most_percent, {"type", "at_most_percent"},
                      "'at_most_percent' is a share of operations, and 'type' counts replies");
         count_fields(inside, "errors", c.at_least, c.at_most, {"type"},
                      /*has_other_limit=*/c.at_most_percent.has_value());
       }));
+  f.check(c.type || f.reading() == nullptr || f.reading()->has_workload, {"errors"},
+          "without a 'type', 'errors' counts the failed operations of a workload, and there is "
+          "none");
+}
+
+void event_type_needs(Form& f, const std::string& type) {
+  if (can::lists({"timed_out", "vote_denied", "append_rejected", "progress_changed", "transfer",
+                  "refused"},
+                 type))
+    f.value_needs("type", can::kCauses);
+  if (type == "read_served") f.value_needs("type", can::kReadsAnywhere);
 }
 
 void fields(Form& f, EventCondition& c) {
@@ -278,6 +338,7 @@ void fields(Form& f, EventCondition& c) {
   }();
   f.required("event", map("event", [&c](Form& inside) {
                inside.required("type", word(c.type, names));
+               event_type_needs(inside, c.type);
                inside.optional("by", maybe<Target>(c.by, fixed_target));
                inside.optional("nth", maybe<unsigned>(c.nth, [](unsigned& nth) {
                                  return number(nth, 1, 1'000'000);
@@ -291,6 +352,7 @@ void fields(Form& f, EventCondition& c) {
                inside.check_kind(kind.speaks.has_driver, "type", fmt::format("'type: {}'", c.type),
                                  "is no server");
              }));
+  if (!c.is_of_server()) f.needs("event", can::kStore);
 }
 
 void fields(Form& f, MessageCondition& c) {

@@ -9,6 +9,7 @@
 
 #include "node/protocol/node_faults.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
+#include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/meaning.h"
 #include "orchestrator/scenario/values.h"
@@ -143,6 +144,7 @@ void kill_fields(Form& f, KillFault& kill) {
   f.check(kill.address != Address::swapped || kill.how.nodes != Nodes::one_by_one, {"address"},
           "only nodes that are down together can swap their addresses");
   if (kill.address != Address::same) check_own_network(f, "address", "address");
+  if (kill.address != Address::same) f.value_needs("address", can::kOwnAddresses);
   if (kill.how.end == node::ProcessEnd::power_lost) return;
   f.optional("machine", maybe<bool>(kill.keeps_machine_up, [](bool& is_up) {
                return word<bool>(is_up, {{"down", false}, {"up", true}});
@@ -163,10 +165,41 @@ Value message_name(proxy::MessageName& name) {
 
 void selection_fields(Form& f, LinkFault& fault) {
   link_fields(f, fault.link);
+  const auto is_clients = [](const auto& end) { return end && end->kind == Target::Kind::clients; };
+  if (std::holds_alternative<proxy::Duplicate>(fault.effect) &&
+      (is_clients(fault.link.src) || is_clients(fault.link.dst)))
+    f.value_needs("fault", can::kCopiedRequests);
+  const bool keeps_order = std::holds_alternative<proxy::Hold>(fault.effect) ||
+                           std::holds_alternative<proxy::Delay>(fault.effect) ||
+                           std::holds_alternative<proxy::Loss>(fault.effect);
+  if (keeps_order || f.reading() == nullptr) return;
+  for (const char* key : {"messages", "kind", "entries", "term"}) {
+    if (!f.has(key)) continue;
+    f.needs(key, can::kSingleMessages);
+    f.reading()->needs.back().what =
+        fmt::format("'fault: {}' with '{}'", squall::name_of(fault.effect), key);
+    return;
+  }
+}
+
+void selection_needs(Form& f, const proxy::Selection& selection) {
+  using Names = std::vector<proxy::MessageName>;
+  f.needs("messages", can::kLabels);
+  // A selector of several types of messages still makes sense if the kind never sends one of them.
+  if (selection.messages == Names{proxy::MessageName::pre_vote})
+    f.needs("messages", can::kSelectsPreVotes);
+  if (selection.messages == Names{proxy::MessageName::read_index})
+    f.needs("messages", can::kSelectsReads);
+  if (selection.kind != proxy::Selection::Kind::any) f.value_needs("kind", can::kShowsReplies);
+  f.needs("entries", can::kSelectsEntries);
+  f.needs("term", can::kTermNumbers);
 }
 
 void selection_fields(Form& f, MachineFault& fault) {
   f.required("target", as_target(target(fault.target)));
+  if (std::holds_alternative<node::WrongRecord>(fault.effect) ||
+      std::holds_alternative<node::BrokenResolver>(fault.effect))
+    f.value_needs("fault", can::kOwnAddresses);
 }
 
 // The keys that all faults have, around the keys of one. A fault that lasts ends after `duration`
@@ -177,6 +210,8 @@ Alternative fault_of(std::string_view word, bool chosen, FaultStep& step,
   return {word, chosen,
           [&step, word, traits, own_fields = std::move(own_fields)](Form& f, bool fresh) {
             f.shared_key(kEveryFault, "id", new_id(step.id));
+            for (const auto& [need, capability] : can::kOfFaults)
+              if (traits.needs(need)) f.value_needs("fault", *capability);
             own_fields(f, fresh);
             if (node::fault_of_one_process(word) != nullptr) process_field(f, step.process);
             if (traits.needs(squall::FaultNeed::own_network))
@@ -275,6 +310,7 @@ void link_fields(Form& f, LinkSelector& link) {
     squall::for_each_parameter(selection, [&inside](const auto& parameter, auto& place) {
       inside.optional(parameter.name, value_of(parameter, place));
     });
+    selection_needs(inside, selection);
     check_own_network(inside, "port", "port");
     const auto found = selection.contradiction().value_or(squall::Contradiction{});
     inside.check(found.text.empty(), {found.parameter}, std::string(found.text));

@@ -121,6 +121,15 @@ class ReadForm : public Form {
     if (!has_it) broken_.push_back({{key}, what, lack});
   }
 
+  void needs(std::string_view key, const Capability& capability) override {
+    if (const YamlNode* entry = map_.find(key))
+      reading_.needs.push_back({&capability, entry->key_at, "'" + entry->key + "'"});
+  }
+
+  void value_needs(std::string_view key, const Capability& capability) override {
+    if (const YamlNode* entry = map_.find(key)) reading_.need(*entry, capability);
+  }
+
   Reading* reading() override { return &reading_; }
   Position at() const override { return map_.at; }
   bool has(std::string_view key) const override { return map_.find(key) != nullptr; }
@@ -297,6 +306,11 @@ class ListForm : public Form {
 };
 
 }  // namespace
+
+void Reading::need(const YamlNode& node, const Capability& capability) {
+  if (node.key.empty()) return needs.push_back({&capability, node.at, "'" + node.text + "'"});
+  needs.push_back({&capability, node.key_at, fmt::format("'{}: {}'", node.key, node.text)});
+}
 
 void Reading::fail(Position at, std::string message) {
   errors.push_back({file, at, std::move(message)});

@@ -29,6 +29,16 @@
 
 namespace scenario {
 
+struct Capability;
+
+// A word of a file, and what it needs from the kinds.
+struct Need {
+  const Capability* capability = nullptr;
+  Position at{};
+  std::string what{};       // as an error quotes it: "'fault: kill'"
+  bool aims_fault = false;  // it says whom a fault hits
+};
+
 // The state of the reader, apart from the scenario.
 struct Reading {
   std::string file;
@@ -52,8 +62,11 @@ struct Reading {
   std::set<std::string> clerks{};  // of the operations read so far
   ClusterSpec cluster{};
   bool has_workload = false;
-  unsigned time_scale = 1;  // multiplies the durations that are read
+  unsigned time_scale = 1;    // multiplies the durations that are read
+  std::vector<Need> needs{};  // without those of steps with `if_supported`
 
+  // The node's value needs this.
+  void need(const YamlNode& node, const Capability& capability);
   void fail(Position at, std::string message);
   // Reports "'append' does not apply: the kind etcd has no append".
   void fail_for_kind(Position at, std::string_view what, const NodeKind& kind,
@@ -189,6 +202,10 @@ class Form {
   // The same for something that the scenario's kind may lack, as in Reading::fail_for_kind().
   virtual void check_kind(bool /*has_it*/, std::string_view /*key*/, const std::string& /*what*/,
                           const std::string& /*lack*/) {}
+  // If a file has the key, its kinds must have the capability, which must outlive the reading.
+  virtual void needs(std::string_view /*key*/, const Capability& /*capability*/) {}
+  // The same if the need comes from the key's present value.
+  virtual void value_needs(std::string_view /*key*/, const Capability& /*capability*/) {}
   // True if the fields are written to a file.
   virtual bool writing() const { return false; }
   // Null unless a file is read.

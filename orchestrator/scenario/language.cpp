@@ -10,6 +10,7 @@
 #include "orchestrator/policy/points.h"
 #include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/start_date.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/test_keys.h"
@@ -90,12 +91,18 @@ void fields_beyond_registers(Form& f, WorkloadSpec& w) {
   share_field("jumps", w.jumps);
   share_field("progress_requests", w.progress_requests);
   share_field("slow_reads", w.slow_reads);
+  f.needs("deletes", can::kDelete);
+  f.needs("jumps", can::kWatchJumps);
+  f.needs("progress_requests", can::kWatchProgress);
+  f.needs("slow_reads", can::kWatchSlowReads);
   const auto administers = [&w] { return std::ranges::max(w.administration) > 0; };
   if (administers() || !f.writing()) {
     f.optional("administration", map("administration", [&shares = w.administration](Form& inside) {
                  for (std::size_t i = 0; i < shares.size(); ++i)
                    if (shares[i] != 0 || !inside.writing())
                      inside.optional(workloads::kAdministration.at(i), percent(shares[i]));
+                 for (std::size_t i = 0; i < shares.size(); ++i)
+                   inside.needs(workloads::kAdministration.at(i), can::kAdministration.at(i));
                }));
   }
   if (administers()) refuse_if_foreign("administration", "administration");
@@ -110,8 +117,25 @@ void fields_beyond_registers(Form& f, WorkloadSpec& w) {
       fmt::format("`type: {}` needs two clients at least: {}", own->name, own->why_two_clients));
 }
 
-Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
-  return map("workload", [&w, &c](Form& f) {
+void workload_needs(Form& f, const WorkloadSpec& w, const std::vector<std::string>& tags) {
+  using Type = WorkloadSpec::Type;
+  const bool reads_failed_cas =
+      w.type == Type::counter || w.type == Type::bank || w.type == Type::unique_ids;
+  if (reads_failed_cas) f.value_needs("type", can::kFailedCasValue);
+  if (reads_failed_cas || w.type == Type::cas) f.value_needs("type", can::kCas);
+  if (w.type == Type::append || w.type == Type::list_append)
+    f.value_needs("type", can::kAppendWorkload);
+  // A black-box scenario sends reads to any node, but does not expect a follower to serve them.
+  if (w.reads_from == WorkloadSpec::ReadsFrom::any && std::ranges::count(tags, "blackbox") == 0) {
+    f.value_needs("reads_from", can::kPlainClients);
+    f.value_needs("reads_from", can::kReadsAnywhere);
+  }
+  if (w.through_proxy) f.value_needs("through_proxy", can::kWritesOnce);
+  value_size_needs(f, w.value_bytes);
+}
+
+Value workload_value(WorkloadSpec& w, const Scenario& s) {
+  return map("workload", [&w, &s, &c = s.cluster](Form& f) {
     f.optional("type", word(
                            workload_types(), [&w] { return static_cast<std::size_t>(w.type); },
                            [&w](std::size_t i) { w.type = static_cast<WorkloadSpec::Type>(i); }));
@@ -135,6 +159,8 @@ Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
                  inside.optional("put", number(mix.put, 0, 1'000));
                  inside.optional("append", number(mix.append, 0, 1'000));
                  inside.optional("cas", number(mix.cas, 0, 1'000));
+                 if (mix.append > 0) inside.needs("append", can::kAppendWorkload);
+                 if (mix.cas > 0) inside.needs("cas", can::kCas);
                  inside.check(mix.read + mix.put + mix.append + mix.cas > 0,
                               {"read", "put", "append", "cas"},
                               "mix: at least one of read, put, append, cas must be greater than 0");
@@ -161,6 +187,7 @@ Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
             fmt::format("give_up_after {} is less than request_timeout {}",
                         duration_text(w.give_up_after), duration_text(w.request_timeout)));
     fields_beyond_registers(f, w);
+    workload_needs(f, w, s.tags);
   });
 }
 
@@ -243,9 +270,8 @@ Value scenario_value(Scenario& s) {
     f.optional("seed", as_criterion(number(s.seed, 0, std::numeric_limits<std::uint64_t>::max())));
     if (f.reading() != nullptr && !f.has("cluster")) f.reading()->nodes = s.cluster.nodes;
     f.optional("cluster", cluster_value(s.cluster));
-    f.optional("workload", maybe<WorkloadSpec>(s.workload, [&cluster = s.cluster](WorkloadSpec& w) {
-                 return workload_value(w, cluster);
-               }));
+    f.optional("workload", maybe<WorkloadSpec>(
+                               s.workload, [&s](WorkloadSpec& w) { return workload_value(w, s); }));
     f.required("steps", steps_value(s.steps));
     const auto is_misplaced = [&s](const Step* step) {
       return runs_while_starting(*step) && step != s.steps.data();

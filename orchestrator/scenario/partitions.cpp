@@ -2,6 +2,7 @@
 // The keys of the faults that cut links: partition and swizzle.
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
 
@@ -62,6 +63,7 @@ void partition_fields(Form& f, PartitionFault& p) {
   f.optional("links",
              as_aim(list<TargetLink>(p.links, "pairs [from, to] of targets", target_link)));
   f.optional("shape", maybe<Shape>(p.shape, [](Shape& shape) { return word(shape, kShapes); }));
+  if (p.shape == Shape::primaries) f.value_needs("shape", can::kShowsRoles);
   f.optional("direction", word(p.direction, kDirections));
   f.optional("interval", as_amount(maybe<Duration>(p.interval, [](Duration& interval) {
                return duration(interval, milliseconds(10), hours(1));

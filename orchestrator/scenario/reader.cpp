@@ -25,17 +25,18 @@ void sort_and_limit(Errors& errors) {
 }
 
 // If `variant` is no valid scenario, the file stays as it is.
-void replace_by(YamlNode variant, YamlNode& file, Scenario& scenario, const std::string& name) {
-  Reading reading{.file = name};
+void replace_by(YamlNode variant, YamlNode& file, Scenario& scenario, Reading& first) {
+  Reading reading{.file = first.file};
   Scenario other;
   scenario_value(other).read(variant, reading);
   if (!reading.errors.empty()) return;
   file = std::move(variant);
   scenario = std::move(other);
+  first.needs = std::move(reading.needs);
 }
 
 // A scenario that names a node beyond that size keeps its own, and is then refused for it.
-void resize_for_kind(YamlNode& file, Scenario& scenario, const std::string& name) {
+void resize_for_kind(YamlNode& file, Scenario& scenario, Reading& reading) {
   std::optional<unsigned> size = other_size_for(file, scenario);
   if (!size && !needs_twins(scenario)) return;
   YamlNode resized = file;
@@ -47,7 +48,7 @@ void resize_for_kind(YamlNode& file, Scenario& scenario, const std::string& name
   std::erase_if(cluster->children, [](const YamlNode& entry) { return entry.key == "nodes"; });
   cluster->children.push_back(
       {.kind = YamlNode::Kind::scalar, .text = std::to_string(*size), .key = "nodes"});
-  replace_by(std::move(resized), file, scenario, name);
+  replace_by(std::move(resized), file, scenario, reading);
 }
 
 // A file that names its kind, and gives it an election timeout that suits it, needs no stretching.
@@ -82,17 +83,16 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
   if (document.complete) scenario_value(scenario).read(document.root, reading);
   const bool is_size_given = std::ranges::any_of(
       overrides, [](const std::string& one) { return one.starts_with("cluster.nodes="); });
-  if (reading.errors.empty() && !is_size_given)
-    resize_for_kind(document.root, scenario, reading.file);
+  if (reading.errors.empty() && !is_size_given) resize_for_kind(document.root, scenario, reading);
   if (reading.errors.empty() && needs_plain_writes(scenario)) {
     YamlNode variant = document.root;
     use_plain_writes(variant);
-    replace_by(std::move(variant), document.root, scenario, reading.file);
+    replace_by(std::move(variant), document.root, scenario, reading);
   }
   if (reading.errors.empty() && times_a_server(scenario)) {
     YamlNode variant = document.root;
     make_premises(variant);
-    replace_by(std::move(variant), document.root, scenario, reading.file);
+    replace_by(std::move(variant), document.root, scenario, reading);
   }
   if (reading.errors.empty()) fit_to_kinds(document.root, scenario, reading);
   if (reading.errors.empty() && !is_generated && !scenario.scaled_by &&

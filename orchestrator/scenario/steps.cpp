@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
 
@@ -19,6 +20,7 @@ constexpr std::size_t kLongestStepName = 200;
 Value wait(const std::string& name, WaitForStep& step) {
   return map(name, [&step](Form& inside) {
     condition_fields(inside, step.condition);
+    inside.needs("accepted", can::kApplied);
     inside.optional("as", saved_id(step.as));
     inside.optional("timeout", as_criterion(duration(step.timeout, milliseconds(1), hours(1))));
     inside.optional("may_fail", as_criterion(flag(step.may_fail)));
@@ -72,7 +74,13 @@ void sleep_fields(Form& f, SleepStep& step) {
                                                            step.longest, end)));
 }
 
+void submission_needs(Form& f, std::string_view key) {
+  entry_needs(f, key);
+  f.needs(key, can::kPlainClients);
+}
+
 void agree_fields(Form& f, AgreeStep& step) {
+  submission_needs(f, "agree");
   f.required(
       "agree", as_criterion(map("agree", [&step](Form& inside) {
         inside.required("nodes", number(step.nodes, 1, kMaxNodes));
@@ -87,6 +95,8 @@ void agree_fields(Form& f, AgreeStep& step) {
         inside.check(step.parallel == 1 || !step.log_index, {"log_index"},
                      "parallel commands have no fixed log_index");
         check_within_cluster(inside, "nodes", step.nodes);
+        index_needs(inside, /*is_expected=*/true);
+        value_size_needs(inside, step.value_bytes);
       })));
 }
 
@@ -111,12 +121,14 @@ Value indexes(std::vector<raft::Index>& field) {
 }
 
 void start_fields(Form& f, StartStep& step) {
+  submission_needs(f, "start");
   f.required(
       "start", map("start", [&step](Form& inside) {
         inside.required("target", target(step.target));
         inside.optional("count", as_pressure(number(step.count, 1, 1'000'000)));
         inside.optional("accepted", maybe<bool>(step.accepted, flag));
         inside.optional("log_index", indexes(step.log_index));
+        index_needs(inside, /*is_expected=*/true);
         inside.optional("as", saved_id(step.as));
         inside.optional("wait", flag(step.wait));
         register_saved_id(inside, "as", step.as, {.nodes = true, .leader = true, .commands = true});
@@ -208,6 +220,7 @@ void members_fields(Form& f, std::string_view verb, MembersStep& step) {
   const auto fields = [&step, verb](Form& inside) {
     if (verb == "add") {
       inside.optional("as", word(step.change, kAddedAs));
+      if (step.change == Change::add_learner) inside.value_needs("as", can::kLearnerRequests);
       inside.optional("replacing", maybe<Target>(step.replacing, target));
     }
     inside.optional("wait", flag(step.wait));
@@ -217,6 +230,9 @@ void members_fields(Form& f, std::string_view verb, MembersStep& step) {
   // The other verbs have the same keys, so the reference page lists them once.
   if (verb != "add") change.list = target_or(who, "promote, demote, remove", "nodes", fields).list;
   f.required(verb, change);
+  f.needs(verb, can::kMembers);
+  if (step.change == Change::promote || step.change == Change::demote)
+    f.needs(verb, can::kLearnerRequests);
 }
 
 // A step that changes the members, under its verb. The first of `changes` is the verb's default.
@@ -232,6 +248,8 @@ Alternative members(std::string_view verb, std::initializer_list<MembersStep::Ch
 }
 
 void transfer_fields(Form& f, TransferStep& step) {
+  f.needs("transfer", can::kShowsRoles);
+  f.needs("transfer", can::kTransfer);
   const Value to =
       target_that(step.to, is_one_node, "leadership can only be transferred to one node");
   f.required("transfer", target_or(to, "transfer", "to",
@@ -239,6 +257,7 @@ void transfer_fields(Form& f, TransferStep& step) {
 }
 
 void elect_fields(Form& f, ElectStep& step) {
+  f.needs("elect", can::kElects);
   const Value who = target_that(step.node, is_one_node, "only one node can be elected");
   f.required("elect", target_or(who, "elect", "node", [&step](Form& inside) {
                inside.optional("timeout",
@@ -263,21 +282,34 @@ void mark_fields(Form& f, MarkStep& step) {
 Alternative submit_action(Step& step) {
   return {"submit", false, [&step](Form& f, bool /*fresh*/) {
             step.action = StartStep{.target = {.kind = Target::Kind::leader}, .wait = false};
+            submission_needs(f, "submit");
             f.required("submit", number(std::get<StartStep>(step.action).count, 1, 1'000));
           }};
+}
+
+// The targets of this action say whom a fault hits.
+Alternative aiming(Alternative action) {
+  action.fields = [fields = std::move(action.fields)](Form& f, bool fresh) {
+    Reading* reading = f.reading();
+    const std::size_t earlier = reading != nullptr ? reading->needs.size() : 0;
+    fields(f, fresh);
+    for (std::size_t i = earlier; reading != nullptr && i < reading->needs.size(); ++i)
+      reading->needs[i].aims_fault = true;
+  };
+  return action;
 }
 
 std::vector<Alternative> step_actions(Step& step) {
   std::vector<Alternative> all = {
       alternative<WaitForStep>("wait_for", step.action, wait_for_fields),
       alternative<ExpectStep>("expect", step.action, expect_fields),
-      alternative<FaultStep>("fault", step.action, fault_fields),
-      alternative<DisconnectStep>("disconnect", step.action, disconnect_fields),
+      aiming(alternative<FaultStep>("fault", step.action, fault_fields)),
+      aiming(alternative<DisconnectStep>("disconnect", step.action, disconnect_fields)),
       alternative<HealStep>("heal", step.action, heal_fields),
       alternative<ReleaseStep>("release", step.action, release_fields),
       alternative<RestartStep>("restart", step.action, restart_fields),
       alternative<SleepStep>("sleep", step.action, sleep_fields),
-      alternative<MarkStep>("mark", step.action, mark_fields),
+      aiming(alternative<MarkStep>("mark", step.action, mark_fields)),
       alternative<SetStep>("set", step.action, set_fields),
       alternative<ElectStep>("elect", step.action, elect_fields),
       alternative<AgreeStep>("agree", step.action, agree_fields),
@@ -297,8 +329,9 @@ std::vector<Alternative> step_actions(Step& step) {
 }  // namespace
 
 Value condition_value(const std::string& name, Condition& field) {
-  Value value = map(name, [&field](Form& inside) {
+  Value value = map(name, [&field, skips = name == "only_if" || name == "unless"](Form& inside) {
     condition_fields(inside, field);
+    skips ? entry_needs(inside, "accepted") : inside.needs("accepted", can::kApplied);
     inside.check(!std::holds_alternative<MessageCondition>(field), {"message"},
                  "'message' waits for the next message: use it in wait_for or when");
     inside.check(!std::holds_alternative<EventCondition>(field), {"event"},
@@ -313,6 +346,7 @@ Value step_value(Step& step) {
     if (f.reading() != nullptr) {
       step = {.line = f.at().source == 0 ? f.at().line : f.at().included_at};
     }
+    const std::size_t earlier_needs = f.reading() != nullptr ? f.reading()->needs.size() : 0;
     f.optional("name", as_criterion(text(step.name, kLongestStepName)));
     f.optional("weight",
                maybe<unsigned>(step.weight, [](unsigned& n) { return number(n, 1, 1'000'000); }));
@@ -335,6 +369,7 @@ Value step_value(Step& step) {
       f.optional("if_supported", as_criterion(flag(step.if_supported)));
     f.optional("when", maybe<WaitForStep>(step.when, when_value));
     f.one_key_of("step actions", step_actions(step));
+    if (step.if_supported && f.reading() != nullptr) f.reading()->needs.resize(earlier_needs);
   });
   value.sample = [sample = value.sample](Sampler& s) { return s.named("step", sample); };
   return value;

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/text_check.h"
@@ -196,10 +197,31 @@ std::optional<Target> read_parts(const YamlNode& node, Reading& reading) {
   return reading.errors.size() == errors ? std::optional(whole) : std::nullopt;
 }
 
+const Capability* need_of(Kind kind) {
+  switch (kind) {
+    case Kind::leader:
+    case Kind::leader_plus:
+    case Kind::follower:
+    case Kind::followers:
+      return &can::kNamesByRole;
+    case Kind::old_leader:
+      return &can::kShowsRoles;
+    case Kind::longest_log:
+    case Kind::shortest_log:
+    case Kind::oldest_log:
+      return &can::kStore;
+    default:
+      return nullptr;
+  }
+}
+
 std::optional<Target> read_target(const YamlNode& node, Reading& reading) {
   switch (node.kind) {
-    case YamlNode::Kind::scalar:
-      return read_word(node, reading);
+    case YamlNode::Kind::scalar: {
+      std::optional<Target> word = read_word(node, reading);
+      if (word && need_of(word->kind) != nullptr) reading.need(node, *need_of(word->kind));
+      return word;
+    }
     case YamlNode::Kind::sequence:
       for (const YamlNode& item : node.children) {
         if (!is_node_name(item.text)) return read_parts(node, reading);

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/workloads/workload.h"
@@ -140,6 +141,10 @@ Value thresholds_value(Thresholds& field) {
     f.optional("throughput", threshold_list(field.throughput, /*of_times=*/false));
     f.optional("availability_gap",
                threshold_list(field.availability_gap, /*of_times=*/true, /*of_outages=*/true));
+    f.needs("election_duration", can::kShowsRoles);
+    f.needs("election_duration", can::kShowsElections);
+    for (const char* key : {"latency", "throughput", "availability_gap"})
+      f.needs(key, can::kRequests);
     f.optional("memory", resource_limits(field.memory, /*in_bytes=*/true));
     f.optional("descriptors", resource_limits(field.descriptors, /*in_bytes=*/false));
     f.optional("threads", resource_limits(field.threads, /*in_bytes=*/false));

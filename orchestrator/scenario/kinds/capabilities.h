@@ -60,6 +60,8 @@ inline constexpr Capability kCas{[](Kind k) { return lists(k.operations, "cas");
                                  "`operations: [cas]`"};
 inline constexpr Capability kAppend{[](Kind k) { return lists(k.operations, "append"); },
                                     "has no append", "`operations: [append]`"};
+inline constexpr Capability kDelete{[](Kind k) { return lists(k.operations, "delete"); },
+                                    "has no delete", "`delete`"};
 inline constexpr Capability kMembers{[](Kind k) { return lists(k.serves, "members"); },
                                      "does not change its members", "`serves: [members]`"};
 inline constexpr Capability kLearners{[](Kind k) { return lists(k.serves, "learners"); }};

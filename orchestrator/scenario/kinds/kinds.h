@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds and reads node kinds (kind_files.cpp), and holds a scenario against the kinds of its nodes
-// (kind_needs.cpp).
+// Finds and reads node kinds (kind_files.cpp), says what those of a scenario offer
+// (scenario_kinds.cpp), and holds it against them (kind_needs.cpp, kind_settings.cpp).
 #pragma once
 
 #include <filesystem>
@@ -80,13 +80,13 @@ bool numbers_attempts(const Scenario& scenario);
 // The settings that the scenario's kinds ignore and that differ from the profile's.
 std::vector<std::string> ignored_settings(const Scenario& scenario);
 
-// Reports each setting, operation and step of `file` that a kind lacks. In a workload without a
-// `mix`, puts replace the writes that a kind lacks.
+// Reports each setting of `file` and each of `reading.needs` that a kind lacks. In a workload
+// without a `mix`, puts replace the writes that a kind lacks.
 void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading);
 // The words of `needs` that are no settings.
 std::vector<std::string_view> needs_beyond_settings();
-// The words that fit_to_kinds() looks for, apart from faults: "key", "key.key" or "key=value".
-std::vector<std::string_view> words_with_needs();
+// The part of fit_to_kinds() that concerns settings.
+void refuse_settings(const YamlNode& file, const Scenario& scenario, Reading& reading);
 // Whether all errors name something that a kind lacks, so that the file is right for other kinds.
 bool is_about_kinds(const Errors& errors);
 // Removes the defaults that fit_to_kinds() would refuse from a written scenario.

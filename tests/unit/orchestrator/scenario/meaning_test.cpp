@@ -68,16 +68,23 @@ TEST(Meaning, amounts_and_aims_come_from_maps_and_from_parameters) {
   EXPECT_FALSE(is_amount_key("election_timeout") || is_aim_key("file"));
 }
 
-TEST(Meaning, the_needs_of_kinds_name_only_keys_of_the_language) {
-  std::set<std::string, std::less<>> keys;
-  for (const Word& word : all_words().words)
-    keys.insert(word.key);
-  for (std::string_view word : words_with_needs()) {
-    word = word.substr(0, word.find('='));
-    if (word.empty()) continue;  // a value under any key
-    EXPECT_TRUE(keys.contains(word.substr(0, word.find('.')))) << word;
-    EXPECT_TRUE(keys.contains(word.substr(word.find('.') + 1))) << word;
-  }
+TEST(Meaning, a_step_declares_its_needs_and_a_text_declares_none) {
+  const auto needs_of = [](const std::string& text) {
+    Reading reading;
+    std::vector<Step> steps;
+    steps_value(steps).read(parse_yaml(text, "steps").root, reading);
+    EXPECT_TRUE(reading.errors.empty()) << text;
+    std::set<const Capability*> all;
+    for (const Need& need : reading.needs)
+      all.insert(need.capability);
+    return all;
+  };
+  EXPECT_TRUE(needs_of("- transfer: n1").contains(&can::kTransfer));
+  EXPECT_TRUE(needs_of("- serial: [cas: {key: x, from: a}]").contains(&can::kCas));
+  EXPECT_THAT(needs_of("- restart: longest_log"), testing::ElementsAre(&can::kStore));
+  EXPECT_THAT(needs_of("- {mark: longest_log, nodes: n1}\n- restart: longest_log"),
+              testing::IsEmpty());
+  EXPECT_THAT(needs_of("- {transfer: n1, if_supported: true}"), testing::IsEmpty());
 }
 
 }  // namespace
