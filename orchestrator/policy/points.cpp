@@ -88,7 +88,7 @@ const std::vector<RaftRule> kRaftRules{
       {conflict_longer_tail, "conflict.longer_tail", "the old entries reach beyond the new ones",
        kSpecialCase},
       {conflict_late_append, "conflict.late_append",
-       "a follower shows its log after a late append that conflicts with nothing"}},
+       "a follower shows its log after a late append that conflicts with nothing", kSpecialCase}},
      {&kConflictingEntry}},
     {"Follower's commit",
      "Figure 2",

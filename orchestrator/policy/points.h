@@ -77,7 +77,9 @@ struct Situation {
   Point point;
   std::string_view id;  // scenarios name it, so it never changes
   std::string_view text;
-  bool is_special_case = false;  // of another point of its rule, which is counted with it
+  // It adds nothing to the times that its rule has held: another point counts it, or it tests only
+  // that the rule is not applied too often.
+  bool is_special_case = false;
 };
 
 struct RaftRule {

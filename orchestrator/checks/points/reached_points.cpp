@@ -73,7 +73,7 @@ void ReachedPoints::on_operation(const evidence::Operation& operation) {
 void ReachedPoints::on_network(const evidence::NetworkEvent& event) {
   const auto* message = std::get_if<evidence::MessageEvent>(&event.detail);
   if (message != nullptr && run_.offers(evidence::offer::kCauses))
-    transitions_.on_message(*message, event.at, groups_[nullptr].roles, reached_);
+    transitions_.on_message(*message, event.at, groups_[nullptr].roles);
 }
 
 void ReachedPoints::settle(raft::Time until) {

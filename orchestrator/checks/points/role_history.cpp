@@ -29,6 +29,11 @@ void RoleHistory::on_exit(raft::NodeId node, raft::Time at) {
   exits_[node].push_back(at);
 }
 
+void RoleHistory::on_log_grown(raft::NodeId node, raft::Time at) {
+  if (growths_[node].size() == kKeptStates) growths_[node].pop_front();
+  growths_[node].push_back(at);
+}
+
 bool RoleHistory::has_exited(raft::NodeId node, raft::Time from, raft::Time until) const {
   const auto found = exits_.find(node);
   if (found == exits_.end()) return false;
@@ -67,6 +72,14 @@ void RoleHistory::settle(raft::Time known, PointCounts& reached) {
     if (receiver.role == raft::Role::candidate) ++reached[Point::election_late_vote];
     if (receiver.role == raft::Role::follower) ++reached[Point::election_vote_after_defeat];
   }
+  // Unless the log has grown meanwhile, a follower that truncates at each append loses nothing.
+  for (const Span& append : appends_) {
+    const std::deque<raft::Time>& growths = growths_[append.node];
+    const auto next = std::ranges::lower_bound(growths, append.from);
+    if (is_known(append) && next != growths.end() && *next < append.until)
+      ++reached[Point::conflict_late_append];
+  }
+  std::erase_if(appends_, is_known);
   std::erase_if(reads_, is_known);
   std::erase_if(votes_, is_known);
 }

@@ -38,6 +38,11 @@ class RoleHistory {
   void on_late_vote(raft::NodeId node, raft::Time from, raft::Time until) {
     votes_.push_back({node, from, until});
   }
+  void on_log_grown(raft::NodeId node, raft::Time at);
+  // An append has arrived at `until`, and the first that has overtaken it at `from`.
+  void on_late_append(raft::NodeId node, raft::Time from, raft::Time until) {
+    appends_.push_back({node, from, until});
+  }
   // The nodes' lines are known up to this time.
   void settle(raft::Time known, PointCounts& reached);
 
@@ -54,8 +59,10 @@ class RoleHistory {
 
   std::map<raft::NodeId, std::deque<State>> states_;
   std::map<raft::NodeId, std::deque<raft::Time>> exits_;
+  std::map<raft::NodeId, std::deque<raft::Time>> growths_;
   std::vector<Span> reads_;
   std::vector<Span> votes_;
+  std::vector<Span> appends_;
 };
 
 }  // namespace checks

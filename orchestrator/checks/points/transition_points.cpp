@@ -150,6 +150,7 @@ void TransitionPoints::on_node(const evidence::NodeEvent& event, const replay::R
   Node& node = nodes_[event.node];
   const replay::Node& after = run.node(event.node);
   std::visit(Transition(event, after, node.state.role, node, reached), event.detail);
+  if (after.log.log().last_index() > node.last_index) roles.on_log_grown(event.node, event.at);
   node.last_index = after.log.log().last_index();
   node.last_term = after.log.log().last_term();
   const bool commits = event.role == raft::Role::leader &&
@@ -161,13 +162,18 @@ void TransitionPoints::on_node(const evidence::NodeEvent& event, const replay::R
 }
 
 void TransitionPoints::on_message(const evidence::MessageEvent& message, raft::Time at,
-                                  RoleHistory& roles, PointCounts& reached) {
+                                  RoleHistory& roles) {
   const Link link{message.src, message.incarnation, message.dst};
   const bool arrives = message.fate == proxy::Fate::forwarded;
   if (message.type == proxy::MessageType::append_entries && !message.reply && arrives) {
-    std::uint64_t& newest = newest_append_[link];
-    if (message.number < newest) ++reached[Point::conflict_late_append];
-    newest = std::max(newest, message.number);
+    constexpr std::size_t kKeptAppends = 256;
+    auto& newest = newest_appends_[link];
+    if (const auto next = newest.upper_bound(message.number); next != newest.end()) {
+      roles.on_late_append(message.dst, next->second, at);
+    } else {
+      newest.emplace(message.number, at);
+    }
+    if (newest.size() > kKeptAppends) newest.erase(newest.begin());
   }
   if (message.type != proxy::MessageType::request_vote || !message.reply) return;
   if (message.fate == proxy::Fate::held || message.fate == proxy::Fate::delayed) {

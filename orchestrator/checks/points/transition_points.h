@@ -20,8 +20,7 @@ class TransitionPoints {
  public:
   void on_node(const evidence::NodeEvent& event, const replay::Replay& run, RoleHistory& roles,
                PointCounts& reached);
-  void on_message(const evidence::MessageEvent& message, raft::Time at, RoleHistory& roles,
-                  PointCounts& reached);
+  void on_message(const evidence::MessageEvent& message, raft::Time at, RoleHistory& roles);
 
   // Of a node, before its current line.
   struct Node {
@@ -41,7 +40,7 @@ class TransitionPoints {
       std::tuple<raft::NodeId, std::uint32_t, raft::NodeId>;  // with the sender's incarnation
 
   replay::ByNode<Node> nodes_;
-  std::map<Link, std::uint64_t> newest_append_;
+  std::map<Link, std::map<std::uint64_t, raft::Time>> newest_appends_;  // by number: its arrival
   std::map<std::pair<Link, std::uint64_t>, raft::Time> kept_votes_;
 };
 
