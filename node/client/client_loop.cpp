@@ -106,7 +106,9 @@ class ClientLoop {
     const Tree* described = one.operation.described();
     one.begins_at.reset();
     if (described == nullptr) return;
-    one.operation.values()["id"] = Tree::of_number(next_id());
+    const Tree* shared_id = one.operation.request_id();
+    one.operation.values()["id"] =
+        Tree::of_number(shared_id != nullptr ? shared_id->integer().value() : next_id());
     std::optional<std::uint16_t> reply_port;
     if (is_answered_by_call(*described)) {
       turn_ = std::max<std::int64_t>(turn_ + 1, proxy::monotonic_now() / kTimeOfPort);

@@ -22,6 +22,8 @@ class Operation {
   const Tree* described() const;
   Values& values() { return probe_ ? probe_->values() : steps_.front().values; }
   std::chrono::milliseconds pause() const { return probe_ ? probe_->pause() : backoff_.pause(); }
+  // That which all attempts of the operation share; null unless the server deduplicates.
+  const Tree* request_id() const { return probe_ ? nullptr : line_.find("body.request_id"); }
   bool is_probing() const { return probe_.has_value(); }
   // Those that it has added to the shapes since the last call.
   std::vector<ReplyShapes::Sample> take_samples() { return std::exchange(samples_, {}); }

@@ -48,7 +48,9 @@ class Classifier {
     if (says("missing", Meaning::unmatched)) return {Kind::missing};
     if (says("mismatch", Meaning::unmatched)) return {Kind::mismatch};
     if (says("unchanged", Meaning::unmatched)) return {Kind::unchanged};
-    return has_succeeded() ? Outcome{Kind::ok} : unclear();
+    if (has_succeeded()) return {Kind::ok};
+    const bool finds_nothing = request_ == "delete" && has_shape(request_, Meaning::unmatched);
+    return finds_nothing ? Outcome{Kind::missing} : unclear();
   }
 
  private:

@@ -26,6 +26,10 @@ Probe::Probe(const Description& client, std::int64_t id)
   plan("read", Meaning::missing, 'b', kNone, kNone);
   plan("write", Meaning::done, 'b', kNone, 2);
   plan("write", Meaning::done, 'b', kNone, 3);
+  if (client.find("delete") != nullptr) {
+    plan("delete", Meaning::done, 'a', kNone, kNone);
+    plan("delete", Meaning::unmatched, 'a', kNone, kNone);
+  }
   if (client.find("cas") == nullptr) return;
   const char* const create = client.find("create") != nullptr ? "create" : "cas";
   plan("cas", Meaning::done, 'b', 3, 4);
@@ -73,13 +77,28 @@ void Probe::on_reply(const Reply& reply) {
   const bool is_distinct = reply.is_good || reply.says_not_found() || !reply.text().empty();
   if (step.meaning == Meaning::missing && is_distinct && !is_refusal(asked, reply))
     missing_ = sample_of(*step.described, Meaning::missing, reply);
-  if (step.meaning == Meaning::unmatched)
+  const bool deletes_missing_key = step.described->key == "delete";
+  if (step.meaning == Meaning::unmatched &&
+      (!deletes_missing_key || reply.is_good || reply.says_not_found()))
     samples_.push_back(sample_of(*step.described, Meaning::unmatched, reply));
+  next_step();
+}
+
+void Probe::on_read_of_deleted(const Reply& reply) {
+  ReplyShapes shapes;
+  for (const ReplyShapes::Sample& sample : samples_)
+    shapes.add(sample);
+  const Asked read{client_, *client_.find("read"), steps_.front().values};
+  const bool is_gone = outcome_of(read, reply, shapes).kind == Outcome::Kind::missing;
+  if (!is_gone && backoff_.wait_longer()) return;
+  if (is_gone)
+    samples_.push_back(sample_of(*steps_.front().described, Meaning::done, to_confirm_.value()));
   next_step();
 }
 
 void Probe::on_read_back(const Reply& reply) {
   const Tree& write = *steps_.front().described;
+  if (write.key == "delete") return on_read_of_deleted(reply);
   const Tree& read = *client_.find("read");
   const std::optional<Tree> place = place_of_value(reply);
   if (!place && backoff_.wait_longer()) return;

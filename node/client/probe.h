@@ -5,6 +5,7 @@
 //   write a, and read until that returns it   the node serves. This reply may still be an error
 //   read b                                    nobody has written it: the shape of "missing"
 //   write b twice, and read it back           the shapes of "done"
+//   delete a twice, if the kind can          the shapes of "done" and "unmatched"
 //   compare-and-set, if the kind has it       the shapes of "done" and "unmatched"
 //
 // A node that does not serve shows the shape of a refusal instead.
@@ -61,6 +62,7 @@ class Probe {
   };
 
   void plan(const char* request, Meaning meaning, char key, int from, int to);
+  void on_read_of_deleted(const Reply& reply);
   void on_read_back(const Reply& reply);
   std::optional<Tree> place_of_value(const Reply& reply) const;
   ReplyShapes::Sample sample_of(const Tree& described, Meaning meaning, const Reply& reply) const;

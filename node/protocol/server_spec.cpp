@@ -42,6 +42,7 @@ void for_each_spec_field(Spec& spec, const Visit& visit) {
   visit("driver", spec.driver);
   visit("tells_leader", spec.tells_leader);
   visit("tells_terms", spec.tells_terms);
+  visit("deduplicates", spec.deduplicates);
   visit("actions", spec.actions);
   visit("recoveries", spec.recoveries);
   visit("forbidden", spec.forbidden);

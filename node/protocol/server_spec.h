@@ -160,6 +160,7 @@ struct ServerSpec {
   Command driver{};
   bool tells_leader = false;  // the driver answers `status`
   bool tells_terms = false;   // its leader and its term belong together
+  bool deduplicates = false;  // the server executes the requests with one `id` only once
 
   std::map<std::string, ServerAction> actions{};
   std::map<std::string, ServerRecovery> recoveries{};

@@ -31,10 +31,10 @@ RunContext::RunContext(const scenario::Scenario& scenario)
       view_(scenario.cluster.nodes, scenario::first_configuration(scenario.cluster)),
       random_(seed_of(Stream::targets, scenario.seed)) {
   if (scenario.workload) {
-    workload_.emplace(*scenario.workload, scenario.cluster.nodes,
-                      seed_of(Stream::clients, scenario.seed),
-                      scenario::offers(scenario, scenario::can::kSessions),
-                      scenario::numbers_attempts(scenario), scenario::has_clerks(scenario));
+    workload_.emplace(
+        *scenario.workload, scenario.cluster.nodes, seed_of(Stream::clients, scenario.seed),
+        scenario::offers(scenario, scenario::can::kSessions), scenario::numbers_attempts(scenario),
+        scenario::has_clerks(scenario), scenario::offers(scenario, scenario::can::kDeduplicates));
   }
   if (!scenario::offers(scenario, scenario::can::kCauses)) probe_.emplace(*this);
   if (watch_ && watch_->wire) wire_.emplace(scenario::offers(scenario, scenario::can::kTerms));

@@ -41,6 +41,7 @@ void operation_needs(Form& f, node::OpKind kind) {
   if (kind == get) f.needs(verb, can::kReads);
   if (kind == put || kind == cas) f.needs(verb, can::kWritesOnce);
   if (kind == cas) f.needs(verb, can::kCas);
+  if (kind == remove) f.needs(verb, can::kDelete);
   if (kind == append) f.needs(verb, can::kSessions);
   if (kind == append) f.needs(verb, can::kAppend);
 }
@@ -52,8 +53,9 @@ void operation_fields(Form& f, OperationStep& step) {
                inside.required("key", text(step.key, kLongestKey));
                const bool is_cas = step.kind == node::OpKind::cas;
                if (is_cas) inside.required("from", stored_text(step.from));
-               inside.optional(is_cas ? "to" : "value",
-                               maybe<std::string>(step.value, stored_text));
+               if (step.kind != node::OpKind::remove)
+                 inside.optional(is_cas ? "to" : "value",
+                                 maybe<std::string>(step.value, stored_text));
                if (is_cas) inside.optional("swapped", maybe<bool>(step.swapped, flag));
                if (step.swapped == false) inside.value_needs("swapped", can::kFailedCasValue);
                if (step.kind == node::OpKind::put) {
@@ -72,7 +74,7 @@ void operation_fields(Form& f, OperationStep& step) {
 }
 
 void resend_fields(Form& f, ResendStep& step) {
-  f.needs("resend", can::kSessions);
+  f.needs("resend", can::kRetries);
   f.required("resend", map("resend", [&step](Form& inside) {
                known_clerk_field(inside, step.client);
                inside.optional("at", target(step.at));
@@ -98,7 +100,7 @@ void known_clerk_field(Form& f, std::string& field) {
 std::vector<Alternative> client_actions(Step& field) {
   using Op = node::OpKind;
   std::vector<Alternative> all;
-  for (const Op kind : {Op::put, Op::append, Op::get, Op::cas}) {
+  for (const Op kind : {Op::put, Op::append, Op::get, Op::cas, Op::remove}) {
     all.push_back(alternative<OperationStep>(node::name_of(kind), field.action,
                                              &OperationStep::kind, kind, operation_fields));
   }

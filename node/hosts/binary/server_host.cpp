@@ -47,7 +47,8 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
             commands_, poller_, kOperatorBit,
             [this](std::string_view text) { log_output(transcript_, text); },
             [this](Maintained end) { on_maintained(std::move(end)); }),
-        driver_(*this, spec_, DriverProtocol(status_.node, nodes_), poller_, kDriverBit) {
+        driver_(*this, spec_, DriverProtocol(status_.node, nodes_, spec_.deduplicates), poller_,
+                kDriverBit) {
     evidence_.set_known({.term = false, .role = false});
     poller_.add(pump_.descriptor(), kPacketsBit);
     if (!how.site->is_in_virtual_time()) isolate_files(spec_, how.folder);

@@ -38,6 +38,7 @@ Clerks::Clerks(const scenario::Scenario& scenario) {
   if (scenario.workload) settings_.request_timeout = scenario.workload->request_timeout;
   settings_.through_proxy = scenario::has_remote_clients(scenario);
   settings_.has_clerk = scenario::has_clerks(scenario);
+  settings_.deduplicates = scenario::offers(scenario, scenario::can::kDeduplicates);
   settings_.seed = scenario.seed;
 }
 

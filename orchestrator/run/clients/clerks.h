@@ -42,8 +42,9 @@ class Clerks {
   std::optional<raft::Time> wake_at() const;
   void give_up(raft::Time now, ClientOutput& out);
 
-  // If not, a write is never sent again under its old number.
   bool have_sessions() const { return settings_.sessions; }
+  // If not, a write is never sent again under its old number.
+  bool may_repeat_writes() const { return settings_.sessions || settings_.deduplicates; }
   const std::set<std::string>& written_keys() const { return written_keys_; }
 
  private:

@@ -77,9 +77,9 @@ void Client::send_request(raft::Time now, ClientOutput& out) {
     if (!settings_.sessions) back_off_ = reached;
     return;
   }
-  if (!settings_.sessions && pending_attempts_ > 0 && !only_reads_) {
-    return give_up(now, out);
-  }
+  const bool may_repeat = settings_.sessions || only_reads_ ||
+                          (settings_.deduplicates && node::is_of_register(operation_.kind));
+  if (pending_attempts_ > 0 && !may_repeat) return give_up(now, out);
   state_ = State::waiting;
   const raft::Duration timeout = conduct_.request_timeout.value_or(settings_.request_timeout);
   deadline_ = conduct_.retry ? now + timeout : give_up_at_;
@@ -91,6 +91,12 @@ void Client::send_request(raft::Time now, ClientOutput& out) {
       {target_,
        {settings_.name, last_number_, operation_, since_, time_to_cancel(timeout)},
        settings_.through_proxy});
+  if (conduct_.deletes)
+    out.requests.back().request.operation = {
+        node::OpKind::remove,
+        operation_.key,
+        node::text_of(node::OpKind::remove, node::RequestFields{}),
+        {}};
   ++attempts_since_success_;
 }
 
@@ -132,7 +138,7 @@ void Client::on_reply(raft::NodeId from, const node::ClientReply& reply, raft::T
   }
   attempts_since_success_ = 0;
   evidence::Operation end = event(Phase::ok, now);
-  end.value = result->value;
+  if (!conduct_.deletes) end.value = result->value;
   end.swapped = result->swapped;
   // A kind without sessions may have no index, and lin-kv's cas_ok has no value.
   if ((settings_.sessions && !settings_.has_clerk) || reply.log_index != raft::Index{})

@@ -27,6 +27,8 @@ struct ClientSettings {
   bool numbers_attempts = false;
   // True: a clerk of the kind gets the request once. It chooses the nodes, and retries.
   bool has_clerk = false;
+  // True: the nodes have no sessions of squall's, but they execute a register's write only once.
+  bool deduplicates = false;
 };
 
 // How a client treats one operation, if not as usual.
@@ -40,6 +42,9 @@ struct Conduct {
   std::optional<raft::Duration> request_timeout{};
   bool cancels = false;                           // an attempt that times out
   std::optional<raft::Duration> abandon_after{};  // its first attempt, even earlier
+  // The node is asked to delete the key. The history has a put of the empty value, since that is
+  // how it shows a missing key.
+  bool deletes = false;
 };
 
 class Client {

@@ -23,7 +23,7 @@ std::string padded(std::string id, std::size_t size) {
 }  // namespace
 
 Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
-                   bool sessions, bool numbers_attempts, bool has_clerks)
+                   bool sessions, bool numbers_attempts, bool has_clerks, bool deduplicates)
     : spec_(spec), random_(seed), appended_(spec.keys) {
   if (const auto* described = workloads::of_type(spec.type))
     usage_ = described->generator(spec, nodes);
@@ -41,7 +41,8 @@ Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint
                        .seed = random_.next(),
                        .sessions = sessions,
                        .numbers_attempts = numbers_attempts,
-                       .has_clerk = has_clerks});
+                       .has_clerk = has_clerks,
+                       .deduplicates = deduplicates && !usage_});
   }
 }
 

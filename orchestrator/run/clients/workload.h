@@ -32,7 +32,8 @@ struct Counts {
 class Workload {
  public:
   Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
-           bool sessions = true, bool numbers_attempts = false, bool has_clerks = false);
+           bool sessions = true, bool numbers_attempts = false, bool has_clerks = false,
+           bool deduplicates = false);
 
   // Clients start new operations from now on, until pause().
   void run(raft::Time now);

@@ -316,6 +316,9 @@ std::string describe(const scenario::OperationStep& step, const Vocabulary& v) {
                                           : "fails to change",
                           key, value_text(step.from), value);
       break;
+    case node::OpKind::remove:
+      text += " deletes " + key;
+      break;
     default:  // steps have only registers
       break;
   }

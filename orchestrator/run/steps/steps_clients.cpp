@@ -30,7 +30,9 @@ std::uint64_t times_of(const scenario::OperationStep& step, const RunContext& co
   if (step.near_snapshot && threshold > 0) {
     constexpr std::uint64_t kShortBy = 3;
     std::uint64_t last = 0;
-    for (const raft::NodeId node : context.view().all())
+    // A deposed leader may have a longer log, which will never be compacted.
+    const std::optional<raft::NodeId> leader = context.view().leader();
+    for (const raft::NodeId node : leader ? Nodes{*leader} : context.view().all())
       last =
           std::max(last, context.view().at(node).status.value_or(node::Status{}).log_index.value);
     return threshold - (last + kShortBy) % threshold;
@@ -126,25 +128,28 @@ class RunningOperation final : public RunningStep {
 
   void invoke(RunContext& context) {
     ++invoked_;
-    node::Operation operation{step_.kind, step_.key, {}, step_.from};
-    if (step_.kind != node::OpKind::get) {
+    const bool deletes = step_.kind == node::OpKind::remove;
+    node::Operation operation{deletes ? node::OpKind::put : step_.kind, step_.key, {}, step_.from};
+    if (step_.kind != node::OpKind::get && !deletes) {
       operation.value =
           step_.value.value_or(fmt::format("{}.{} ", step_.client, clerk_.client.request() + 1));
       if (const std::size_t size = operation.value.size(); size < step_.value_bytes)
         operation.value.insert(size - 1, step_.value_bytes - size, '_');
     }
     // Without sessions, a put is repeated as a new operation, and a cas not at all.
-    const bool session =
-        step_.session && (context.clerks().have_sessions() || step_.kind != node::OpKind::put);
+    const bool may_repeat = context.clerks().may_repeat_writes();
+    const bool session = step_.session && (may_repeat || operation.kind != node::OpKind::put);
     Conduct conduct{at_, known_leader(context), step_.retry, session,
                     step_.may_fail || !context.has_restarts()
                         ? step_.timeout
                         : context.with_start_up(step_.timeout)};
     if (!context.clerks().have_sessions() && step_.session && step_.kind != node::OpKind::get) {
       // An attempt that is given up may take effect at any later time, so the clerk waits long.
-      conduct.request_timeout = session ? step_.timeout : time_until_copy(step_.timeout, context);
+      conduct.request_timeout =
+          session && !may_repeat ? step_.timeout : time_until_copy(step_.timeout, context);
       if (conduct.first == raft::NodeId{}) conduct.first = any_connected(context.view());
     }
+    conduct.deletes = deletes;
     context.with_clients(
         [&](ClientOutput& out) { clerk_.client.invoke(operation, context.now(), out, conduct); });
   }

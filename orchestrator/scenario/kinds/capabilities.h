@@ -55,6 +55,10 @@ inline constexpr Capability kRequests{[](Kind k) { return k.takes_requests(); },
                                       kClientKey};
 inline constexpr Capability kCreates{[](Kind k) { return k.speaks.has_driver; }};
 inline constexpr Capability kSessions{[](Kind k) { return k.sessions; }, kNoSessions};
+inline constexpr Capability kDeduplicates{[](Kind k) { return k.server().spec.deduplicates; }};
+inline constexpr Capability kRetries{
+    [](Kind k) { return has(k, kSessions) || has(k, kDeduplicates); }, kNoSessions,
+    "`sessions: true`"};
 inline constexpr Capability kRead{[](Kind k) { return lists(k.operations, "read"); }};
 inline constexpr Capability kCas{[](Kind k) { return lists(k.operations, "cas"); }, "has no cas",
                                  "`operations: [cas]`"};

@@ -91,6 +91,20 @@ bool has_number_beyond_json(const YamlNode& node) {
   });
 }
 
+bool mentions_id(const YamlNode* node) {
+  return node != nullptr && (node->text.find("{id}") != std::string::npos ||
+                             std::ranges::any_of(node->children, [](const YamlNode& one) {
+                               return mentions_id(&one);
+                             }));
+}
+
+bool writes_have_ids(const YamlNode& client) {
+  return std::ranges::all_of(std::array{"write", "cas", "create", "delete"}, [&](const char* name) {
+    const YamlNode* request = client.find(name);
+    return request == nullptr || mentions_id(request) || mentions_id(client.find("headers"));
+  });
+}
+
 Value body_value() {
   Value value =
       of_form("a text, a map or a list, with each placeholder in quotes", [](const YamlNode& node) {
@@ -144,12 +158,13 @@ void reply_fields(Form& f, std::string_view name) {
              }));
   f.optional("voters", of_form("a field of the reply", is_text));
   const bool compares = name == "cas" || name == "create";
-  for (const auto& [key, belongs] : {std::pair("value", name == "read"),
-                                     {"missing", name == "read" || name == "cas"},
-                                     {"mismatch", compares},
-                                     {"unchanged", name.ends_with("_member")},
-                                     {"leader", name == "status"},
-                                     {"voters", name == "status"}})
+  for (const auto& [key, belongs] :
+       {std::pair("value", name == "read"),
+        {"missing", name == "read" || name == "cas" || name == "delete"},
+        {"mismatch", compares},
+        {"unchanged", name.ends_with("_member")},
+        {"leader", name == "status"},
+        {"voters", name == "status"}})
     f.check(belongs || !f.has(key), {key}, fmt::format("'{}' has no '{}'", name, key));
   f.check(!compares || f.has("mismatch"), {},
           fmt::format("'{}' needs 'mismatch': the reply if the key has another value", name));
@@ -210,7 +225,7 @@ void client_fields(Form& f, ServerKind& kind, Duration& timeout) {
   f.optional("refused", condition_value());
   f.required("read", request_value("read", defaults));
   f.required("write", request_value("write", defaults));
-  for (const char* name : {"cas", "create", "status", "add_member", "remove_member"}) {
+  for (const char* name : {"cas", "create", "delete", "status", "add_member", "remove_member"}) {
     f.optional(name, request_value(name, defaults));
     if (f.has(name)) kind.client_requests.emplace_back(name);
   }
@@ -235,6 +250,7 @@ Value client_value(ServerKind& kind) {
       keys.children.push_back({YamlKind::scalar, {}, "{address}", true, "host"});
     const node::Port& ready = kind.spec.processes.front().ready_port;
     kind.has_client = true;
+    kind.writes_have_ids = writes_have_ids(node);
     kind.spec.driver = {(shipped_folder() / "../../../bin/squall-client").lexically_normal()};
     kind.set_client(
         {.keys = json_of_yaml(keys), .default_port = ready.is_set() ? ready.text() : ""});

@@ -422,6 +422,7 @@ void kind_fields(Form& f, NodeKind& k) {
   NodeKind::Words possible = k.operations;
   if (k.speaks.has_driver) possible.insert(possible.end(), {"append", "delete"});
   if (k.server().has_client && !describes(k, "cas")) k.operations = {"read", "put"};
+  if (describes(k, "delete")) k.operations.emplace_back("delete");
   if (k.server().has_client) possible = k.operations;
   f.optional("operations", some_of(k.operations, {possible.begin(), possible.end()}));
   const bool is_broker = k.server().workloads == NodeKind::Words{"queue"};
@@ -432,7 +433,9 @@ void kind_fields(Form& f, NodeKind& k) {
   }
   if (!k.takes_requests()) k.operations.clear();
   k.sessions = k.has_store();
-  if (!k.speaks.gets_requests_once) f.optional("sessions", flag(k.sessions));
+  f.optional("sessions", flag(k.speaks.is_binary() ? k.as_server().spec.deduplicates : k.sessions));
+  f.check(!k.server().spec.deduplicates || !k.server().has_client || k.server().writes_have_ids,
+          {"sessions"}, "'sessions' needs the placeholder {id} in each request that writes");
   f.optional("persists", flag(k.persists));
   // Its own logs and the like need no fsync.
   if (!k.persists && k.speaks.is_binary()) k.as_server().promises.survives_power_loss = false;

@@ -137,6 +137,7 @@ struct ServerKind {
   // With the key `client`, the driver is squall's own, and these follow from its requests.
   bool has_client = false;
   node::client::Config client{};
+  bool writes_have_ids = false;  // each of them has the placeholder {id}
   Words client_requests{};
   Words client_proto{};
 

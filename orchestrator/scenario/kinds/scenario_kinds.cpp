@@ -84,7 +84,7 @@ bool knows_leader(const Scenario& scenario) {
 
 bool numbers_attempts(const Scenario& scenario) {
   return std::ranges::all_of(kinds_of(scenario), [](const NodeKind* kind) {
-    return kind->speaks.has_message_ids && !kind->sessions;
+    return kind->speaks.has_message_ids && !has(*kind, can::kRetries);
   });
 }
 

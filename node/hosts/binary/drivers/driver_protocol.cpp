@@ -10,6 +10,7 @@
 #include "node/hosts/binary/packets/packet.h"
 #include "node/hosts/program/maelstrom.h"
 #include "node/protocol/requests.h"
+#include "raft/random.h"
 
 namespace node {
 namespace {
@@ -79,6 +80,16 @@ std::optional<UnclearReply> read_unclear(const DriverJson& body) {
                       fields.at("doubt").get<UnclearReply::Doubt>()};
 }
 
+// Every host must arrive at the same number. It has 52 bits, so that a server in JavaScript keeps
+// it exact, and is never 0.
+std::uint64_t id_of(const ClientRequest& request) {
+  constexpr int kDroppedBits = 12;
+  std::uint64_t bits = raft::mix(request.request);
+  for (const char letter : request.client)
+    bits = raft::mix(bits + static_cast<unsigned char>(letter));
+  return (bits >> kDroppedBits) + 1;
+}
+
 DriverSample read_sample(std::uint64_t id, const DriverJson& body) {
   const DriverJson& position = body.at("position");
   const DriverJson& digest = body.at("digest");
@@ -122,6 +133,7 @@ std::string DriverProtocol::request(const ClientRequest& request) {
   DriverJson body = is_of_register(op.kind) ? DriverJson::object() : DriverJson::parse(op.value);
   if (driver_cancels_ && request.cancel_after.count() > 0)
     body["cancel_after_us"] = request.cancel_after.count();
+  if (numbers_requests_) body["request_id"] = id_of(request);
   if (!is_of_register(op.kind)) {
     if (shape_of(op.kind).has_key()) body["key"] = op.key;
     if (shape_of(op.kind).has(sends::kMessage)) {

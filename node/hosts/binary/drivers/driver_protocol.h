@@ -46,7 +46,9 @@ struct DriverReply {
 
 class DriverProtocol {
  public:
-  DriverProtocol(raft::NodeId self, std::uint64_t nodes) : self_(self), nodes_(nodes) {}
+  // With `numbers_requests`, all attempts of an operation have the same `request_id`.
+  DriverProtocol(raft::NodeId self, std::uint64_t nodes, bool numbers_requests = false)
+      : self_(self), nodes_(nodes), numbers_requests_(numbers_requests) {}
 
   // Each returns a line without its newline.
   std::string init(const AddressBook& addresses = {}, const NodeLayout& layout = {});
@@ -84,6 +86,7 @@ class DriverProtocol {
 
   raft::NodeId self_;
   std::uint64_t nodes_;
+  bool numbers_requests_;
   std::map<std::uint64_t, Pending> pending_;  // by msg_id
   bool driver_cancels_ = false;
   std::uint64_t last_id_ = 0;
