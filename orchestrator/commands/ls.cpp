@@ -39,7 +39,7 @@ std::vector<fs::path> readable_runs(const std::vector<fs::path>& runs) {
 bool has_only_invalid_scenarios(const fs::path& folder) {
   const std::vector<fs::path> files = scenario::scenario_files({folder.string()});
   return !files.empty() && std::ranges::all_of(files, [](const fs::path& file) {
-    return std::holds_alternative<scenario::Errors>(scenario::read_scenario(file));
+    return std::holds_alternative<scenario::Errors>(scenario::read_for_listing(file));
   });
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/commands/validate.h"
 
+#include <set>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -43,12 +45,31 @@ Validated validated_kind(const std::filesystem::path& file) {
   return {.errors = std::move(errors)};
 }
 
+Validated validated(const std::filesystem::path& file, const scenario::Overrides& overrides);
+
+// A mistake in a part is told once. A kind need not support every combination.
+Validated validated_combinations(const std::vector<std::filesystem::path>& paths,
+                                 const scenario::Overrides& overrides) {
+  std::set<scenario::Error> mistakes;
+  std::set<scenario::Error> lacks;
+  std::size_t valid = 0;
+  for (const std::filesystem::path& path : paths) {
+    const scenario::Errors errors = validated(path, overrides).errors;
+    valid += errors.empty() ? 1U : 0U;
+    (scenario::is_about_kinds(errors) ? lacks : mistakes).insert(errors.begin(), errors.end());
+  }
+  if (valid == 0) mistakes.merge(lacks);
+  return {evidence::count(valid, "combination"), {mistakes.begin(), mistakes.end()}};
+}
+
 Validated validated(const std::filesystem::path& file, const scenario::Overrides& overrides) {
   if (scenario::is_kind_file(file)) return validated_kind(file);
   if (scenario::is_grammar(file)) {
     const auto mistake = search::mistake_in(scenario::parse_yaml_file(file), file);
     return mistake ? Validated{.errors = {*mistake}} : Validated{"a grammar"};
   }
+  if (const auto paths = scenario::scenario_files({file}); paths != std::vector{file})
+    return validated_combinations(paths, overrides);
   const scenario::ReadResult result = scenario::read_scenario(file, overrides);
   const auto* valid = std::get_if<scenario::Scenario>(&result);
   if (valid == nullptr) return {.errors = std::get<scenario::Errors>(result)};

@@ -120,7 +120,7 @@ std::string scenario_table(const fs::path& folder, const std::vector<std::string
   std::size_t listed = 0;
   scenario::Duration total{};
   for (const fs::path& file : files) {
-    const scenario::ReadResult read = scenario::read_scenario(file);
+    const scenario::ReadResult read = scenario::read_for_listing(file);
     const auto* found = std::get_if<scenario::Scenario>(&read);
     if (!tags.empty() && (!found || std::ranges::find_first_of(tags, found->tags) == tags.end()))
       continue;

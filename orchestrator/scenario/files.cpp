@@ -5,6 +5,7 @@
 #include <fstream>
 #include <system_error>
 
+#include "orchestrator/scenario/combinations.h"
 #include "orchestrator/scenario/yaml_tree.h"
 
 namespace scenario {
@@ -27,22 +28,48 @@ std::vector<fs::path> in_folder(const fs::path& folder) {
   return files;
 }
 
-bool has_any_key(const fs::path& file, std::initializer_list<const char*> keys) {
-  std::error_code ignored;
-  if (!fs::is_regular_file(file, ignored)) return false;  // a pipe can be read only once
-  const Document document = parse_yaml_file(file.string());
-  if (document.complete)
-    return std::ranges::any_of(keys,
-                               [&](const char* key) { return document.root.find(key) != nullptr; });
-  // A file with a syntax error is still of its type.
-  std::string text(kMaxFileBytes + 1, '\n');
-  std::ifstream(file).read(text.data() + 1, static_cast<std::streamsize>(kMaxFileBytes));
-  return std::ranges::any_of(keys, [&](const char* key) {
-    return text.find(std::string("\n") + key + ':') != std::string::npos;
-  });
-}
+// Tells the type of a file by its keys.
+class TopKeys {
+ public:
+  explicit TopKeys(const fs::path& file) {
+    std::error_code ignored;
+    if (!fs::is_regular_file(file, ignored)) return;  // a pipe can be read only once
+    document_ = parse_yaml_file(file.string());
+    if (document_.complete) return;
+    // A file with a syntax error is still of its type.
+    text_.assign(kMaxFileBytes + 1, '\n');
+    std::ifstream(file).read(text_.data() + 1, static_cast<std::streamsize>(kMaxFileBytes));
+  }
 
-// Empty if there is none.
+  bool is_grammar() const { return has_any({"grammar"}); }
+  bool is_kind() const {
+    return has_any({"speaks", "command", "library", "driver"}) &&
+           !has_any({"steps", "version", "include"});
+  }
+
+  // The file itself if it has no parts, or if reading it will report a mistake in them.
+  std::vector<fs::path> scenarios(const fs::path& file) const {
+    if (!document_.errors.empty() || document_.root.find("parts") == nullptr) return {file};
+    const auto names = combination_names(document_.root, file);
+    if (std::holds_alternative<Errors>(names)) return {file};
+    std::vector<fs::path> paths;
+    for (const std::string& name : std::get<0>(names))
+      paths.push_back(path_of_combination(file, name));
+    return paths;
+  }
+
+ private:
+  bool has_any(std::initializer_list<const char*> keys) const {
+    return std::ranges::any_of(keys, [&](const char* key) {
+      return document_.complete ? document_.root.find(key) != nullptr
+                                : text_.find(std::string("\n") + key + ':') != std::string::npos;
+    });
+  }
+
+  Document document_;
+  std::string text_;
+};
+
 }  // namespace
 
 fs::path shipped_scenarios() {
@@ -67,48 +94,58 @@ std::vector<fs::path> yaml_files(const std::vector<std::string>& paths) {
 }
 
 std::vector<fs::path> scenario_files(const std::vector<std::string>& paths) {
-  std::vector<fs::path> files = yaml_files(paths);
-  std::erase_if(files, [&](const fs::path& file) {
+  std::vector<fs::path> files;
+  for (const fs::path& file : yaml_files(paths)) {
+    const TopKeys keys(file);
     const bool is_named = std::ranges::count(paths, file.string()) > 0;
     // `squall run *.yaml` names the kind file too.
-    return (!is_named && is_grammar(file)) ||
-           ((!is_named || paths.size() > 1) && is_kind_file(file));
-  });
+    if ((!is_named && keys.is_grammar()) || ((!is_named || paths.size() > 1) && keys.is_kind()))
+      continue;
+    std::ranges::move(keys.scenarios(file), std::back_inserter(files));
+  }
   return files;
 }
 
 std::string or_shipped(const std::string& path) {
   std::error_code none;
-  if (path.empty() || path.starts_with('.') || fs::exists(fs::symlink_status(path, none)))
+  if (path.empty() || path.starts_with('.') || fs::exists(fs::symlink_status(path, none)) ||
+      file_with_parts_of(path))
     return path;
   const fs::path shipped = shipped_scenarios();
   if (shipped.empty()) return path;
   if (*fs::path(path).begin() == "scenarios") {
     // A file that is missing from the user's own folder is a mistake.
     const fs::path same = shipped.parent_path() / path;
-    return !fs::exists("scenarios", none) && fs::exists(same, none) ? same.string() : path;
+    const bool is_there = fs::exists(same, none) || file_with_parts_of(same);
+    return !fs::exists("scenarios", none) && is_there ? same.string() : path;
   }
   if (fs::is_directory(shipped / path, none)) return shipped / path;
-  std::vector<fs::path> named = in_folder(shipped);
-  std::erase_if(
-      named, [&](const fs::path& file) { return !file.string().ends_with('/' + path + ".yaml"); });
-  return named.size() == 1 ? named[0].string() : path;
+  const auto file_named = [files = in_folder(shipped)](const std::string& name) {
+    const auto is_it = [&](const fs::path& file) {
+      return file.string().ends_with('/' + name + ".yaml");
+    };
+    return std::ranges::count_if(files, is_it) == 1 ? *std::ranges::find_if(files, is_it)
+                                                    : fs::path();
+  };
+  if (const fs::path file = file_named(path); !file.empty()) return file;
+  const fs::path with_parts = file_named(fs::path(path).parent_path());
+  return with_parts.empty() ? path
+                            : path_of_combination(with_parts, fs::path(path).stem()).string();
 }
 
 bool is_shipped(const fs::path& file) {
   std::error_code none;
   const fs::path shipped = shipped_scenarios();
-  const fs::path own = fs::canonical(file, none);
+  const fs::path own = fs::canonical(file_with_parts_of(file).value_or(file), none);
   return !shipped.empty() && std::ranges::mismatch(shipped, own).in1 == shipped.end();
 }
 
 bool is_grammar(const fs::path& file) {
-  return has_any_key(file, {"grammar"});
+  return TopKeys(file).is_grammar();
 }
 
 bool is_kind_file(const fs::path& file) {
-  return has_any_key(file, {"speaks", "command", "library", "driver"}) &&
-         !has_any_key(file, {"steps", "version", "include"});
+  return TopKeys(file).is_kind();
 }
 
 }  // namespace scenario

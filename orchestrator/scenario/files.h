@@ -14,6 +14,7 @@ namespace scenario {
 std::vector<std::filesystem::path> yaml_files(const std::vector<std::string>& paths);
 
 // The same without the grammars that the folders contain, and without kind files among other files.
+// A file with `parts` is replaced by its combinations (combinations.h).
 std::vector<std::filesystem::path> scenario_files(const std::vector<std::string>& paths);
 
 // The path itself if it exists or names nothing shipped. A shipped scenario or folder has the names

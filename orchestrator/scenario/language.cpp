@@ -267,6 +267,10 @@ Value scenario_value(Scenario& s) {
                })));
     f.optional("include", expanded("a path", R"({"type": "string"})"));
     f.optional("variables", expanded("a map from names to values", R"({"type": "object"})"));
+    f.optional("parts", expanded("a map from dimensions to their parts", R"({"type": "object"})"));
+    f.optional("exhaustive", expanded("a list of dimensions", R"({"type": "array"})"));
+    f.check(!f.has("parts") && !f.has("exhaustive"), {"parts", "exhaustive"},
+            "'parts' must be in the scenario's own file, and 'exhaustive' beside it");
     f.optional("seed", as_criterion(number(s.seed, 0, std::numeric_limits<std::uint64_t>::max())));
     if (f.reading() != nullptr && !f.has("cluster")) f.reading()->nodes = s.cluster.nodes;
     f.optional("cluster", cluster_value(s.cluster));

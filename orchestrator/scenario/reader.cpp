@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/combinations.h"
 #include "orchestrator/scenario/kinds/guide_variants.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
@@ -59,9 +60,14 @@ bool is_written_for_its_kind(const YamlNode& file, const Scenario& scenario) {
          has_timers_of_its_kinds(scenario);
 }
 
-// The times of a generated scenario are for any kind, even though it names one.
+enum class Purpose : std::uint8_t {
+  run,
+  run_generated,  // its times are for any kind, even though it names one
+  list            // its kind may lack what it needs
+};
+
 ReadResult read(Document document, std::string_view file, const Overrides& overrides = {},
-                bool is_generated = false) {
+                Purpose purpose = Purpose::run) {
   if (const YamlNode* grammar = document.root.find("grammar")) {
     return Errors{{std::string(file), grammar->key_at,
                    "this file is a grammar of random scenarios: run it with 'squall soak'"}};
@@ -94,8 +100,9 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
     make_premises(variant);
     replace_by(std::move(variant), document.root, scenario, reading);
   }
-  if (reading.errors.empty()) fit_to_kinds(document.root, scenario, reading);
-  if (reading.errors.empty() && !is_generated && !scenario.scaled_by &&
+  if (reading.errors.empty() && purpose != Purpose::list)
+    fit_to_kinds(document.root, scenario, reading);
+  if (reading.errors.empty() && purpose == Purpose::run && !scenario.scaled_by &&
       is_written_for_its_kind(document.root, scenario))
     scenario.scaled_by = 1;
   if (reading.errors.empty()) return fitted_to_stated_time_scale(std::move(scenario));
@@ -106,18 +113,49 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
   return std::move(reading.errors);
 }
 
+ReadResult read_file(const std::filesystem::path& path, const Overrides& overrides,
+                     Purpose of_combination) {
+  if (const auto file = file_with_parts_of(path)) {
+    Document document = parse_yaml_file(*file);
+    if (!document.errors.empty()) return document.errors;
+    if (document.root.find("parts") != nullptr) {
+      auto chosen = combination(std::move(document.root), *file, path.stem());
+      if (const auto* errors = std::get_if<Errors>(&chosen)) return *errors;
+      return read({std::get<YamlNode>(std::move(chosen)), true}, file->string(), overrides,
+                  of_combination);
+    }
+  }
+  Document document = parse_yaml_file(path.string());
+  const YamlNode* parts = document.root.find("parts");
+  if (parts == nullptr) return read(std::move(document), path.string(), overrides);
+  if (!document.errors.empty()) return document.errors;
+  const auto names = combination_names(document.root, path);
+  if (const auto* errors = std::get_if<Errors>(&names)) return *errors;
+  return Errors{{path, parts->key_at,
+                 "this file has several combinations: name one, such as " +
+                     path_of_combination(path, std::get<0>(names).front()).string()}};
+}
+
 }  // namespace
 
 ReadResult read_scenario(const std::filesystem::path& path, const Overrides& overrides) {
-  return read(parse_yaml_file(path.string()), path.string(), overrides);
+  return read_file(path, overrides, Purpose::run);
+}
+
+ReadResult read_for_listing(const std::filesystem::path& path) {
+  return read_file(path, {}, Purpose::list);
 }
 
 ReadResult read_scenario(std::string_view text, std::string_view name) {
   return read(parse_yaml(text, name), name);
 }
 
+ReadResult read_without_kind(std::string_view text, std::string_view name) {
+  return read(parse_yaml(text, name), name, {}, Purpose::list);
+}
+
 ReadResult read_scenario_tree(const YamlNode& root, std::string_view name) {
-  return read(Document{.root = root, .complete = true}, name, {}, /*is_generated=*/true);
+  return read(Document{.root = root, .complete = true}, name, {}, Purpose::run_generated);
 }
 
 }  // namespace scenario

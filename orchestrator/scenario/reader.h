@@ -20,8 +20,12 @@ inline constexpr std::size_t kMaxErrors = 20;
 using ReadResult = std::variant<Scenario, Errors>;
 
 ReadResult read_scenario(const std::filesystem::path& path, const Overrides& overrides = {});
+// The same, but a combination may have a part that its own kind lacks.
+ReadResult read_for_listing(const std::filesystem::path& path);
 // `name` takes the place of the file name in error messages.
 ReadResult read_scenario(std::string_view text, std::string_view name);
+// The same for a scenario that gets its kind later, and may need what squall-node lacks.
+ReadResult read_without_kind(std::string_view text, std::string_view name);
 // The same for a tree that was parsed or generated before.
 ReadResult read_scenario_tree(const YamlNode& root, std::string_view name);
 

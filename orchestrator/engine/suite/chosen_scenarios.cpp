@@ -126,13 +126,14 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
                                                          std::vector<SkippedScenario>& skipped) {
   std::vector<ScenarioFile> files;
   std::string errors;
+  std::set<std::string> told;  // many combinations share a part, and so its mistakes
   const std::vector<fs::path> paths = scenario::scenario_files(options.paths);
   for (const fs::path& path : paths) {
     scenario::ReadResult read = scenario::read_scenario(path, options.overrides);
     if (const auto* found = std::get_if<scenario::Errors>(&read)) {
       // --kind on many files runs those that apply.
       if (paths.size() > 1 && scenario::is_about_kinds(*found)) {
-        const scenario::ReadResult plain = scenario::read_scenario(path);
+        const scenario::ReadResult plain = scenario::read_for_listing(path);
         if (const auto* valid = std::get_if<scenario::Scenario>(&plain)) {
           if (is_wanted(*valid, path.string(), options))
             skipped.push_back({path.string(), valid->name, main_reason(*found),
@@ -141,7 +142,7 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
         }
       }
       for (const scenario::Error& error : *found)
-        errors += report::printable(error.text()) + "\n";
+        if (told.insert(error.text()).second) errors += report::printable(error.text()) + "\n";
       continue;
     }
     auto& scenario = std::get<scenario::Scenario>(read);

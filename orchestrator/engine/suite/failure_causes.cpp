@@ -41,7 +41,7 @@ std::vector<FailureCause> causes_among(const RunRecords& runs) {
   for (const RunRecord& run : runs)
     if (!run.broken.empty()) failed.push_back(&run);
   std::ranges::stable_sort(failed, {}, [](const RunRecord* run) {
-    return std::tuple(run->broken.size(), run->figures.numbers.seconds);
+    return std::tuple(run->broken.size(), run->figures.steps, run->figures.numbers.seconds);
   });
   std::vector<FailureCause> causes;
   for (const RunRecord* run : failed) {

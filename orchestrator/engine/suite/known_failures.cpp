@@ -12,6 +12,7 @@
 #include "node/output/crash_identity.h"
 #include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/combinations.h"
 #include "orchestrator/scenario/encodings.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/yaml_tree.h"
@@ -44,7 +45,11 @@ std::string as_in_entry(std::string_view detail) {
 // The extension tells a scenario from a fault of the same name.
 bool names_scenario(const std::string& word, std::string_view path) {
   const std::filesystem::path end = std::filesystem::path(word).lexically_normal();
-  return end.has_extension() && (path == end.string() || path.ends_with('/' + end.string()));
+  const auto ends_so = [&end](std::string_view one) {
+    return one == end.string() || one.ends_with('/' + end.string());
+  };
+  const auto with_parts = scenario::file_with_parts_of(path);
+  return end.has_extension() && (ends_so(path) || (with_parts && ends_so(with_parts->string())));
 }
 
 }  // namespace

@@ -246,6 +246,7 @@ class Rounds {
     record.broken = rules_broken_in(run.result, run.reason.check);
     record.proof = proof_of(run);
     record.exceptions = run.exceptions;
+    record.figures.steps = scenario::all_steps(scenario.steps).size();
     record.system = run.result.system;
     record.figures.shows_commits =
         run.result.numbers.committed > 0 || scenario::offers(scenario, scenario::can::kCommits);

@@ -11,6 +11,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/combinations.h"
 #include "proxy/wire/json.h"
 
 namespace engine {
@@ -355,8 +356,8 @@ std::string github_annotation(const RunRecord& run) {
   return fmt::format(
       "::{} file={},line={},title={}::{}\n",
       run.figures.exit_code == kUnknown || run.figures.is_known ? "warning" : "error",
-      property(run.path), std::max(run.figures.line, 1), property(headline_of(run)),
-      data(details_of(run)));
+      property(scenario::file_with_parts_of(run.path).value_or(run.path).string()),
+      std::max(run.figures.line, 1), property(headline_of(run)), data(details_of(run)));
 }
 
 std::string progress_heading() {

@@ -29,6 +29,7 @@ struct RunRecord {
     bool is_skipped = false;  // the nodes have refused a premise as something that they cannot do
     bool is_not_reached = false;  // among several scenarios, which are judged as a whole
     bool shows_commits = true;
+    std::size_t steps = 0;  // of its scenario
     checks::PointCounts reached{};
     checks::PointCounts named{};     // 1 for each point of its scenario
     checks::PointCounts unjudged{};  // reached too, but a violation would not have failed the run
