@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <list>
 #include <map>
 #include <string>
 #include <utility>
 
 #include "orchestrator/run/expected_time.h"
+#include "orchestrator/scenario/combinations.h"
 #include "proxy/wire/seconds.h"
 
 namespace engine {
@@ -20,6 +22,9 @@ constexpr double kStartCost = 10;
 constexpr double kOperationCost = 0.05;  // on each node
 constexpr double kUnlimitedRate = 200;   // of each client, with `rate: 0`
 constexpr double kChanceOfCondition = 0.25;
+// Beside 1 for an aim that no earlier scenario had.
+constexpr double kWorthOfAny = 0.01;
+constexpr double kWorthOfRepetition = 0.4;
 
 // Such a loop is a wait, and its limits are far beyond what a correct server needs.
 void cut_loops_with_until(Steps& steps) {
@@ -61,6 +66,16 @@ double operations_of(const scenario::WorkloadSpec& load, double seconds) {
   return most > 0 ? std::min(in_time, most) : in_time;
 }
 
+// Its points, and the parts of a combination.
+std::vector<std::string> aims_of(const ScenarioFile& file) {
+  std::vector<std::string> aims = file.scenario.points;
+  if (const auto with_parts = scenario::file_with_parts_of(file.path)) {
+    for (const std::string& part : scenario::parts_in_name(std::filesystem::path(file.path).stem()))
+      aims.push_back(*with_parts / part);
+  }
+  return aims;
+}
+
 }  // namespace
 
 double expected_cost(scenario::Scenario scenario) {
@@ -73,12 +88,34 @@ double expected_cost(scenario::Scenario scenario) {
 }
 
 void put_telling_first(std::vector<ScenarioFile>& files) {
-  std::map<std::string, double> costs;  // by path
-  for (const ScenarioFile& file : files)
-    costs[file.path] = expected_cost(file.scenario);
-  std::ranges::stable_sort(files, {}, [&costs](const ScenarioFile& file) {
-    return std::pair(file.scenario.points.empty(), costs.at(file.path));
-  });
+  struct Waiting {
+    ScenarioFile file;
+    double cost = 0;
+    std::vector<std::string> aims;
+  };
+  std::list<Waiting> waiting;
+  for (ScenarioFile& file : std::exchange(files, {})) {
+    const double cost = expected_cost(file.scenario);
+    std::vector<std::string> aims = aims_of(file);
+    waiting.push_back({std::move(file), cost, std::move(aims)});
+  }
+  std::map<std::string, double> worth;  // of the aims that earlier scenarios had
+  const auto worth_of = [&worth](const std::string& aim) -> double& {
+    return worth.try_emplace(aim, 1).first->second;
+  };
+  const auto worth_per_cost = [&](const Waiting& one) {
+    double sum = kWorthOfAny;
+    for (const std::string& aim : one.aims)
+      sum += worth_of(aim);
+    return sum / one.cost;
+  };
+  while (!waiting.empty()) {
+    const auto best = std::ranges::max_element(waiting, {}, worth_per_cost);
+    for (const std::string& aim : best->aims)
+      worth_of(aim) *= kWorthOfRepetition;
+    files.push_back(std::move(best->file));
+    waiting.erase(best);
+  }
 }
 
 }  // namespace engine

@@ -11,7 +11,8 @@ namespace engine {
 // Roughly proportional to the work of a run on a server; the unit is a second of an idle node.
 double expected_cost(scenario::Scenario scenario);
 
-// Those that name coverage points go first, because their failure names a rule. Then the cheapest.
+// Next comes the scenario that has the most new coverage points and parts for its cost. So the
+// first seconds touch every rule once, and the failure that they find names a rule.
 void put_telling_first(std::vector<ScenarioFile>& files);
 
 }  // namespace engine
