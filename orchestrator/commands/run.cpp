@@ -181,6 +181,9 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
     return std::ranges::count(result.runs, file.path, &engine::RunRecord::path) == 0;
   }));
   summary.notes.insert(summary.notes.end(), notes.begin(), notes.end());
+  if (engine::has_other_kind(options))
+    summary.missing_lines =
+        scenario::missing_lines(scenario::kind_of(files.front().scenario.cluster.settings));
   if (files.size() + skipped.size() > 1)
     summary.run_failures = engine::command_for_failures(options, result.runs);
   if (is_suite) print_summary(summary, options, console);

@@ -11,6 +11,7 @@
 
 #include "orchestrator/engine/suite/failure_causes.h"
 #include "orchestrator/engine/suite/suite_report.h"
+#include "orchestrator/scenario/kinds/missing_lines.h"
 
 namespace engine {
 
@@ -82,7 +83,8 @@ struct SuiteSummary {
   std::size_t not_run = 0;         // scenarios whose turn did not come; they have no case
   std::vector<Skips> skips;        // the largest first
   std::vector<std::string> notes;
-  std::string run_failures;  // the command; empty if there are none
+  std::vector<scenario::MissingLine> missing_lines;  // of the one kind that the suite has tested
+  std::string run_failures;                          // the command; empty if there are none
 };
 
 // Nothing proves that one rule broke because another did.

@@ -192,6 +192,8 @@ std::string summary_text(const SuiteSummary& summary, bool is_brief) {
                    "skipped midway, since no run reached the situation that they test"));
   parts.push_back(rules_in_two_columns(summary.rules));
   parts.push_back(skip_lines(summary.skips));
+  // Whoever has a failure to fix needs no more of them yet.
+  if (summary.causes.empty()) parts.push_back(scenario::text_of(summary.missing_lines));
   parts.push_back(run_failures_line(summary));
   std::string text;
   for (const std::string& part : parts)

@@ -12,11 +12,13 @@
 #include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/stored/run_comparison.h"
+#include "orchestrator/engine/verify/tried_lines.h"
 #include "orchestrator/engine/verify/verify.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/time_scale.h"
+#include "orchestrator/text/printable.h"
 
 namespace engine {
 namespace {
@@ -129,7 +131,14 @@ int verify_kind(const scenario::NodeKind& kind, unsigned nodes, bool simulate, P
   }
   // Real time is the default for a server, so the simulator does not affect the exit code.
   const int simulated = verify_repetition(kind, nodes, surveys, page);
-  return simulated > kSignalled ? simulated : exit_code;
+  if (simulated > kSignalled) return simulated;
+  if (exit_code != kPass) return exit_code;
+  page.flush();
+  const TriedLines tried = simulated == kPass ? try_missing_lines(kind, nodes, surveys)
+                                              : TriedLines{scenario::missing_lines(kind)};
+  if (tried.interrupted_with != 0) return tried.interrupted_with;
+  page.print(report::printable_lines(scenario::text_of(tried.lines)));
+  return kPass;
 }
 
 }  // namespace engine

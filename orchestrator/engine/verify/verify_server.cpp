@@ -107,6 +107,11 @@ std::vector<VerifyStep> steps_with_driver(const scenario::NodeKind& kind) {
 - cas: {key: k2, from: "", to: new, swapped: true}
 - get: {key: k1, value: two})",
        "A mismatch is the error 22. `from` is null for a key that must be absent."},
+      {"a deleted key is missing", "delete", R"(
+- put: {key: k1, value: one, timeout: 1m}
+- delete: {key: k1, timeout: 1m}
+- get: {key: k1, value: "", timeout: 1m})",
+       "Check the request `delete`."},
       {"all drivers name the same leader", "leader", "- wait_for: {leader: stable, timeout: 1m}",
        "status_ok must name the leader as n1, n2, ...", kForms | kServes, kNamesLeader},
       {"the other nodes serve while the leader is cut off", "", steps_of_failover(kind),
@@ -310,7 +315,7 @@ scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::N
                                          : with_patient_reads(verify_step.steps));
   auto scenario = verify_step.runs_action
                       ? read_for(kind, text)
-                      : std::get<scenario::Scenario>(scenario::read_scenario(text, "verify"));
+                      : std::get<scenario::Scenario>(scenario::read_without_kind(text, "verify"));
   scenario.cluster.settings.kind = kind;
   for (scenario::Step& step : scenario.steps) {
     auto* request = std::get_if<scenario::OperationStep>(&step.action);

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/kinds/missing_lines.h"
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/raft_words.h"
+
+namespace scenario {
+
+// The first four decide whether scenarios run at all, in the order of their numbers. Each of the
+// others opens one class of bugs.
+std::vector<MissingLine> missing_lines(const NodeKind& kind) {
+  using enum MissingLine::About;
+  const bool is_shipped = !kind.source.starts_with('/');
+  if (!kind.speaks.is_binary() || is_shipped || !has(kind, can::kRead)) return {};
+  const ServerKind& server = kind.server();
+  const auto request = [&server](const std::string& name) {
+    return server.has_client ? fmt::format("client: {{{}: ...}}", name)
+                             : fmt::format("operations: [..., {}]", name);
+  };
+  std::vector<MissingLine> all;
+  const auto add_if = [&all](bool is_missing, MissingLine line) {
+    if (is_missing) all.push_back(std::move(line));
+  };
+  add_if(!kind.has_wire(),
+         {wire, "wire: {port: N}", "if it runs Raft", "checks Raft's rules on its messages"});
+  add_if(!can::lists(server.tolerated_clocks, "rate") && !server.reads_by_lease,
+         {clocks, "promises: {clocks: [rate]}", "if it has no leases",
+          "lets a scenario choose the leader"});
+  add_if(kind.persists && !has(kind, can::kSnapshots),
+         {snapshots, "fixed: {snapshot_threshold: N}", "if it takes a snapshot every N entries",
+          "runs the scenarios with snapshots"});
+  add_if(!has(kind, can::kCas), {cas, request("cas"), "if it has a compare-and-set",
+                                 "finds a reply that belongs to another command"});
+  add_if(!has(kind, can::kDelete),
+         {deletes, request("delete"), "if it has a delete", "finds deleted keys that return"});
+  add_if(!has(kind, can::kDeduplicates),
+         {sessions, "sessions: true", "if it executes the requests with one {id} only once",
+          "finds retries that take effect twice"});
+  add_if(server.promises.survives_power_loss && !server.survives_posix,
+         {posix, "promises: {disk_model: posix}", "if it syncs folders too",
+          "finds renames that a power loss undoes"});
+  add_if(server.fixed.snapshot_threshold > 0,
+         {threshold, "settings: [snapshot_threshold]", "if its command takes {snapshot_threshold}",
+          "tries several thresholds, and takes less time"});
+  return all;
+}
+
+std::string text_of(const std::vector<MissingLine>& lines) {
+  constexpr std::size_t kShown = 3;
+  std::string text = lines.empty() ? "" : "With these lines the kind's file would find more:\n";
+  for (std::size_t i = 0; i < std::min(lines.size(), kShown); ++i)
+    text +=
+        fmt::format("  {:<30}  {}\n      {}\n", lines[i].line, lines[i].gain, lines[i].condition);
+  return text;
+}
+
+}  // namespace scenario
