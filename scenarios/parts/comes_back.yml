@@ -1,0 +1,2 @@
+- heal: all
+- {only_if: {down: gone}, restart: gone}

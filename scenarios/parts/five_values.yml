@@ -1,0 +1,5 @@
+- put: {key: a, value_size: $bytes, retry: false, may_fail: true}
+- put: {key: b, value_size: $bytes, retry: false, may_fail: true}
+- put: {key: c, value_size: $bytes, retry: false, may_fail: true}
+- put: {key: d, value_size: $bytes, retry: false, may_fail: true}
+- put: {key: x, value_size: $bytes, retry: false, may_fail: true}

@@ -1,0 +1,4 @@
+- parallel:
+    - put: {client: busy, key: busy, times: 8}
+    - put: {client: busier, key: busy, times: 8}
+    - include: comes_back.yml
