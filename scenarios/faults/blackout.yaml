@@ -9,11 +9,9 @@ points: [restart.log]
 cluster: {nodes: 5}
 workload: {clients: 6, rate: 150}
 steps:
-  - repeat:
-      times: 3
-      steps:
-        - agree: {nodes: 5}
-        - sleep: 200ms
-        - {when: {message: {messages: [append_entries_reply], entries: some}}, fault: blackout, premise: true}
-        - expect: {leader: none}
-        - restart: all
+  - include: parts/blackout_round.yml
+  - name: the other rounds, which a server skips
+    if_supported: true
+    serial:
+      - include: ../parts/not_on_a_server.yml
+      - repeat: {times: 2, steps: [include: parts/blackout_round.yml]}

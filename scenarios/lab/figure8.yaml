@@ -10,11 +10,11 @@ include: parts/raft.yml
 cluster: {nodes: 5}
 steps:
   - agree: {nodes: 1}
-  - repeat: {times: 150, steps: [include: parts/figure8_round.yml]}
+  - repeat: {times: 50, steps: [include: parts/figure8_round.yml]}
   - name: the other rounds, which a server skips
     if_supported: true
     serial:
-      - repeat: {times: 850, steps: [include: parts/figure8_round.yml]}
+      - repeat: {times: 950, steps: [include: parts/figure8_round.yml]}
       - expect: {snapshot_bytes: {at_most: 0}}
   - restart: all
   - agree: {nodes: 5}

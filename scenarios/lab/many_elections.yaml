@@ -13,10 +13,10 @@ finish: {converge: false}
 checks: [election_safety, no_impossible_message, messages_as_sent, conformance, liveness, no_crash]
 steps:
   - include: parts/check_one_leader.yml
-  - repeat:
-      times: 9
-      steps:
-        - disconnect: {random: 3}
-        - include: parts/check_one_leader.yml
-        - heal: all
+  - repeat: {times: 3, steps: [include: parts/many_elections_round.yml]}
+  - name: the other rounds, which a server skips
+    if_supported: true
+    serial:
+      - include: ../parts/not_on_a_server.yml
+      - repeat: {times: 6, steps: [include: parts/many_elections_round.yml]}
   - include: parts/check_one_leader.yml

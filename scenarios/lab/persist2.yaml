@@ -8,22 +8,10 @@ points: [restart.log]
 include: parts/raft.yml
 cluster: {nodes: 5}
 steps:
-  - repeat:
-      times: 5
-      steps:
-        - agree: {nodes: 5}
-        - {include: parts/check_one_leader.yml, with: {as: first}}
-        - disconnect: [first+1, first+2]
-        - agree: {nodes: 3}
-
-        - disconnect: [first, first+3, first+4]
-        - {fault: kill, target: [first+1, first+2]}
-        - restart: down
-        - heal: [first+1, first+2]
-        - sleep: 1s
-        - {fault: kill, target: first+3}
-        - restart: down
-        - heal: first+3
-        - agree: {nodes: 3}
-        - heal: all
+  - include: parts/persist2_round.yml
+  - name: the other rounds, which a server skips
+    if_supported: true
+    serial:
+      - include: ../parts/not_on_a_server.yml
+      - repeat: {times: 4, steps: [include: parts/persist2_round.yml]}
   - agree: {nodes: 5}

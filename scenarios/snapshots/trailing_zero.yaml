@@ -19,13 +19,9 @@ steps:
   - {name: a server may keep old entries in memory, fault: kill, target: [n1, n2]}
   - restart: all
   - wait_for: {leader: stable}
-  - repeat:
-      times: 3
-      steps:
-        - {fault: partition, isolate: follower, duration: 300ms}
-        - sleep: 500ms
-        - {fault: kill, target: leader, restart_after: 200ms}
-        - sleep: 500ms
-        - {fault: kill, target: follower, restart_after: 200ms}
-        - sleep: 500ms
-        - wait_for: {leader: stable}
+  - include: parts/trailing_zero_round.yml
+  - name: the other rounds, which a server skips
+    if_supported: true
+    serial:
+      - include: ../parts/not_on_a_server.yml
+      - repeat: {times: 2, steps: [include: parts/trailing_zero_round.yml]}

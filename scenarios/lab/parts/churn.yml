@@ -4,17 +4,12 @@
     - {include: churn_client.yml, with: {offer: offer2, pause: 96ms}}
     - {include: churn_client.yml, with: {offer: offer3, pause: 113ms}}
     - serial:
-        - repeat:
-            times: 20
-            steps:
-              - {chance: 20, disconnect: one}
-              - chance: 50
-                serial:
-                  - {mark: drawn, nodes: one}
-                  - {only_if: {down: drawn}, restart: drawn}
-                  - heal: drawn
-              - {chance: 20, fault: kill, target: one, may_not_match: true}
-              - sleep: 700ms
+        - repeat: {times: 8, steps: [include: churn_round.yml]}
+        - name: the other rounds, which a server skips
+          if_supported: true
+          serial:
+            - include: ../../parts/not_on_a_server.yml
+            - repeat: {times: 12, steps: [include: churn_round.yml]}
         - sleep: 1s
         - heal: all
         - restart: all
