@@ -57,7 +57,7 @@ void operation_fields(Form& f, OperationStep& step) {
                  inside.optional(is_cas ? "to" : "value",
                                  maybe<std::string>(step.value, stored_text));
                if (is_cas) inside.optional("swapped", maybe<bool>(step.swapped, flag));
-               if (step.swapped == false) inside.value_needs("swapped", can::kFailedCasValue);
+               if (step.swapped == false) inside.value_needs("swapped", can::kFailedCas);
                if (step.kind == node::OpKind::put) {
                  inside.optional("value_size",
                                  nonzero_number(step.value_bytes, 1, node::kMaxValueOfServer));

@@ -73,8 +73,12 @@ inline constexpr Capability kTextValues{
 inline constexpr Capability kHugeValues{[](Kind k) { return k.speaks.is_binary(); },
                                         "takes values of at most 1048576 bytes"};
 static_assert(node::kMaxValue == 1'048'576);
-inline constexpr Capability kFailedCasValue{[](Kind k) { return k.speaks.has_texts; },
-                                            "speaks lin-kv, where a failed cas returns no value"};
+inline constexpr Capability kFailedCasValue{
+    [](Kind k) { return k.speaks.has_texts; },
+    "does not return the value that a failed cas has found"};
+inline constexpr Capability kFailedCas{
+    [](Kind k) { return k.speaks.has_texts || k.speaks.has_driver; },
+    "speaks lin-kv, where a failed cas returns no value"};
 inline constexpr Capability kLearnerRequests{[](Kind k) { return !k.server().has_client; },
                                              "has no request for learners", "a `driver`"};
 
