@@ -58,12 +58,14 @@ int ls(const LsOptions& options) {
   std::error_code none;
   const fs::path folder = options.folder.empty() ? default_folder(options) : options.folder;
   const std::string name = report::printable(folder.string());
-  if (!fs::is_directory(folder, none)) {
+  const bool is_scenario = fs::is_regular_file(folder, none) && folder.extension() == ".yaml";
+  if (!fs::is_directory(folder, none) && !is_scenario) {
     report::print_error("squall ls: no such folder: {}\n", name);
     return engine::kUsage;
   }
   engine::Page page(options.no_color);
-  const std::vector<fs::path> folders = engine::run_folders(folder);
+  const std::vector<fs::path> folders =
+      is_scenario ? std::vector<fs::path>{} : engine::run_folders(folder);
   const std::vector<fs::path> runs = readable_runs(folders);
   if (runs.empty() && !folders.empty()) return engine::kUsage;
   const std::string text = runs.empty() ? report::scenario_table(folder, options.tags)

@@ -59,7 +59,9 @@ Validated validated_combinations(const std::vector<std::filesystem::path>& paths
     (scenario::is_about_kinds(errors) ? lacks : mistakes).insert(errors.begin(), errors.end());
   }
   if (valid == 0) mistakes.merge(lacks);
-  return {evidence::count(valid, "combination"), {mistakes.begin(), mistakes.end()}};
+  return {evidence::count(paths.size(), "combination") +
+              (valid < paths.size() ? fmt::format(", of which this kind runs {}", valid) : ""),
+          {mistakes.begin(), mistakes.end()}};
 }
 
 Validated validated(const std::filesystem::path& file, const scenario::Overrides& overrides) {

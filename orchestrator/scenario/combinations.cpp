@@ -48,10 +48,36 @@ bool has_place_for(const YamlNode& node, const std::string& dimension) {
          });
 }
 
+// An item of a list that was probably meant to be $dimension; null if there is none.
+const YamlNode* near_place_for(const YamlNode& node, const std::string& dimension) {
+  const std::string word = node.text.substr(node.text.starts_with('$') ? 1 : 0);
+  if (node.key.empty() && !word.empty() && !nearest(word, {dimension}).empty()) return &node;
+  for (const YamlNode& child : node.children)
+    if (const YamlNode* found = near_place_for(child, dimension)) return found;
+  return nullptr;
+}
+
+void check_use(const YamlNode& root, const YamlNode& dimension, Reading& reading) {
+  const YamlNode* variables = root.find("variables");
+  if (variables != nullptr && variables->find(dimension.key) != nullptr)
+    reading.fail(dimension.key_at, "a variable has this name too");
+  const auto has_steps = [](const YamlNode& part) { return part.find("steps") != nullptr; };
+  if (std::ranges::none_of(dimension.children, has_steps) || has_place_for(root, dimension.key))
+    return;
+  const YamlNode* steps = root.find("steps");
+  const YamlNode* near = steps != nullptr ? near_place_for(*steps, dimension.key) : nullptr;
+  reading.fail(near != nullptr ? near->at : dimension.key_at,
+               fmt::format("the steps of '{0}' would never run: a list of steps needs the item "
+                           "${0}, without quotes",
+                           shown(dimension.key)));
+}
+
 void check_part(const YamlNode& part, Reading& reading) {
   static const std::vector<std::string_view> kKeys{
       "steps", "description", "tags", "needs", "points", "cluster", "workload", "variables"};
   if (part.kind != YamlNode::Kind::map) reading.refuse(part, "a map for a part, or {}");
+  if (const YamlNode* steps = part.find("steps"); steps != nullptr && steps->children.empty())
+    reading.refuse(*steps, "a list of steps", "; a part without any is {}");
   for (const YamlNode& entry : part.children) {
     if (part.kind != YamlNode::Kind::map || std::ranges::count(kKeys, entry.key) > 0) continue;
     reading.fail(entry.key_at, fmt::format("unknown key '{}' in a part{}", shown(entry.key),
@@ -79,11 +105,7 @@ Errors mistakes_in_parts(const YamlNode& root, const std::string& file) {
     product = std::min(product * dimension.children.size(), kMaxProduct + 1);
     for (const YamlNode& part : dimension.children)
       check_part(part, reading);
-    const auto has_steps = [](const YamlNode& part) { return part.find("steps") != nullptr; };
-    if (std::ranges::any_of(dimension.children, has_steps) && !has_place_for(root, dimension.key))
-      reading.fail(dimension.key_at, fmt::format("no list of steps has the item ${0}, so the steps "
-                                                 "of '{0}' would never run",
-                                                 shown(dimension.key)));
+    check_use(root, dimension, reading);
   }
   if (const YamlNode* given = root.find("exhaustive")) {
     std::vector<std::string> names;

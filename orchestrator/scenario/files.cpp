@@ -108,6 +108,10 @@ std::vector<fs::path> scenario_files(const std::vector<std::string>& paths) {
 
 std::string or_shipped(const std::string& path) {
   std::error_code none;
+  // `ls` shows the combinations of a file under this name.
+  if (const auto file = file_with_parts_of(fs::path(path) / "any.yaml");
+      file && !fs::exists(path, none) && TopKeys(*file).scenarios(*file) != std::vector{*file})
+    return *file;
   if (path.empty() || path.starts_with('.') || fs::exists(fs::symlink_status(path, none)) ||
       file_with_parts_of(path))
     return path;

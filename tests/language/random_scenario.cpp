@@ -230,7 +230,8 @@ class RandomForm : public Form {
   }
   void optional(std::string_view key, const Value& value) override {
     const bool needs_a_server = key == "tests" && sampler_.depth() == 1;
-    if (needs_a_server) return;
+    const bool makes_several_scenarios = key == "parts" || key == "exhaustive";
+    if (needs_a_server || makes_several_scenarios) return;
     // These keys skip a step, or are valid in few places.
     const bool is_rare = key == "weight" || key == "chance" || key == "only_if" || key == "unless";
     const bool is_drawn = sampler_.below(is_rare ? 16 : 4) == 0;

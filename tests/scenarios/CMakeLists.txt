@@ -2,6 +2,11 @@
 # Every shipped scenario must pass, simulated and on processes. On processes they mostly wait, so
 # several run at once. The tier `default` runs only a sample on processes.
 set(long_suites blackbox guide lab production)
+set(with_many_parts situations/absence snapshots/catch_up)  # two of each run on processes
+set(short_paths absence/leader_with_a_tail-killed-a_term-as_candidate-restarts
+  absence/voter_at_its_vote-paused-a_write-under_load-stays
+  catch_up/all_but_one-deposed-whole_log-idle-all_restart-trailing
+  catch_up/a_log-killed-a_restart-as_candidate-crashes_at_its_ack-every_3)
 set(sample first_light availability/leader_crashes_while_joint disk/power_loss disk/failed_sync
   faults/clock_drift faults/pause_the_leader faults/replace_a_disk faults/rolling_restart
   membership/grow_three_to_five network/crash_at_a_message network/minority network/votes_wait
@@ -24,7 +29,7 @@ foreach(file ${files})
   scenario_test(scenario.simulated.${name} run --simulate ${path})
   if(name IN_LIST sample)
     list(APPEND sample_paths ${path})
-  elseif(NOT suite IN_LIST long_suites)
+  elseif(NOT suite IN_LIST long_suites AND NOT name IN_LIST with_many_parts)
     list(APPEND short_paths ${path})
   endif()
 endforeach()

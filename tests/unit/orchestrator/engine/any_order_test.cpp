@@ -73,7 +73,7 @@ std::vector<fs::path> scenarios() {
   for (const char* folder : {"scenarios", "tests/scenarios/must_fail"}) {
     for (const auto& entry : fs::recursive_directory_iterator(fs::path(SQUALL_SOURCE_DIR) / folder))
       if (entry.path().extension() == ".yaml" && !scenario::is_grammar(entry) &&
-          !needs_a_server(entry))
+          !needs_a_server(entry) && !has_parts(entry))
         paths.push_back(entry.path());
   }
   std::sort(paths.begin(), paths.end());

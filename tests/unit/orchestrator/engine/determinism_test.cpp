@@ -56,7 +56,7 @@ std::vector<fs::path> shipped() {
   std::vector<fs::path> paths;
   for (const auto& entry : fs::recursive_directory_iterator(kSource / "scenarios")) {
     if (entry.path().extension() == ".yaml" && !scenario::is_grammar(entry) &&
-        !needs_a_server(entry))
+        !needs_a_server(entry) && !has_parts(entry))
       paths.push_back(entry.path());
   }
   std::sort(paths.begin(), paths.end());

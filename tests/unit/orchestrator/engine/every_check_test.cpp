@@ -13,6 +13,7 @@
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/grammar/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
+#include "tests/unit/orchestrator/engine/needs_a_server.h"
 
 namespace commands {
 namespace {
@@ -25,7 +26,8 @@ TEST(EveryCheck, applies_to_some_shipped_scenario) {
   std::set<std::string> judged;
   for (const auto& entry :
        fs::recursive_directory_iterator(fs::path(SQUALL_SOURCE_DIR) / "scenarios")) {
-    if (entry.path().extension() != ".yaml" || scenario::is_grammar(entry)) continue;
+    if (entry.path().extension() != ".yaml" || scenario::is_grammar(entry) || has_parts(entry))
+      continue;
     const auto read = scenario::read_scenario(entry.path());
     if (!engine::reproduces(std::get<scenario::Scenario>(read), true)) continue;  // a server
     const engine::FinishedRun run =

@@ -13,3 +13,10 @@ inline bool needs_a_server(const std::filesystem::path& scenario) {
   return scenario.string().find("/scenarios/servers/") != std::string::npos ||
          text.find("kind: etcd") != std::string::npos;
 }
+
+// Its combinations are too many for each way to run a scenario.
+inline bool has_parts(const std::filesystem::path& file) {
+  std::string text;
+  std::getline(std::ifstream(file), text, '\0');
+  return text.find("\nparts:") != std::string::npos;
+}

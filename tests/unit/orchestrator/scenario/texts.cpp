@@ -12,7 +12,10 @@
 namespace scenario {
 
 std::vector<std::filesystem::path> shipped_files() {
-  return scenario_files({SQUALL_SOURCE_DIR "/scenarios"});
+  std::vector<std::filesystem::path> files = scenario_files({SQUALL_SOURCE_DIR "/scenarios"});
+  // A combination has no text of its own.
+  std::erase_if(files, [](const auto& file) { return !std::filesystem::exists(file); });
+  return files;
 }
 
 std::string text_of(const std::filesystem::path& file) {

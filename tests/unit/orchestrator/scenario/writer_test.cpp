@@ -116,7 +116,8 @@ TEST(Writer, random_scenarios_use_every_key) {
   }
   for (const Word& word : all_words().words) {
     // The reader turns these into other words.
-    const std::set<std::string> replaced = {"include", "with", "variables", "submit"};
+    const std::set<std::string> replaced = {"include", "with",  "variables",
+                                            "submit",  "parts", "exhaustive"};
     // Only a server has ports, locks, watches, processes, output and operators; shipped files have
     // them.
     const std::set<std::string> of_servers = {"port",

@@ -24,8 +24,9 @@ std::set<std::string> words_drawn_by(const Grammar& grammar, std::uint64_t seeds
 
 TEST(ShippedGrammars, draw_every_fault_and_step_of_the_language) {
   // These judge a particular scenario, or only give its file a structure. `submit` is read as a
-  // `start`. Only a scenario knows what a `recover` may lose.
-  std::set<std::string> drawn = {"expect", "agree", "attempts", "include", "submit", "recover"};
+  // `start`. Only a scenario knows what a `recover` may lose, and which read must miss a `delete`.
+  std::set<std::string> drawn = {"expect", "agree",   "attempts", "include",
+                                 "submit", "recover", "delete"};
   drawn.merge(words_drawn_by(default_grammar(), 200));
   drawn.merge(words_drawn_by(built_in_grammar("servers"), 60, {.kind = "etcd:PEERS=names"}));
   scenario::Step any;
