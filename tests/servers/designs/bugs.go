@@ -98,6 +98,18 @@ var (
 	noFolderSync = newBug("49", "no_folder_sync")
 )
 
+// Each of these needs one combination of the suite's parts, or a stronger kind.
+var (
+	// An installed snapshot is merged into the old values. It needs KIND=deletes.
+	restoreMerges = newBug("50", "restore_merges")
+	// A restored node has lost the ids of the requests. It needs KIND=sessions.
+	forgetsRequests = newBug("51", "forgets_requests")
+	// A leader whose log is all in its snapshot sends nothing to a follower that lags.
+	emptyLogSendsNothing = newBug("52", "empty_log_sends_nothing")
+	// A snapshot above 4 MiB cannot be restored.
+	smallSnapshots = newBug("53", "small_snapshots")
+)
+
 var tracing = os.Getenv("TRACE") == "1"
 
 type bug struct {

@@ -2,7 +2,7 @@
 
 package main
 
-// Clients that speak HTTP: GET and PUT of /kv/KEY, a POST there for a cas, and GET /status.
+// Clients that speak HTTP: GET, PUT and DELETE of /kv/KEY, a POST there for a cas, and GET /status.
 // No reply lies, but some take care to read: a 2xx need not mean written, nor a 404 missing.
 
 import (
@@ -40,10 +40,12 @@ func commandOf(r *http.Request) (c Command, err error) {
 	case r.Method == http.MethodPost:
 		err = json.Unmarshal(body, &c)
 		c.Op = "cas"
+	case r.Method == http.MethodDelete:
+		c.Op = "delete"
 	default:
 		c.Op = "get"
 	}
-	c.Key = strings.TrimPrefix(r.URL.Path, "/kv/")
+	c.Key, c.ID = strings.TrimPrefix(r.URL.Path, "/kv/"), r.Header.Get("Request-Id")
 	return c, err
 }
 

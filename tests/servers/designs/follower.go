@@ -69,7 +69,13 @@ func (n *Node) onSnapshot(m Message) Message {
 	}
 	if m.Done && n.incoming.Index > n.commit {
 		log.Printf("installs snapshot %d", n.incoming.Index)
+		old := n.values
 		n.values, n.commit, n.applied = decodeValues(n.incoming.Data), n.incoming.Index, n.incoming.Index
+		for key, value := range old {
+			if _, found := n.values[key]; !found && restoreMerges.strikes() {
+				n.values[key] = value
+			}
+		}
 		n.compact(n.incoming)
 	}
 	return Message{Success: true}

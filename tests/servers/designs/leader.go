@@ -125,6 +125,9 @@ func (n *Node) replicate(p *peer) (sent bool) {
 	if p.inFlight >= window || p.next > end || isDown {
 		return false
 	}
+	if n.last() == n.snapshot.Index && emptyLogSendsNothing.strikes() {
+		return false
+	}
 	p.inFlight++
 	if p.next <= n.snapshot.Index {
 		n.sendSnapshot(p, n.snapshot, 0)

@@ -257,15 +257,18 @@ func onTheWire(e Entry) LogEntry {
 		c.Value = ""
 	}
 	if commandMaps {
-		return LogEntry{Term: e.Term,
-			Payload: Payload{"op": c.Op, "key": c.Key, "value": c.Value, "expected": c.Expected}}
+		payload := Payload{"op": c.Op, "key": c.Key, "value": c.Value, "expected": c.Expected}
+		if c.ID != "" {
+			payload["id"] = c.ID
+		}
+		return LogEntry{Term: e.Term, Payload: payload}
 	}
 	return LogEntry{Term: e.Term, Command: &c}
 }
 
 func (e LogEntry) entry() Entry {
 	if p := e.Payload; p != nil {
-		return Entry{e.Term, Command{p["op"], p["key"], p["value"], p["expected"]}}
+		return Entry{e.Term, Command{p["op"], p["key"], p["value"], p["expected"], p["id"]}}
 	}
 	return Entry{e.Term, *e.Command}
 }

@@ -7,6 +7,7 @@ package main
 import (
 	"encoding/json"
 	"log"
+	"strings"
 	"time"
 )
 
@@ -15,6 +16,7 @@ type Command struct {
 	Key      string `json:"key,omitempty"`
 	Value    string `json:"value,omitempty"`
 	Expected string `json:"expected,omitempty"`
+	ID       string `json:"id,omitempty"` // a write with one takes effect only once
 }
 
 type Request struct {
@@ -172,11 +174,26 @@ func (n *Node) commitTo(index int) {
 	}
 }
 
+// The outcomes of the writes with an id are among the values, under this prefix.
+const outcomePrefix = "\x00"
+
 func (n *Node) execute(c Command) Result {
+	if c.ID == "" || c.Op == "get" {
+		return n.executeAgain(c)
+	}
+	if _, isDone := n.values[outcomePrefix+c.ID]; !isDone {
+		n.values[outcomePrefix+c.ID] = n.executeAgain(c).Status
+	}
+	return Result{Status: n.values[outcomePrefix+c.ID]}
+}
+
+func (n *Node) executeAgain(c Command) Result {
 	value, found := n.values[c.Key]
 	switch {
-	case c.Op == "get" && !found:
+	case (c.Op == "get" || c.Op == "delete") && !found:
 		return Result{Status: "missing"}
+	case c.Op == "delete":
+		delete(n.values, c.Key)
 	case c.Op == "get":
 		return Result{Status: "ok", Value: value}
 	case c.Op == "cas" && value != c.Expected:
@@ -190,6 +207,14 @@ func (n *Node) execute(c Command) Result {
 func decodeValues(data []byte) (values map[string]string) {
 	if err := json.Unmarshal(data, &values); err != nil {
 		log.Fatal("bad snapshot: ", err)
+	}
+	if len(data) > 4<<20 && smallSnapshots.strikes() {
+		log.Fatal("the snapshot is too large")
+	}
+	for key := range values {
+		if strings.HasPrefix(key, outcomePrefix) && forgetsRequests.strikes() {
+			delete(values, key)
+		}
 	}
 	return values
 }

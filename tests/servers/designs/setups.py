@@ -7,7 +7,8 @@ bugs.go have the variables of the server. Three more are the author's:
   CLIENT    lines or http: the protocol that the kind's client uses
   SNAPSHOT  the entries between two snapshots
   KIND      no_status, no_cas, no_refused: the client leaves that out. states_missing: it repeats
-            the default of `missing`. no_client: the author has only elections so far
+            the default of `missing`. no_client: the author has only elections so far.
+            deletes, sessions: the kind says that the server has those
 """
 import fcntl
 import json
@@ -32,7 +33,8 @@ DESIGNS = {
 HABITS = {**dict.fromkeys(["warm_up", "reject", "maps", "no_match_index"], 0.3),
           "upgrade": 0.3, "head": 0.3, "json_errors": 0.5, "zeros": 0.5, "short_deadline": 0.08,
           "envelope": 0.5, "odd_names": 0.2, "numbered": 0.2, "names_vote": 0.2}
-KIND_HABITS = {"no_status": 0.4, "no_cas": 0.3, "no_refused": 0.5, "states_missing": 0.3}
+KIND_HABITS = {"no_status": 0.4, "no_cas": 0.3, "no_refused": 0.5, "states_missing": 0.3,
+               "deletes": 0.5, "sessions": 0.3}
 PEERS = ["lines", "length_prefix", "gob_stream", "one_shot", "http", "http_query", "gob", "jsonrpc"]
 REPLY_STYLES = {"LATE": ["504", "202", "uncommitted", "text", "copies", "xml"],
                 "NO_LEADER": ["503", "404"],
@@ -101,6 +103,20 @@ def client_in_http(habits: set[str]) -> dict[str, Any]:
         client["refused"] = [{"error": "no leader"}, {"$status": 307}]
     if "states_missing" in habits:
         client["read"]["missing"] = {"$status": 404}
+    return client
+
+
+def with_state_machine(client: dict[str, Any], habits: set[str]) -> dict[str, Any]:
+    """It leaves to the survey what the delete of a missing key answers."""
+    if "deletes" in habits:
+        client["delete"] = ({"http": "DELETE /kv/{key}"} if "http" in client["read"]
+                            else {"line": {"op": "delete", "key": "{key}"}})
+    if "sessions" in habits:
+        for request in (client[name] for name in ("write", "cas", "delete") if name in client):
+            if "http" in request:
+                request["headers"] = {"Request-Id": "r{id}"}
+            else:
+                request["line"]["id"] = "r{id}"
     return client
 
 
@@ -175,7 +191,8 @@ def kind(setup: str) -> dict[str, Any]:
                     "--peers={peers:{address}}"],
         "environment": {name: words[name] for name in words if name not in AUTHORS_VARIABLES},
         "ready": {"port": 7001}, "wire": wire(words.get("PEERS", "lines"), design, habits),
-        "client": client, "promises": promises, "persists": "no_disk" not in design,
+        "client": with_state_machine(client, kind_habits), "sessions": "sessions" in kind_habits,
+        "promises": promises, "persists": "no_disk" not in design,
         "fixed": {"snapshot_threshold": threshold, "pre_vote": "pre_vote" in design},
         "time_scale": 7 if "slow_timers" in design or "short_deadline" in habits else 1}
     if "no_client" in kind_habits:
