@@ -1,5 +1,5 @@
 # The members change, and then something makes the nodes recall who they are.
-# Fails with: commit_by_first_configuration
+# Fails with: commit_by_first_configuration, in replace-a_failover
 version: 1
 name: changes
 description: The change lasts, and the new voters serve without the old ones.

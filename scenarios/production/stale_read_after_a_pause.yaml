@@ -12,6 +12,7 @@ steps:
   - elect: {node: n1, keep: true}
   - put: {key: x, value: old, at: n1}
   - agree: {nodes: 3}
+  - {name: the replies may echo the round of this read, get: {key: x, at: n1}}
   - {fault: hold, id: under_way, dst: n1}
   - {wait_for: {affected: {by: under_way, at_least: 4}}, premise: true}
   - {fault: pause, id: still, target: n1}

@@ -1,5 +1,5 @@
 # Each kind of member answers a read, in each size of quorum, at a moment when its own state is old.
-# Fails with: follower_reads_locally
+# Fails with: sole_voter_ignores_reads, in one_voter-learner-up_to_date
 version: 1
 name: readers
 description: The member answers with the latest write.

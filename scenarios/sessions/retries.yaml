@@ -1,6 +1,6 @@
 # Bob's write takes effect without an answer, and another client overwrites it. Whatever has happened
 # to the node that gets his retry, it must not write again.
-# Fails with: sessions_not_restored
+# Fails with: sessions_not_restored, in a_snapshot-a_survivor
 version: 1
 name: retries
 description: The retry succeeds, and the later value stays.
@@ -33,7 +33,8 @@ steps:
   - wait_for: {leader: stable, as: first}
   - agree: {nodes: 3}
   - {mark: others, nodes: {of: all, except: first}}
-  - {fault: hold, id: deaf, dst: first, messages: [append_entries_reply]}
+  - {name: the leader has its answers, sleep: 10ms}
+  - {fault: hold, dst: first, messages: [append_entries_reply], entries: some, may_not_match: true}
   - put: {client: bob, key: x, value: once, at: first, wait: false, timeout: 1m}
   - {wait_for: {entry: {client: bob, in: all}}, premise: true}
   - {fault: kill, target: first}

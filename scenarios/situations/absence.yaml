@@ -1,5 +1,5 @@
 # A node leaves in some role, misses something, returns, and at last leads.
-# Fails with: logs_not_compared
+# Fails with: logs_not_compared, in follower-cut_off-a_write-as_candidate-stays
 version: 1
 name: absence
 description: The node catches up, and has the state of the others.

@@ -1,5 +1,5 @@
 # A node leaves, the others compact what it misses, and it returns. At last it leads.
-# Fails with: installed_state_not_loaded
+# Fails with: installed_state_not_loaded, in a_log-cut_off-one_more-under_load-stays-every_10
 version: 1
 name: catch up
 description: The node catches up, and has the state of the others.

@@ -1,7 +1,7 @@
 # Entries and states just above the limits that messages often have: 64 KiB, 1 MiB and 4 MiB. A
 # server may refuse a value. If it accepts one, a follower must get it from the log and from a
 # snapshot, and must have it after a restart.
-# Fails with: installed_state_not_loaded
+# Fails with: installed_state_not_loaded, in five_of_220kb
 version: 1
 name: large
 description: The node that was away leads with each value that was accepted.

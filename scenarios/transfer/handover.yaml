@@ -1,5 +1,5 @@
 # Election timeouts are at least two seconds, so only the transfer can make the target lead in time.
-# Fails with: transfer_denied_by_stickiness
+# Fails with: transfer_without_catching_up, in lagging-idle
 version: 1
 name: handover
 description: The leader lets the target catch up, and the target wins the next term.

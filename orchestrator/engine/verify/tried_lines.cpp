@@ -112,7 +112,7 @@ class Trials {
     if (!play(kind, R"(
 - wait_for: {leader: stable, as: old, timeout: 1m}
 - {mark: others, nodes: {of: all, except: old}}
-- {fault: hold, dst: old, messages: [append_entries_reply]}
+- {fault: hold, dst: old, messages: [append_entries_reply], entries: some, may_not_match: true}
 - put: {client: bob, key: k1, value: one, at: old, wait: false, timeout: 5m}
 - wait_for: {entry: {client: bob, in: all}}
 - {fault: kill, target: old}

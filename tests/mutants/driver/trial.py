@@ -49,7 +49,8 @@ def claims():
             continue
         if not name.startswith(("soak/", "servers/")):  # grammars, and those for other kinds
             lines = re.findall(r"^# Fails with: (.*)", path.read_text(), re.M)
-            found[name] = re.findall(r"\w+", " ".join(lines))
+            mutants, _, combination = " ".join(lines).partition(", in ")  # of a file with parts
+            found[f"{name}/{combination}" if combination else name] = re.findall(r"\w+", mutants)
     return found
 
 
