@@ -22,9 +22,9 @@ constexpr double kStartCost = 10;
 constexpr double kOperationCost = 0.05;  // on each node
 constexpr double kUnlimitedRate = 200;   // of each client, with `rate: 0`
 constexpr double kChanceOfCondition = 0.25;
-// Beside 1 for an aim that no earlier scenario had.
-constexpr double kWorthOfAny = 0.01;
 constexpr double kWorthOfRepetition = 0.4;
+// Most bugs break a rule that a scenario aims at, and a combination costs about twice as much.
+constexpr std::size_t kAimedPerCombination = 10;
 
 // Such a loop is a wait, and its limits are far beyond what a correct server needs.
 void cut_loops_with_until(Steps& steps) {
@@ -66,14 +66,43 @@ double operations_of(const scenario::WorkloadSpec& load, double seconds) {
   return most > 0 ? std::min(in_time, most) : in_time;
 }
 
-// Its points, and the parts of a combination.
-std::vector<std::string> aims_of(const ScenarioFile& file) {
-  std::vector<std::string> aims = file.scenario.points;
-  if (const auto with_parts = scenario::file_with_parts_of(file.path)) {
-    for (const std::string& part : scenario::parts_in_name(std::filesystem::path(file.path).stem()))
-      aims.push_back(*with_parts / part);
+struct Waiting {
+  ScenarioFile file;
+  double cost = 0;
+  std::vector<std::string> parts{};  // of a combination, each with the path of its file
+};
+
+Waiting waiting_for_turn(ScenarioFile file) {
+  Waiting one{.file = std::move(file)};
+  one.cost = expected_cost(one.file.scenario);
+  const std::filesystem::path path = one.file.path;
+  if (const auto with_parts = scenario::file_with_parts_of(path)) {
+    for (const std::string& part : scenario::parts_in_name(path.stem()))
+      one.parts.push_back(*with_parts / part);
   }
-  return aims;
+  return one;
+}
+
+// Next comes the combination that has the most new parts for its cost.
+std::list<Waiting> by_novelty(std::list<Waiting> waiting) {
+  std::map<std::string, double> worth;  // of the parts that earlier ones had; a new one has 1
+  const auto worth_of = [&worth](const std::string& part) -> double& {
+    return worth.try_emplace(part, 1).first->second;
+  };
+  const auto worth_per_cost = [&](const Waiting& one) {
+    double sum = 0;
+    for (const std::string& part : one.parts)
+      sum += worth_of(part);
+    return sum / one.cost;
+  };
+  std::list<Waiting> sorted;
+  while (!waiting.empty()) {
+    const auto best = std::ranges::max_element(waiting, {}, worth_per_cost);
+    for (const std::string& part : best->parts)
+      worth_of(part) *= kWorthOfRepetition;
+    sorted.splice(sorted.end(), waiting, best);
+  }
+  return sorted;
 }
 
 }  // namespace
@@ -88,34 +117,29 @@ double expected_cost(scenario::Scenario scenario) {
 }
 
 void put_telling_first(std::vector<ScenarioFile>& files) {
-  struct Waiting {
-    ScenarioFile file;
-    double cost = 0;
-    std::vector<std::string> aims;
-  };
-  std::list<Waiting> waiting;
+  std::list<Waiting> aimed;
+  std::list<Waiting> combinations;
+  std::list<Waiting> others;
   for (ScenarioFile& file : std::exchange(files, {})) {
-    const double cost = expected_cost(file.scenario);
-    std::vector<std::string> aims = aims_of(file);
-    waiting.push_back({std::move(file), cost, std::move(aims)});
+    Waiting one = waiting_for_turn(std::move(file));
+    std::list<Waiting>& group = !one.parts.empty()                 ? combinations
+                                : one.file.scenario.points.empty() ? others
+                                                                   : aimed;
+    group.push_back(std::move(one));
   }
-  std::map<std::string, double> worth;  // of the aims that earlier scenarios had
-  const auto worth_of = [&worth](const std::string& aim) -> double& {
-    return worth.try_emplace(aim, 1).first->second;
+  const auto is_cheaper = [](const Waiting& a, const Waiting& b) { return a.cost < b.cost; };
+  aimed.sort(is_cheaper);
+  others.sort(is_cheaper);
+  combinations = by_novelty(std::move(combinations));
+  const auto take = [&files](std::list<Waiting>& group, std::size_t count) {
+    for (; count > 0 && !group.empty(); --count, group.pop_front())
+      files.push_back(std::move(group.front().file));
   };
-  const auto worth_per_cost = [&](const Waiting& one) {
-    double sum = kWorthOfAny;
-    for (const std::string& aim : one.aims)
-      sum += worth_of(aim);
-    return sum / one.cost;
-  };
-  while (!waiting.empty()) {
-    const auto best = std::ranges::max_element(waiting, {}, worth_per_cost);
-    for (const std::string& aim : best->aims)
-      worth_of(aim) *= kWorthOfRepetition;
-    files.push_back(std::move(best->file));
-    waiting.erase(best);
+  while (!aimed.empty() || !combinations.empty()) {
+    take(aimed, kAimedPerCombination);
+    take(combinations, 1);
   }
+  take(others, others.size());
 }
 
 }  // namespace engine

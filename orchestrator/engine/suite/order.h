@@ -11,8 +11,8 @@ namespace engine {
 // Roughly proportional to the work of a run on a server; the unit is a second of an idle node.
 double expected_cost(scenario::Scenario scenario);
 
-// Next comes the scenario that has the most new coverage points and parts for its cost. So the
-// first seconds touch every rule once, and the failure that they find names a rule.
+// The scenarios that name coverage points come first, the cheapest before the others, because their
+// failures name a rule. A few combinations stand among them, and the rest follow.
 void put_telling_first(std::vector<ScenarioFile>& files);
 
 }  // namespace engine
