@@ -36,6 +36,14 @@ int check(const CheckOptions& options) {
   checks::Result result;
   std::filesystem::path folder = options.run;
   try {
+    if (std::error_code none; std::filesystem::is_regular_file(folder, none)) {
+      const bool is_yaml = folder.extension() == ".yaml" || folder.extension() == ".yml";
+      report::print_error(
+          "squall check: {} is a file, and not the folder of a run; for {}, use 'squall {}'\n",
+          report::printable(folder.string()), is_yaml ? "a scenario or a kind" : "a history",
+          is_yaml ? "validate" : "check-history");
+      return engine::kUsage;
+    }
     if (std::error_code none; !std::filesystem::is_directory(folder, none)) {
       report::print_error("squall check: no such run: {}\n", report::printable(folder.string()));
       return engine::kUsage;

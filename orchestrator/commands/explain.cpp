@@ -217,6 +217,22 @@ Articles rules_explained() {
   return articles;
 }
 
+Articles terms_explained() {
+  constexpr std::string_view kBar = " | ";
+  Articles articles;
+  const std::string_view table = scenario::built_in_glossary();
+  std::istringstream rows{std::string(table.substr(table.find("\n|-")))};
+  for (std::string row; std::getline(rows, row);) {
+    const std::size_t bar = row.find(kBar);
+    if (!row.starts_with("| ") || bar == std::string::npos) continue;
+    const std::string term = row.substr(2, bar - 2);
+    const std::size_t from = bar + kBar.size();
+    const std::string meaning = scenario::plain_text(row.substr(from, row.rfind(" |") - from));
+    articles.push_back({term, fmt::format("{}\n\n{}\n", term, report::indented(meaning, 2))});
+  }
+  return articles;
+}
+
 // A word such as `evidence` has a meaning on several pages.
 std::string text_about(const std::string& word, const Articles& articles) {
   std::string text;
@@ -233,9 +249,10 @@ std::vector<std::string> words_of(const Articles& articles) {
   return words;
 }
 
-std::string word_group(std::string_view title, const std::vector<std::string>& words) {
+std::string word_group(std::string_view title, const std::vector<std::string>& words,
+                       std::string_view separator = " ") {
   return fmt::format("{}\n{}\n", title,
-                     report::indented(fmt::format("{}", fmt::join(words, " ")), 2));
+                     report::indented(fmt::format("{}", fmt::join(words, separator)), 2));
 }
 
 std::string list_of_words(const scenario::Reference& reference) {
@@ -254,12 +271,17 @@ std::string list_of_words(const scenario::Reference& reference) {
   }
   return text + word_group("faults", faults) + word_group("checks", words_of(checks_explained())) +
          word_group("a kind file", words_of(kind_keys_explained())) +
+         word_group("terms", words_of(terms_explained()), ", ") +
          "'squall explain WORD' explains one of these, 'targets' or 'values'.\n"
          "'squall explain rules' and 'squall explain points' list their ids.\n";
 }
 
 std::string everything_about(const std::string& word, const scenario::Reference& reference) {
-  return explanation_of(word, reference) + text_about(word, checks_explained()) +
+  const Articles terms = terms_explained();
+  std::string term = text_about(word, terms);
+  if (term.empty() && word.ends_with('s'))
+    term = text_about(word.substr(0, word.size() - 1), terms);
+  return term + explanation_of(word, reference) + text_about(word, checks_explained()) +
          text_about(word, rules_explained()) + text_about(word, kind_keys_explained()) +
          text_about(word, kind_maps_explained()) + text_about(word, points_explained());
 }
@@ -272,8 +294,8 @@ std::vector<std::string> known_words(const scenario::Reference& reference) {
     for (const scenario::Key& key : section.keys)
       known.push_back(key.word.key);
   }
-  for (const Articles& articles :
-       {checks_explained(), kind_keys_explained(), rules_explained(), points_explained()}) {
+  for (const Articles& articles : {checks_explained(), kind_keys_explained(), rules_explained(),
+                                   points_explained(), terms_explained()}) {
     for (const Article& article : articles)
       known.push_back(article.word);
   }

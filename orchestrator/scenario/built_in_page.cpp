@@ -13,6 +13,8 @@ SQUALL_EMBED("squall_conditions_page", "conditions.md");
 SQUALL_EMBED("squall_faults_page", "faults.md");
 SQUALL_EMBED("squall_checks_page", "checks.md");
 SQUALL_EMBED("squall_kinds_page", "kinds.md");
+SQUALL_EMBED("squall_concepts_page", "../concepts.md");
+extern "C" const char squall_concepts_page[];
 extern "C" const char squall_keys_page[];
 extern "C" const char squall_steps_page[];
 extern "C" const char squall_conditions_page[];
@@ -50,6 +52,11 @@ std::string_view built_in_checks_page() {
 
 std::string_view built_in_kinds_page() {
   return squall_kinds_page;
+}
+
+std::string_view built_in_glossary() {
+  const std::string_view page = squall_concepts_page;
+  return page.substr(page.find("\n## Glossary\n"));
 }
 
 }  // namespace scenario

@@ -61,13 +61,18 @@ std::string advice_on_fault_as_key(const std::string& key) {
   return examples.empty() ? "" : "; a fault is written like " + write_inline(examples.front());
 }
 
-}  // namespace
-
-std::string advice_on_key(std::string_view map, const std::string& key) {
+std::string listed_advice(std::string_view map, const std::string& key) {
   for (const KeyAdvice& advice : kKeyAdvice) {
     if (map.starts_with(advice.map) && is_among(key, advice.keys))
       return fmt::format("; {}", advice.text);
   }
+  return {};
+}
+
+}  // namespace
+
+std::string advice_on_key(std::string_view map, const std::string& key) {
+  if (std::string advice = listed_advice(map, key); !advice.empty()) return advice;
   if (map != kStepMap) return {};
   return advice_on_fault_as_key(key) +
          (is_among(key, "pause delay suspend") ? ", and a wait like 'sleep: 1s'" : "");
@@ -78,6 +83,7 @@ std::string hint_on_key(std::string_view map, const std::string& key,
   const auto is_known = [&](std::string_view word) { return std::ranges::count(known, word) > 0; };
   if (is_known("restart_after") && is_among(key, "duration for downtime down_for"))
     return "; did you mean 'restart_after'?";
+  if (std::string advice = listed_advice(map, key); !advice.empty()) return advice;
   std::string meant = did_you_mean(key, known);
   for (const Word& word : scenario_words().words) {
     if (meant.empty() && word.key == key && is_known(word.map))

@@ -30,6 +30,7 @@ using Reference = std::vector<Section>;
 std::string_view built_in_page();  // of scenarios
 std::string_view built_in_checks_page();
 std::string_view built_in_kinds_page();
+std::string_view built_in_glossary();  // a Markdown table of terms and their meanings
 
 // The sections with the keys, values and defaults that the page itself states.
 Reference as_written(std::string_view page);

@@ -129,16 +129,15 @@ std::string initial_hint(ReadHistory& read, const linearizability::HistoryResult
   const linearizability::Value before = std::exchange(history.initial, value);
   const auto verdict = linearizability::check(history, options).verdict;
   history.initial = before;
-  if (earlier->may_be_written && verdict != linearizability::Verdict::linearizable) return {};
+  const bool helps = verdict == linearizability::Verdict::linearizable;
+  const bool may_help = verdict == linearizability::Verdict::unknown && !earlier->may_be_written;
+  if (!helps && !may_help) return {};
   const std::string text(value == linearizability::kNil ? "nil" : history.values.at(value));
   return fmt::format(
       "The first reads returned {}, which no earlier write explains. If that was the value before "
       "the "
       "history began, add --initial {}; the history is then {}.",
-      report::brief(text), shell_quoted(text),
-      verdict == linearizability::Verdict::linearizable ? "linearizable"
-      : verdict == linearizability::Verdict::unknown    ? "undecided"
-                                                        : "still not linearizable");
+      report::brief(text), shell_quoted(text), helps ? "linearizable" : "undecided");
 }
 
 CheckedHistory check_one(const std::filesystem::path& path, const HistoryCheck& options) {
