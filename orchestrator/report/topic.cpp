@@ -31,8 +31,10 @@ struct TopicOf {
   Topic operator()(const evidence::Persisted&) const { return Topic::disk; }
   Topic operator()(const evidence::TimedOut&) const { return Topic::timer; }
   Topic operator()(const evidence::TermAdvanced&) const { return Topic::term; }
-  Topic operator()(const evidence::RoleChanged&) const {
-    return event.role == raft::Role::leader ? Topic::leader : Topic::term;
+  Topic operator()(const evidence::RoleChanged& e) const {
+    const bool concerns_leader =
+        event.role == raft::Role::leader || e.from_role == raft::Role::leader;
+    return concerns_leader ? Topic::leader : Topic::term;
   }
   Topic operator()(const evidence::VoteGranted&) const { return Topic::vote; }
   Topic operator()(const evidence::VoteDenied&) const { return Topic::vote; }

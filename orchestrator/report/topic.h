@@ -16,7 +16,7 @@ enum class Topic : std::uint8_t {
   timer,   // an election timeout
   term,    // a new term; follower or candidate in it
   vote,    // granted or denied
-  leader,  // a new leader, a configuration, a leadership transfer
+  leader,  // a leader begins or ends, a configuration, a leadership transfer
   log,     // entries appended, rejected or removed; replication to a peer
   commit,  // entries committed and applied, reads served
   disk,    // writes that became durable, snapshots

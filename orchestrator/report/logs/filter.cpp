@@ -17,19 +17,6 @@ bool is_about(const evidence::NodeEvent& event, const std::string& client) {
                                 [&](const auto& entry) { return entry.client == client; });
 }
 
-// The only node that a fault event concerns; NodeId{} if there are several or none.
-struct OnlyNode {
-  raft::NodeId operator()(const evidence::NodeStarted& e) const { return e.node; }
-  raft::NodeId operator()(const evidence::NodeReady& e) const { return e.node; }
-  raft::NodeId operator()(const evidence::DiskEvent& e) const { return e.node; }
-  raft::NodeId operator()(const evidence::NodeKilled& e) const { return e.node; }
-  raft::NodeId operator()(const evidence::NodeExited& e) const { return e.node; }
-  template <class Other>
-  raft::NodeId operator()(const Other&) const {
-    return {};
-  }
-};
-
 }  // namespace
 
 bool belongs_to(raft::Term term, const evidence::NodeEvent& event) {
@@ -57,7 +44,8 @@ Choice LogFilter::choose(const LogEvent& event, const Narrator& narrator) const 
     return choose(**network, narrator);
   }
   if (const auto* node = std::get_if<const evidence::NodeEvent*>(&event)) return choose(**node);
-  if (const auto* fault = std::get_if<const evidence::FaultEvent*>(&event)) return choose(**fault);
+  if (const auto* fault = std::get_if<const evidence::FaultEvent*>(&event))
+    return choose(**fault, narrator.victims());
   return choose(*std::get<const evidence::Operation*>(event));
 }
 
@@ -84,12 +72,24 @@ Choice LogFilter::choose(const evidence::NodeEvent& event) const {
   return chosen ? Choice::yes : Choice::no;
 }
 
-Choice LogFilter::choose(const evidence::FaultEvent& event) const {
-  const raft::NodeId node = std::visit(OnlyNode{}, event.detail);
-  const bool elsewhere = !nodes.empty() && node != raft::NodeId{} && !nodes.contains(node);
-  if (elsewhere || !allows(topic_of(event), event.name)) return Choice::no;
-  if ((nodes.empty() && !term && client.empty()) || events.contains(event.name)) return Choice::yes;
-  return topic_of(event) == Topic::fault ? Choice::context : Choice::no;
+Choice LogFilter::choose(const evidence::FaultEvent& event, const FaultVictims& victims) const {
+  const Topic topic = topic_of(event);
+  const bool is_fault = topic == Topic::fault;
+  const bool explains_leader = is_fault && victims.strikes_leader(event);
+  if (!allows(topic, event.name) && !(explains_leader && allows(Topic::leader, event.name)))
+    return Choice::no;
+  const bool is_named = events.contains(event.name);
+  const FaultVictims::Nodes hit = nodes.empty() ? FaultVictims::Nodes{} : victims.of(event);
+  if (!hit.empty() && std::ranges::find_first_of(hit, nodes) == hit.end()) {
+    // Among all events of a node, a fault elsewhere explains what it sees.
+    const bool is_background = topics.empty() && events.empty() &&
+                               (std::holds_alternative<evidence::FaultStarted>(event.detail) ||
+                                std::holds_alternative<evidence::FaultEnded>(event.detail));
+    return is_background ? Choice::context : Choice::no;
+  }
+  const bool is_narrowed = term || !client.empty() || !parts.empty();
+  if (is_named || (!is_narrowed && (nodes.empty() || is_fault))) return Choice::yes;
+  return is_fault ? Choice::context : Choice::no;
 }
 
 Choice LogFilter::choose(const evidence::Operation& event) const {

@@ -42,7 +42,7 @@ struct LogFilter {
 
  private:
   Choice choose(const evidence::NodeEvent& event) const;
-  Choice choose(const evidence::FaultEvent& event) const;
+  Choice choose(const evidence::FaultEvent& event, const FaultVictims& victims) const;
   Choice choose(const evidence::Operation& event) const;
   Choice choose(const evidence::NetworkEvent& event, const Narrator& narrator) const;
   // `incarnation` is 0 if the event does not tell. `printed` is its line of output, if it is one.

@@ -149,6 +149,7 @@ void Narrator::note(const evidence::NodeEvent& event) {
   Node& node = nodes_[event.node];
   node.context.on_event(event);
   silence_.on_node(event);
+  victims_.on_node(event);
   // `persisted` has the durable term, which may be an older one.
   if (!std::holds_alternative<evidence::Persisted>(event.detail)) node.term = event.term;
   const auto* changed = std::get_if<evidence::ConfigChanged>(&event.detail);
@@ -175,6 +176,7 @@ void Narrator::note(const evidence::FaultEvent& event) {
   if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
     offers_ = started->offers();
   silence_.on_fault(event);
+  victims_.on_fault(event);
 }
 
 void Narrator::note(const evidence::NetworkEvent& event) {

@@ -10,6 +10,7 @@
 #include <tuple>
 
 #include "orchestrator/report/logs/event.h"
+#include "orchestrator/report/logs/fault_victims.h"
 #include "orchestrator/report/logs/silence.h"
 #include "orchestrator/report/reasons.h"
 #include "orchestrator/report/topic.h"
@@ -45,6 +46,7 @@ class Narrator {
   std::string driver_text(const evidence::Operation& event) const;
   // Whether the proxy has logged a delivery. It logs none of a server's packets by default.
   bool has_seen_delivery() const { return has_seen_delivery_; }
+  const FaultVictims& victims() const { return victims_; }
 
  private:
   struct Node {
@@ -71,6 +73,7 @@ class Narrator {
   unsigned offers_ = evidence::offer::kAll;
   std::map<raft::NodeId, Node> nodes_;
   Silence silence_;
+  FaultVictims victims_;
   std::map<Message, raft::Time> held_;    // messages that the network holds, and since when
   std::map<Message, std::string> types_;  // of the latest messages of programs
   std::deque<Message> typed_;             // their order

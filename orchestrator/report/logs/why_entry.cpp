@@ -11,6 +11,7 @@
 #include "node/protocol/requests.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/report/logs/entry_on_wire.h"
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/report/logs/story.h"
 #include "orchestrator/report/logs/why_parts.h"
@@ -32,6 +33,7 @@ struct Subject {
   bool reports_entries = true;  // the kind says which operation an entry holds
   bool reports_commits = true;
   std::string preface{};
+  std::optional<SeenEntry> on_wire{};  // of a server, in place of `entry`
 };
 
 const LogEntry* entry_at(const evidence::EntriesAppended& appended, raft::Index index) {
@@ -56,9 +58,74 @@ void each_node_event(const std::filesystem::path& run, const Visit& visit) {
   }
 }
 
+// The only operation whose value has this name.
+void find_writer(const std::filesystem::path& run, const std::string& write, Subject& subject) {
+  unsigned writers = 0;
+  evidence::EventReader<evidence::Operation> history(run, evidence::Where::kHistory);
+  while (const evidence::Operation* operation = history.next()) {
+    if (operation->phase != evidence::Operation::Phase::invoke ||
+        node::write_named_in(operation->value) != write)
+      continue;
+    subject.client = ++writers == 1 ? operation->client : "";
+    subject.request = operation->request;
+  }
+}
+
+// The last entry at that index which the node has sent, or else got.
+squall::Result<Subject> find_on_wire(const std::filesystem::path& run, const WhyEntry& question) {
+  const std::string name = node::node_name(question.node);
+  Subject subject;
+  std::uint64_t last = 0;
+  std::optional<std::uint64_t> snapshot;  // the first that has brought it that index
+  std::optional<SeenEntry> of_others;
+  each_node_event(run, [&](const NodeEvent& event) {
+    const auto* wire = std::get_if<evidence::OnWire>(&event.detail);
+    if (wire == nullptr) return;
+    const node::WireMessage& message = wire->message;
+    const std::optional<SeenEntry> seen = entry_in(message, question.index.value);
+    if (seen && (!of_others || of_others->term < seen->term)) of_others = seen;
+    if (event.node != question.node) return;
+    if (!message.entries.empty())
+      last = std::max(last, message.log_index.value_or(0) + message.entries.size());
+    if (message.type == node::WireType::install_snapshot && !wire->is_sent && !snapshot &&
+        message.log_index >= question.index.value)
+      snapshot = message.log_index;
+    if (seen) subject.on_wire = seen;
+  });
+  if (!subject.on_wire && snapshot && of_others) {
+    subject.on_wire = of_others;
+    subject.preface = fmt::format("{} got entry {} in a snapshot up to entry {}.\n", name,
+                                  question.index.value, *snapshot);
+  }
+  if (!subject.on_wire) {
+    return squall::Error{
+        fmt::format("no message from or to {} has an entry {}: {}", name, question.index.value,
+                    last == 0 ? "none has any" : fmt::format("the last is {}", last))};
+  }
+  if (!subject.on_wire->write.empty()) find_writer(run, subject.on_wire->write, subject);
+  return subject;
+}
+
+// The entry with this write that was sent last.
+std::optional<SeenEntry> find_write(const std::filesystem::path& run, const std::string& write) {
+  std::optional<SeenEntry> found;
+  each_node_event(run, [&](const NodeEvent& event) {
+    const auto* wire = std::get_if<evidence::OnWire>(&event.detail);
+    if (wire == nullptr || !wire->message.log_index) return;
+    const std::vector<node::WireEntry>& entries = wire->message.entries;
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+      if (entries[i].write == write && (!found || found->term < entries[i].term))
+        found = entry_in(wire->message, *wire->message.log_index + 1 + i);
+    }
+  });
+  return found;
+}
+
 squall::Result<Subject> find(const std::filesystem::path& run, const WhyEntry& question) {
-  if (!run_offers(run, evidence::offer::kStore))
-    return squall::Error{"the kind does not report the entries of its log"};
+  if (!run_offers(run, evidence::offer::kStore)) {
+    if (run_offers(run, evidence::offer::kWire)) return find_on_wire(run, question);
+    return squall::Error{"the kind does not report the entries of its log, and has no `wire`"};
+  }
   Subject subject;
   raft::Index last;                                         // that the node ever had
   std::map<std::uint64_t, evidence::AppliedEntry> applied;  // at this index, by digest
@@ -110,16 +177,25 @@ squall::Result<Subject> find(const std::filesystem::path& run, const WhyOperatio
   subject.request = question.request;
   bool exists = false;
   std::uint64_t last = 0;  // request of this client
+  std::string write;       // the name in its value
   evidence::EventReader<evidence::Operation> history(run, evidence::Where::kHistory);
   while (const evidence::Operation* operation = history.next()) {
     if (operation->client != question.client) continue;
     last = operation->request;
     exists = exists || last == question.request;
+    if (last == question.request && operation->phase == evidence::Operation::Phase::invoke)
+      write = node::write_named_in(operation->value);
   }
   if (!exists) {
     return squall::Error{last == 0 ? fmt::format("the run has no client {}", question.client)
                                    : fmt::format("{} invoked no operation {}: its last one is {}",
                                                  question.client, question.request, last)};
+  }
+  if (!write.empty() && run_offers(run, evidence::offer::kWire)) {
+    Subject writer;
+    find_writer(run, write, writer);
+    if (writer.client == question.client) subject.on_wire = find_write(run, write);
+    return subject;
   }
   each_node_event(run, [&](const NodeEvent& event) {
     const auto* applied = std::get_if<evidence::Applied>(&event.detail);
@@ -136,7 +212,9 @@ squall::Result<Subject> find(const std::filesystem::path& run, const WhyOperatio
 // The events that a subject passes through, and the facts for the summary.
 class Life {
  public:
-  Life(const Subject& subject, const Layout& layout) : subject_(subject), story_(layout) {}
+  Life(const Subject& subject, const Layout& layout) : subject_(subject), story_(layout) {
+    if (subject.on_wire) on_wire_.emplace(*subject.on_wire);
+  }
 
   void on_event(const LogEvent& event) {
     std::visit([&](const auto* e) { visit(event, *e); }, event);
@@ -237,8 +315,9 @@ class Life {
       if (same && !subject_.client.empty()) story_.add(event, narrator_);
       return;
     }
+    if (on_wire_ && on_wire_->is_step(node_event)) story_.add(event, narrator_);
     // Without entries, the output of the programs during the operation is all there is to show.
-    const bool is_open = invoked_ && !ended_;
+    const bool is_open = invoked_ && !ended_ && !on_wire_;
     if (is_open && node_event.is_transcript() && ++output_lines_ <= kMostOutputLines)
       story_.add(event, narrator_);
     if (!subject_.entry) return;
@@ -313,6 +392,7 @@ class Life {
 
   std::string summary() const {
     std::string text = about();
+    if (on_wire_) text += on_wire_->summary();
     if (committed_by_) {
       text += fmt::format(" {} committed it when {} had it on disk.",
                           node::node_name(*committed_by_), evidence::names_of_nodes(quorum_));
@@ -346,6 +426,11 @@ class Life {
   std::string about() const {
     const std::string request =
         subject_.client.empty() ? "" : evidence::request_name(subject_.client, subject_.request);
+    if (const std::optional<SeenEntry>& seen = subject_.on_wire) {
+      return fmt::format("Entry {} of term {} is {}.", seen->index, seen->term,
+                         request.empty() ? "not known to be a client's write"
+                                         : fmt::format("{}, {}", request, operation_));
+    }
     if (!subject_.reports_entries) {
       return fmt::format("{} is a {}. The kind does not report its way through the logs.", request,
                          operation_);
@@ -385,6 +470,7 @@ class Life {
   const Subject& subject_;
   Story story_;
   Narrator narrator_;
+  std::optional<EntryOnWire> on_wire_;
   std::map<raft::NodeId, Node> nodes_;
   std::deque<Sent> sent_;
   std::string operation_;
