@@ -128,13 +128,15 @@ void add_no_color(CLI::App& app, bool& no_color) {
   app.add_flag("--no-color", no_color, "disable colours (or set NO_COLOR)");
 }
 
-void add_set(CLI::App& command, std::vector<std::string>& overrides) {
+void add_set(CLI::App& command, std::vector<std::string>& overrides, bool compares) {
   command
       .add_option("--set", overrides,
-                  "override a scenario variable, or a key such as cluster.nodes")
+                  compares ? "override a scenario variable, or a key such as cluster.nodes; a list "
+                             "compares its values: cluster.nodes=3,5"
+                           : "override a scenario variable, or a key such as cluster.nodes")
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
-  const auto set_kind = [&overrides, &command](const std::string& kind) {
+  const auto value_of_kind = [&command](const std::string& kind) {
     const auto found = scenario::find_kind(with_race(command, kind));
     if (const auto* errors = std::get_if<scenario::Errors>(&found)) {
       const scenario::Error& first = errors->front();
@@ -147,12 +149,20 @@ void add_set(CLI::App& command, std::vector<std::string>& overrides) {
     });
     const scenario::YamlNode value{
         .kind = scenario::YamlNode::Kind::scalar, .text = source, .quoted = !is_plain};
-    overrides.push_back("cluster.kind=" + (value.quoted ? scenario::write_inline(value) : source));
+    return value.quoted ? scenario::write_inline(value) : source;
   };
-  command
-      .add_option_function<std::string>(
-          "--kind", set_kind, "the implementation to test: one of 'squall kinds', or its YAML file")
-      ->type_name("KIND");
+  const CLI::callback_t set_kinds = [&overrides, value_of_kind](const CLI::results_t& kinds) {
+    std::string list;
+    for (const std::string& kind : kinds)
+      list += (list.empty() ? "" : ",") + value_of_kind(kind);
+    overrides.push_back("cluster.kind=" + list);
+    return true;
+  };
+  const std::string help = "the implementation to test: one of 'squall kinds', or its YAML file";
+  CLI::Option* kind =
+      command.add_option("--kind", set_kinds, help + (compares ? "; repeat it to compare" : ""));
+  kind->type_name("KIND");
+  if (compares) kind->take_all();
   add_race(command);
 }
 

@@ -29,7 +29,8 @@ void add_log_level(CLI::App& app);
 void add_no_color(CLI::App& app, bool& no_color);
 void add_duration(CLI::App& app, const std::string& option,
                   std::optional<scenario::Duration>& duration, const std::string& help);
-void add_set(CLI::App& command, std::vector<std::string>& overrides);
+// --set and --kind. With `compares` they take several values, see engine/suite/variants.h.
+void add_set(CLI::App& command, std::vector<std::string>& overrides, bool compares = false);
 void add_simulate_and_output(CLI::App& app, engine::RunOptions& options);
 void add_search(CLI::App& app, search::SearchOptions& options, bool shrinks);
 // Call it after --kind was added. The flag becomes a part of the kind's name, which runs store.

@@ -68,15 +68,18 @@ int fit_to_time_scales(std::vector<engine::ScenarioFile>& files, const engine::R
 // --kind.
 void warn_of_surprises(const std::vector<engine::ScenarioFile>& files,
                        const engine::RunOptions& options, report::ConsoleLog& console) {
-  std::set<std::string> said_of_kinds;
+  std::set<std::string> said;
+  const bool is_suite_for_kind =
+      engine::scenarios_among(files) > 1 && engine::has_other_kind(options);
   for (engine::ScenarioFile file : files) {
     for (const auto& warning : engine::ignored_keys_of(file.scenario))
-      if (said_of_kinds.insert(warning.text()).second) console.warn(warning.text());
+      if (said.insert(warning.text()).second) console.warn(warning.text());
     const evidence::RunFolder folder{fs::path(file.path).parent_path()};
     if (std::error_code none; fs::exists(folder.result(), none)) continue;
-    if (files.size() > 1 && engine::has_other_kind(options)) file.scenario.scaled_by.reset();
-    for (const auto& warning : scenario::surprises_in(file.path, options.overrides, file.scenario))
-      console.warn(warning.text());
+    if (is_suite_for_kind) file.scenario.scaled_by.reset();
+    for (const auto& warning :
+         scenario::surprises_in(file.path, file.variant.overrides, file.scenario))
+      if (said.insert(warning.text()).second) console.warn(warning.text());
   }
   report::standard_error().flush();
 }
@@ -113,7 +116,7 @@ search::Baseline try_tests(const std::vector<engine::ScenarioFile>& files,
            std::holds_alternative<scenario::DisconnectStep>(step->action);
   };
   std::vector<std::pair<scenario::TestsSpec, std::string>> tried;  // with the kind
-  for (const auto& [path, scenario] : files) {
+  for (const auto& [path, scenario, variant, number] : files) {
     if (!scenario.tests || std::ranges::none_of(scenario::all_steps(scenario.steps), is_fault))
       continue;
     const std::pair tests(*scenario.tests, scenario::kind_of(scenario.cluster.settings).source);
@@ -181,7 +184,8 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
     return std::ranges::count(result.runs, file.path, &engine::RunRecord::path) == 0;
   }));
   summary.notes.insert(summary.notes.end(), notes.begin(), notes.end());
-  if (engine::has_other_kind(options))
+  const bool has_variants = !files.front().variant.varied.empty();
+  if (engine::has_other_kind(options) && !has_variants)
     summary.missing_lines =
         scenario::missing_lines(scenario::kind_of(files.front().scenario.cluster.settings));
   if (files.size() + skipped.size() > 1)
@@ -191,7 +195,7 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
   for (const std::string& note : summary.notes)
     console.prose(report::indented(note, 0));
   if (const fs::path page = options.out / "suite.html";
-      is_suite && options.keep != engine::Keep::never) {
+      (is_suite || has_variants) && options.keep != engine::Keep::never) {
     engine::make_folder_among_runs(page, options.out);
     const std::chrono::duration<double> took = std::chrono::system_clock::now() - began;
     const std::string html = engine::summary_page(
@@ -238,8 +242,9 @@ int run(engine::RunOptions options) {
       return engine::kUsage;
     }
   }
+  const std::size_t chosen = engine::scenarios_among(*files);
   const bool is_suite =
-      files->size() + skipped.size() > (engine::has_other_kind(options) ? 1 : kMaxListed);
+      chosen + skipped.size() > (engine::has_other_kind(options) ? 1 : kMaxListed);
   if (!is_suite || options.json || files->empty() || skipped.size() <= kMaxListed / 4)
     list_skips(skipped);
   if (files->empty()) {
@@ -250,7 +255,7 @@ int run(engine::RunOptions options) {
   // If squall is killed, nobody may take an earlier report for that of this suite.
   if (std::error_code none; fs::is_regular_file(options.junit, none))
     std::ignore = engine::write_output(options.junit, "");
-  options.is_brief = engine::has_other_kind(options) && files->size() > kMaxListed &&
+  options.is_brief = engine::has_other_kind(options) && chosen > kMaxListed &&
                      scenario::kind_of(files->front().scenario.cluster.settings).speaks.is_binary();
   std::vector<std::string> notes;
   if (const int exit_code = fit_to_time_scales(*files, options, console, notes)) return exit_code;

@@ -58,7 +58,7 @@ Command declare_run(CLI::App& run) {
   run.add_flag("--until-fail", options->until_fail, "repeat until a run does not pass");
   run.add_flag("--fail-fast", options->fail_fast, "start no more runs after the first failure");
   add_duration(run, "--time-limit", options->time_limit, "override the scenario's time limit");
-  add_set(run, options->overrides);
+  add_set(run, options->overrides, /*compares=*/true);
   auto tests = std::make_shared<scenario::TestOptions>();
   add_tests(run, *tests);
   add_suite_options(run, *options);

@@ -60,6 +60,14 @@ bool is_written_for_its_kind(const YamlNode& file, const Scenario& scenario) {
          has_timers_of_its_kinds(scenario);
 }
 
+// Whoever tries a timeout on the command line means that one, and no multiple of it.
+bool has_given_timers(const Overrides& overrides, const Scenario& scenario) {
+  const auto sets_timeout = [](const std::string& one) {
+    return one.starts_with("cluster.election_timeout");
+  };
+  return std::ranges::any_of(overrides, sets_timeout) && offers(scenario, can::kElectionTimeout);
+}
+
 enum class Purpose : std::uint8_t {
   run,
   run_generated,  // its times are for any kind, even though it names one
@@ -103,7 +111,7 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
   if (reading.errors.empty() && purpose != Purpose::list)
     fit_to_kinds(document.root, scenario, reading);
   if (reading.errors.empty() && purpose == Purpose::run && !scenario.scaled_by &&
-      is_written_for_its_kind(document.root, scenario))
+      (is_written_for_its_kind(document.root, scenario) || has_given_timers(overrides, scenario)))
     scenario.scaled_by = 1;
   if (reading.errors.empty()) return fitted_to_stated_time_scale(std::move(scenario));
   for (Error& error : reading.errors) {

@@ -115,21 +115,13 @@ std::string keys_against(const scenario::Errors& errors) {
   return keys.contains("") ? "" : fmt::format("{}", fmt::join(keys, ", "));
 }
 
-}  // namespace
-
-bool has_other_kind(const RunOptions& options) {
-  return std::ranges::any_of(
-      options.overrides, [](const std::string& one) { return one.starts_with("cluster.kind="); });
-}
-
-squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& options,
-                                                         std::vector<SkippedScenario>& skipped) {
+// Adds the mistakes to `errors`.
+std::vector<ScenarioFile> read_variant(const std::vector<fs::path>& paths, const Variant& variant,
+                                       const RunOptions& options,
+                                       std::vector<SkippedScenario>& skipped, std::string& errors) {
   std::vector<ScenarioFile> files;
-  std::string errors;
-  std::set<std::string> told;  // many combinations share a part, and so its mistakes
-  const std::vector<fs::path> paths = scenario::scenario_files(options.paths);
   for (const fs::path& path : paths) {
-    scenario::ReadResult read = scenario::read_scenario(path, options.overrides);
+    scenario::ReadResult read = scenario::read_scenario(path, variant.overrides);
     if (const auto* found = std::get_if<scenario::Errors>(&read)) {
       // --kind on many files runs those that apply.
       if (paths.size() > 1 && scenario::is_about_kinds(*found)) {
@@ -141,8 +133,11 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
           continue;
         }
       }
-      for (const scenario::Error& error : *found)
-        if (told.insert(error.text()).second) errors += report::printable(error.text()) + "\n";
+      // Combinations and variants share most of their text, and so its mistakes.
+      for (const scenario::Error& error : *found) {
+        const std::string line = report::printable(error.text()) + '\n';
+        if (errors.find(line) == std::string::npos) errors += line;
+      }
       continue;
     }
     auto& scenario = std::get<scenario::Scenario>(read);
@@ -170,7 +165,37 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
                     scenario::duration_text(sleep), scenario::duration_text(scenario.time_limit))) +
                 "\n";
     }
-    files.push_back({name, std::move(scenario)});
+    files.push_back({name, std::move(scenario), variant});
+  }
+  return files;
+}
+
+}  // namespace
+
+bool has_other_kind(const RunOptions& options) {
+  return std::ranges::any_of(
+      options.overrides, [](const std::string& one) { return one.starts_with("cluster.kind="); });
+}
+
+std::size_t scenarios_among(const std::vector<ScenarioFile>& files) {
+  std::set<std::string_view> paths;
+  for (const ScenarioFile& file : files)
+    paths.insert(file.path);
+  return paths.size();
+}
+
+squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& options,
+                                                         std::vector<SkippedScenario>& skipped) {
+  const squall::Result<std::vector<Variant>> variants = variants_of(options.overrides);
+  if (!variants) return squall::Error{variants.error()};
+  const std::vector<fs::path> paths = scenario::scenario_files(options.paths);
+  std::vector<ScenarioFile> files;
+  std::string errors;
+  for (std::size_t number = 0; number < variants->size(); ++number) {
+    for (ScenarioFile& file : read_variant(paths, variants->at(number), options, skipped, errors)) {
+      file.variant_number = number;
+      files.push_back(std::move(file));
+    }
   }
   if (!errors.empty()) return squall::Error{std::move(errors)};
   for (const ScenarioFile& file : files) {

@@ -49,7 +49,9 @@ std::string seed_flags(const RunOptions& options, const std::set<std::uint64_t>&
 }  // namespace
 
 std::string command_for(const RunOptions& options, const ScenarioFile& file, std::uint64_t seed) {
-  return command_with(options, fmt::format("{} --seed {}", shell_quoted_path(file.path), seed),
+  RunOptions of_variant = options;
+  of_variant.overrides = file.variant.overrides;
+  return command_with(of_variant, fmt::format("{} --seed {}", shell_quoted_path(file.path), seed),
                       options.simulate ? date_for_now(file.scenario) : std::nullopt);
 }
 

@@ -11,6 +11,7 @@
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/suite/commands_again.h"
+#include "orchestrator/engine/suite/latency_meter.h"
 #include "orchestrator/engine/suite/order.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
@@ -47,7 +48,7 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
                const KnownFailures& known, const RunOptions& options, report::ConsoleLog& console) {
   console.prose(fmt::format(
       "\n{}  {}{}\n", console.coloured(colour_for(run.exit_code), word_for(run.exit_code)),
-      report::printable(scenario.name),
+      report::printable(record.title()),
       run.folder.empty() ? "" : "  " + report::printable(folder_text(run.folder))));
   if (run.exit_code != kPass) {
     if (!run.folder.empty() && run.error.empty()) {
@@ -83,6 +84,7 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
   } else {
     json.field("error", run.error);
   }
+  add_variant(json, record.varied);
   if (record.figures.is_skipped) json.field("skipped", true);
   if (run.result.is_not_reached) json.field("not_reached", true);
   add_rules(json, record.broken, record.figures.is_known);
@@ -166,10 +168,27 @@ std::string not_understood_in(const checks::Operations& operations) {
              : "A reply was indeterminate. " + operations.indeterminate.front().advice;
 }
 
+// A run that was cut short has had less time for outages and elections.
+RunRecord::Service service_in(const FinishedRun& run, const LatencyMeter& latencies) {
+  if (run.result.ended != "completed") return {};
+  RunRecord::Service service{.median_ms = latencies.milliseconds_at(50),
+                             .p99_ms = latencies.milliseconds_at(99)};
+  if (run.longest_failover) service.failover_seconds = squall::in_seconds(*run.longest_failover);
+  if (run.tally.terms > 0) service.elections = run.tally.terms;
+  if (const std::optional<checks::Outage>& outage = run.result.operations.longest_outage) {
+    service.outage_seconds = outage->seconds;
+    service.has_unended_outage = outage->is_unended;
+  }
+  return service;
+}
+
 class Rounds {
  public:
   Rounds(std::vector<ScenarioFile> files, const RunOptions& options, report::ConsoleStyle style)
-      : files_(std::move(files)), options_(options), style_(style) {
+      : files_(std::move(files)),
+        options_(options),
+        style_(style),
+        has_several_(scenarios_among(files_) > 1) {
     // Files that the user names one by one keep their order.
     const auto is_named = [&options](const ScenarioFile& file) {
       return std::ranges::count(options.paths, file.path) > 0;
@@ -201,7 +220,9 @@ class Rounds {
                      .scenario = file.scenario.name,
                      .seed = first + round,
                      .run_again = command_for(options_, file, first + round),
-                     .topic = topic_of(file.scenario.tags)};
+                     .topic = topic_of(file.scenario.tags),
+                     .variant = file.variant_number,
+                     .varied = file.variant.varied};
   }
 
   RunRecord perform(std::uint64_t task, RunProgress* progress) const {
@@ -226,6 +247,9 @@ class Rounds {
                            options_.keep,     record.run_again, options_.commit};
     how.progress = progress;
     how.surveys = options_.surveys;
+    LatencyMeter latencies;
+    how.times_failovers = !record.varied.empty() || (options_.repeat > 1 && scenario.workload);
+    if (how.times_failovers) how.observer = &latencies;
     report::ConsoleLog console(style_);
     const auto began = proxy::monotonic_now();
     const FinishedRun run = run_scenario(scenario, how, console);
@@ -238,10 +262,11 @@ class Rounds {
     record.figures = {run.exit_code, run.unmet_line, wall.count(), run.result.numbers};
     const bool has_avoided_points =
         run.result.is_not_reached && run.reason.check == "points" && may_be_avoided(scenario);
-    record.figures.is_skipped = run.exit_code == kUnknown &&
-                                (run.is_beyond_kind || has_avoided_points) && files_.size() > 1;
+    record.figures.service = service_in(run, latencies);
+    record.figures.is_skipped =
+        run.exit_code == kUnknown && (run.is_beyond_kind || has_avoided_points) && has_several_;
     record.figures.is_not_reached = run.exit_code == kUnknown && run.result.is_not_reached &&
-                                    !record.figures.is_skipped && files_.size() > 1;
+                                    !record.figures.is_skipped && has_several_;
     record.not_understood = not_understood_in(run.result.operations);
     record.broken = rules_broken_in(run.result, run.reason.check);
     record.proof = proof_of(run);
@@ -276,6 +301,7 @@ class Rounds {
   std::vector<ScenarioFile> files_;
   const RunOptions& options_;
   report::ConsoleStyle style_;
+  bool has_several_;  // scenarios, which are judged as a whole
 };
 
 void print_caveats(const std::vector<ScenarioFile>& files, const SuiteResult& result,

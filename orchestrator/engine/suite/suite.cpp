@@ -13,6 +13,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "orchestrator/engine/suite/comparison.h"
 #include "orchestrator/engine/suite/live_table.h"
 #include "orchestrator/engine/suite/suite_progress.h"
 #include "orchestrator/engine/suite/summary.h"
@@ -235,8 +236,9 @@ class RunningSuite {
   }
 
   void print_summary() {
-    std::ranges::sort(result_.runs, {},
-                      [](const RunRecord& run) { return std::tie(run.path, run.seed); });
+    std::ranges::sort(result_.runs, {}, [](const RunRecord& run) {
+      return std::tie(run.path, run.variant, run.seed);
+    });
     end_marks();
     if (!options_.is_brief) print_tables();
     if (has_stopped_time_ && !options_.until_fail && suite_.plan(started_))
@@ -249,6 +251,11 @@ class RunningSuite {
     if (!has_failure_ && !account_.empty()) console_.prose("\n" + account_);
     const std::string statistics = options_.quiet ? "" : statistics_table(result_.runs);
     if (!statistics.empty()) console_.prose("\n" + statistics);
+    // The variants are what the user has asked for, so --quiet keeps their table.
+    const bool has_variants = !result_.runs.empty() && !result_.runs.front().varied.empty();
+    const std::string compared =
+        options_.quiet && !has_variants ? "" : text_of(comparison_of(result_.runs));
+    if (!compared.empty()) console_.prose("\n" + compared);
     if (!options_.quiet || result_.exit_code != kPass) console_.prose("\n");
     print(result_.exit_code == kPass ? Colour::good : Colour::bad, score());
     console_.prose(failures_table(result_.runs));

@@ -11,6 +11,7 @@
 
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/suite/suite_report.h"
+#include "orchestrator/engine/suite/variants.h"
 #include "proxy/wire/result.h"
 
 namespace engine {
@@ -71,7 +72,12 @@ RunRecord run_in_worker(const Suite& suite, const report::ConsoleStyle& style);
 struct ScenarioFile {
   std::string path;
   scenario::Scenario scenario;
+  Variant variant{};
+  std::size_t variant_number = 0;
 };
+
+// The variants of a scenario count once.
+std::size_t scenarios_among(const std::vector<ScenarioFile>& files);
 
 // Whether --kind or --set replaces the scenarios' own kind.
 bool has_other_kind(const RunOptions& options);

@@ -3,12 +3,11 @@
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <filesystem>
-#include <map>
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/suite/comparison.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/combinations.h"
@@ -22,54 +21,6 @@ constexpr std::size_t kProgressName = 30;
 
 std::string name_cell(std::string_view text, std::size_t width) {
   return report::padded(report::shortened(report::printable(text), width), width);
-}
-
-// Welford's method.
-class Spread {
- public:
-  void add(double value) {
-    const double distance = value - mean_;
-    mean_ += distance / ++count_;
-    squares_ += distance * (value - mean_);
-  }
-  double mean() const { return mean_; }
-  double deviation() const { return count_ < 2 ? 0 : std::sqrt(squares_ / (count_ - 1)); }
-
- private:
-  double count_ = 0;
-  double mean_ = 0;
-  double squares_ = 0;
-};
-
-struct Repetitions {
-  std::string scenario;
-  std::size_t runs = 0;
-  std::vector<std::uint64_t> failed_seeds;
-  Spread seconds, messages, bytes, commits;
-  bool shows_commits = false;
-
-  std::size_t passed() const { return runs - failed_seeds.size(); }
-};
-
-std::map<std::string, Repetitions> by_path(const RunRecords& runs) {
-  std::map<std::string, Repetitions> all;
-  for (const RunRecord& run : runs) {
-    if (run.figures.is_skipped) continue;
-    Repetitions& same = all[run.path];
-    same.scenario = run.scenario;
-    ++same.runs;
-    if (!run.passed()) {
-      same.failed_seeds.push_back(run.seed);
-      continue;
-    }
-    const checks::Numbers& numbers = run.figures.numbers;
-    same.seconds.add(numbers.seconds);
-    same.messages.add(static_cast<double>(numbers.messages));
-    same.bytes.add(static_cast<double>(numbers.bytes));
-    same.shows_commits = same.shows_commits || run.figures.shows_commits;
-    same.commits.add(static_cast<double>(numbers.committed));
-  }
-  return all;
 }
 
 using Escapes = std::initializer_list<std::pair<std::string_view, std::string_view>>;
@@ -147,7 +98,7 @@ JunitCase junit_case(const RunRecord& run) {
   // Of a skipped case, Jenkins shows only the message.
   const bool adds_reason = element == "skipped" && !run.message.empty();
   return {run.path,
-          run.name.empty() ? fmt::format("{}, seed {}", run.scenario, run.seed) : run.name,
+          run.name.empty() ? fmt::format("{}, seed {}", run.title(), run.seed) : run.name,
           run.figures.wall_seconds,
           element,
           headline_of(run) + (adds_reason ? ": " + run.message : ""),
@@ -196,11 +147,18 @@ std::string distinct_name(const RunRecord& run, const RunRecords& runs) {
   std::vector<std::string> paths{run.path};
   for (const RunRecord& other : runs)
     if (other.scenario == run.scenario && other.path != run.path) paths.push_back(other.path);
-  if (paths.size() == 1) return run.scenario;
-  return fmt::format("{} ({})", run.scenario, run.path.substr(common_folder(paths).size()));
+  if (paths.size() == 1) return run.title();
+  return fmt::format("{} ({})", run.title(), run.path.substr(common_folder(paths).size()));
 }
 
 }  // namespace
+
+std::string RunRecord::title() const {
+  std::string text = scenario;
+  for (const std::string& setting : varied)
+    text += ", " + setting;
+  return text;
+}
 
 std::string common_folder(const std::vector<std::string>& paths) {
   std::string shared = paths.empty() ? "" : paths.front();
@@ -219,7 +177,9 @@ std::string lab_line(const RunRecord& run, bool with_seed) {
   const std::string head = fmt::format(
       "{:>7} -- {:5.1f} {:2} {:7} {:9} {:>6}  ", lab_word_of(run), n.seconds, n.peers, n.messages,
       n.bytes, run.figures.shows_commits ? std::to_string(n.committed) : "-");
-  const std::string seed = with_seed ? fmt::format(", seed {}", run.seed) : "";
+  const std::string seed =
+      (run.varied.empty() ? "" : fmt::format(", variant {}", run.variant + 1)) +
+      (with_seed ? fmt::format(", seed {}", run.seed) : "");
   const std::size_t used = std::min(head.size() + seed.size(), report::kPageWidth - 6);
   std::string text =
       head + report::shortened(report::printable(run.scenario), report::kPageWidth - used) + seed;
@@ -239,15 +199,16 @@ char mark_of(const RunRecord& run) {
 }
 
 std::string statistics_table(const RunRecords& runs) {
-  const std::map<std::string, Repetitions> all = by_path(runs);
-  if (std::ranges::all_of(all, [](const auto& one) { return one.second.runs == 1; })) return {};
+  const std::vector<Repetitions> all = repetitions_among(runs);
+  if (std::ranges::all_of(all,
+                          [](const auto& one) { return one.runs == 1 || !one.varied.empty(); }))
+    return {};
   constexpr std::string_view kColumns = "{} {:>9} {:>13} {:>16} {:>13}\n";
   constexpr std::size_t kName = 25;
   std::string text = fmt::format(kColumns, name_cell("mean ± deviation", kName), "passed",
                                  "seconds", "messages", "commits");
-  for (const auto& entry : all) {
-    const Repetitions& same = entry.second;
-    const auto cell = [&same](const Spread& spread, int digits) -> std::string {
+  for (const Repetitions& same : all) {
+    const auto cell = [&same](const Sample& spread, int digits) -> std::string {
       if (same.passed() == 0) return "-";
       return fmt::format("{0:.{2}f} ± {1:.{2}f}", spread.mean(), spread.deviation(), digits);
     };
@@ -286,29 +247,36 @@ std::uint64_t known_among(const RunRecords& runs) {
   return static_cast<std::uint64_t>(std::ranges::count_if(runs, is_known));
 }
 
+void add_variant(proxy::JsonLine& json, const std::vector<std::string>& varied) {
+  if (varied.empty()) return;
+  json.begin_array("variant");
+  for (const std::string& setting : varied)
+    json.element(setting);
+  json.end_array();
+}
+
 std::string summary_json(const RunRecords& runs, std::size_t skipped) {
   std::string text;
   proxy::JsonLine json(text);
   json.field("event", "summary").field("runs", runs.size());
   json.field("passed", std::ranges::count_if(runs, &RunRecord::passed));
   json.field("known", known_among(runs)).field("skipped", skipped).begin_array("scenarios");
-  const auto add = [&json](std::string_view name, const Spread& spread) {
-    json.begin_object(name)
-        .field("mean", spread.mean())
-        .field("deviation", spread.deviation())
-        .end_object();
-  };
-  for (const auto& [path, same] : by_path(runs)) {
-    json.begin_object().field("path", path).field("runs", same.runs).begin_array("failed_seeds");
+  for (const Repetitions& same : repetitions_among(runs)) {
+    json.begin_object().field("path", same.path).field("runs", same.runs);
+    add_variant(json, same.varied);
+    json.field("passed", same.passed()).field("failed", same.failures).begin_array("failed_seeds");
     for (const std::uint64_t seed : same.failed_seeds)
       json.element(seed);
     json.end_array();
-    if (same.passed() > 0) {
-      add("seconds", same.seconds);
-      add("messages", same.messages);
-      add("bytes", same.bytes);
-      add("commits", same.commits);
-    }
+    same.seconds.write(json, "seconds");
+    same.messages.write(json, "messages");
+    same.bytes.write(json, "bytes");
+    same.commits.write(json, "commits");
+    same.failover.write(json, "failover_seconds");
+    same.outage.write(json, "outage_seconds");
+    same.elections.write(json, "elections");
+    same.median_latency.write(json, "p50_ms");
+    same.tail_latency.write(json, "p99_ms");
     json.end_object();
   }
   json.end_array().end_line();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "node/protocol/test_case.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/suite/known_failures.h"
+#include "proxy/wire/json.h"
 
 namespace engine {
 
@@ -19,6 +21,15 @@ struct RunRecord {
   std::string scenario;
   std::uint64_t seed = 0;
   std::string run_again{};
+  // What the clients have seen in a run that has reached its end.
+  struct Service {
+    std::optional<double> outage_seconds{};  // the longest; nothing without a workload
+    bool has_unended_outage = false;
+    std::optional<double> failover_seconds{};  // the longest; nothing without one
+    std::optional<double> elections{};         // that were won; nothing if the kind shows no leader
+    std::optional<double> median_ms{};         // of latencies
+    std::optional<double> p99_ms{};
+  };
   struct Figures {
     int exit_code = kHarnessError;
     int line = 0;  // of the step whose expectation was not met; 0: none
@@ -33,6 +44,7 @@ struct RunRecord {
     checks::PointCounts reached{};
     checks::PointCounts named{};     // 1 for each point of its scenario
     checks::PointCounts unjudged{};  // reached too, but a violation would not have failed the run
+    Service service{};
   } figures{};
   std::string check{};       // that decided the verdict; empty after a pass or a harness error
   std::string message{};     // of that check, or the harness error
@@ -53,7 +65,10 @@ struct RunRecord {
   std::vector<std::string> exceptions{};  // as in FinishedRun
   std::string system{};                   // "etcd 3.4.23"
   std::string not_understood{};  // its undecoded traffic, or else its most frequent unclear reply
+  std::size_t variant = 0;       // its place among those of variants.h
+  std::vector<std::string> varied{};
 
+  std::string title() const;  // of the scenario and the variant
   bool passed() const { return figures.exit_code == kPass; }
   // What the run adds to the exit code of the command.
   int exit_code() const {
@@ -92,7 +107,8 @@ std::string statistics_table(const RunRecords& runs);
 // several files have comes with the path.
 std::string failures_table(const RunRecords& runs);
 std::uint64_t known_among(const RunRecords& runs);
-// The contents of both tables as one line of JSON.
+void add_variant(proxy::JsonLine& json, const std::vector<std::string>& varied);
+// The contents of the tables as one line of JSON.
 std::string summary_json(const RunRecords& runs, std::size_t skipped);
 // A test case for each run. `fail` is a failure, a harness error an error, and a run without a
 // decision or with a known failure is skipped, as is each of `skipped`.

@@ -19,7 +19,7 @@ constexpr std::array<std::string_view, 10> kTopics{
     "reads",     "clients",     "availability", "network",   "other"};
 
 Case case_of(const RunRecord& run) {
-  Case one{run.path, run.scenario, run.topic, SuiteSummary::kPassed, run.documented, run.folder};
+  Case one{run.path, run.title(), run.topic, SuiteSummary::kPassed, run.documented, run.folder};
   one.seconds = run.figures.wall_seconds;
   if (run.passed()) return one;
   one.outcome = run.figures.is_skipped ? SuiteSummary::kSkipped : SuiteSummary::kUndecided;
@@ -35,15 +35,16 @@ Case case_of(const RunRecord& run) {
 }
 
 std::vector<Case> cases_of(const RunRecords& runs, const std::vector<SkippedScenario>& skipped) {
-  std::map<std::string, Case> by_path;
+  std::map<std::pair<std::string, std::string>, Case> by_path;  // and by the name of its variant
   for (const RunRecord& run : runs) {
     Case one = case_of(run);
     one.has_run = true;
-    Case& worst = by_path.try_emplace(run.path, one).first->second;
+    Case& worst = by_path.try_emplace({run.path, one.name}, one).first->second;
     if (one.outcome < worst.outcome) worst = one;
   }
   for (const SkippedScenario& one : skipped)
-    by_path[one.path] = {one.path, one.scenario, one.topic, SuiteSummary::kSkipped, one.reason};
+    by_path[{one.path, one.scenario}] = {one.path, one.scenario, one.topic, SuiteSummary::kSkipped,
+                                         one.reason};
   std::vector<Case> cases;
   cases.reserve(by_path.size());
   for (auto& [path, one] : by_path)
@@ -170,6 +171,7 @@ SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScen
   }
   skipped_midway = std::max(totals[kSkipped], skipped.size()) - skipped.size();
   skips = skips_among(skipped);
+  comparison = comparison_of(runs);
 
   for (const checks::RaftRule& rule : checks::raft_rules()) {
     if (!row_of(rule, runs, reached).is_untested()) continue;

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "orchestrator/engine/suite/comparison.h"
 #include "orchestrator/engine/suite/failure_causes.h"
 #include "orchestrator/engine/suite/suite_report.h"
 #include "orchestrator/scenario/kinds/missing_lines.h"
@@ -82,6 +83,7 @@ struct SuiteSummary {
   std::size_t skipped_midway = 0;  // of totals[kSkipped]: these had a run
   std::size_t not_run = 0;         // scenarios whose turn did not come; they have no case
   std::vector<Skips> skips;        // the largest first
+  Comparison comparison;
   std::vector<std::string> notes;
   std::vector<scenario::MissingLine> missing_lines;  // of the one kind that the suite has tested
   std::string run_failures;                          // the command; empty if there are none

@@ -243,6 +243,23 @@ std::string scenarios_part(const SuiteSummary& summary, const fs::path& out, std
   return html + "<tr id=\"nothing\" hidden><td colspan=\"5\">No scenario matches.</table></div>\n";
 }
 
+std::string comparison_part(const Comparison& comparison) {
+  if (comparison.rows.empty()) return {};
+  std::string html = R"(<h3>Side by side</h3><div class="card scroll" id="comparison">)"
+                     R"(<table class="list"><thead>)";
+  for (const std::vector<std::string>& row : comparison.rows) {
+    const bool is_head = &row == &comparison.rows.front();
+    html += "<tr>";
+    for (const std::string& cell : row)
+      html += (is_head ? "<th>" : "<td>") + markup_escaped(cell);
+    html += is_head ? "<tbody>\n" : "\n";
+  }
+  html += "</table></div>\n";
+  for (const std::string& note : comparison.notes)
+    html += fmt::format("<p class=\"soft\">{}</p>\n", markup_escaped(note));
+  return html;
+}
+
 std::string skips_part(const SuiteSummary& summary) {
   if (summary.skips.empty()) return {};
   std::string html =
@@ -268,10 +285,10 @@ std::string summary_page(const SuiteSummary& summary, const fs::path& out,
     paths.push_back(one.path);
   const std::size_t shared = common_folder(paths).size();
   return fmt::format(kHead, fmt::arg("title", title), fmt::arg("style", report::page_style())) +
-         verdict_part(summary, title, occasion) + tools_part(summary) +
-         causes_part(summary, out, shared) + scenarios_part(summary, out, shared) +
-         rules_part(summary) + skips_part(summary) + "</main>\n" + std::string(kScript) +
-         "</html>\n";
+         verdict_part(summary, title, occasion) + comparison_part(summary.comparison) +
+         tools_part(summary) + causes_part(summary, out, shared) +
+         scenarios_part(summary, out, shared) + rules_part(summary) + skips_part(summary) +
+         "</main>\n" + std::string(kScript) + "</html>\n";
 }
 
 }  // namespace engine

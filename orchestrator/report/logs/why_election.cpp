@@ -82,6 +82,7 @@ class Election {
   void visit(const LogEvent& event, const NodeEvent& node_event) {
     if (const auto* wire = std::get_if<evidence::OnWire>(&node_event.detail))
       return visit(event, node_event.node, *wire);
+    note_resignation(event, node_event);
     // A poll tells later and less than the messages.
     if (has_messages_) return;
     last_term_ = std::max(last_term_, node_event.term);
@@ -115,6 +116,18 @@ class Election {
     winner_ = node_event.node;
     won_at_ = narrator_.since_start(event);
     quorum_ = changed->votes;
+  }
+
+  // No message shows that a leader gives up.
+  void note_resignation(const LogEvent& event, const NodeEvent& polled) {
+    const auto* changed = std::get_if<evidence::RoleChanged>(&polled.detail);
+    if (!has_messages_ || changed == nullptr || !before_ || !before_->end.empty()) return;
+    if (polled.node != before_->node || changed->from_role != raft::Role::leader ||
+        changed->reason != "unreported")
+      return;
+    before_->end = fmt::format("At {} it reported that it no longer leads.",
+                               clock_text(narrator_.since_start(event)));
+    before_->step_down = narrator_.describe(event);
   }
 
   void visit(const LogEvent& event, raft::NodeId node, const evidence::OnWire& wire) {

@@ -432,8 +432,8 @@ class Life {
                                          : fmt::format("{}, {}", request, operation_));
     }
     if (!subject_.reports_entries) {
-      return fmt::format("{} is a {}. The kind does not report its way through the logs.", request,
-                         operation_);
+      return fmt::format("{} is {} {}. The kind does not report its way through the logs.", request,
+                         appends_ ? "an" : "a", operation_);
     }
     if (!subject_.entry) return fmt::format("{}, {}, is in no node's log.", request, operation_);
     std::string text = fmt::format("Entry {} of term {} is ", subject_.entry->index.value,

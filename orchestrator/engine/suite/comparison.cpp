@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/suite/comparison.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <map>
+#include <numeric>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/text/printable.h"
+
+namespace engine {
+namespace {
+
+struct Column {
+  const char* heading;
+  Sample Repetitions::*sample;
+  int digits;
+};
+constexpr std::array<Column, 5> kComparedColumns{{{"failover (s)", &Repetitions::failover, 2},
+                                                  {"outage (s)", &Repetitions::outage, 2},
+                                                  {"elections", &Repetitions::elections, 1},
+                                                  {"p50 (ms)", &Repetitions::median_latency, 1},
+                                                  {"p99 (ms)", &Repetitions::tail_latency, 0}}};
+constexpr std::size_t kRunsForDifference = 4;  // no test finds one with fewer
+
+void add_run(const RunRecord& run, Repetitions& same) {
+  ++same.runs;
+  same.failures += run.figures.exit_code == kFail ? 1U : 0U;
+  const RunRecord::Service& service = run.figures.service;
+  for (const auto& [sample, value] : {std::pair(&same.failover, service.failover_seconds),
+                                      std::pair(&same.outage, service.outage_seconds),
+                                      std::pair(&same.elections, service.elections),
+                                      std::pair(&same.median_latency, service.median_ms),
+                                      std::pair(&same.tail_latency, service.p99_ms)}) {
+    if (value) sample->add(*value);
+  }
+  same.has_unended_outage = same.has_unended_outage || service.has_unended_outage;
+  if (!run.passed()) return same.failed_seeds.push_back(run.seed);
+  const checks::Numbers& numbers = run.figures.numbers;
+  same.seconds.add(numbers.seconds);
+  same.messages.add(static_cast<double>(numbers.messages));
+  same.bytes.add(static_cast<double>(numbers.bytes));
+  same.shows_commits = same.shows_commits || run.figures.shows_commits;
+  same.commits.add(static_cast<double>(numbers.committed));
+}
+
+// A kind's path is shortened to what tells it from the others.
+std::string label_of(const Repetitions& one, const std::vector<Repetitions>& all) {
+  std::vector<std::string> words;
+  if (one.varied.empty() || all.front().path != all.back().path) words.push_back(one.scenario);
+  for (std::size_t i = 0; i < one.varied.size(); ++i) {
+    const auto value_of = [i](const Repetitions& row) {
+      std::string value = row.varied.at(i).substr(row.varied.at(i).find('=') + 1);
+      std::erase(value, '"');
+      return value;
+    };
+    std::vector<std::string> values(all.size());
+    std::ranges::transform(all, values.begin(), value_of);
+    words.push_back(value_of(one).substr(common_folder(values).size()));
+  }
+  return fmt::format("{}", fmt::join(words, ", "));
+}
+
+std::string heading_of_labels(const std::vector<Repetitions>& all) {
+  std::vector<std::string> names;
+  if (all.front().varied.empty() || all.front().path != all.back().path)
+    names.emplace_back("scenario");
+  for (const std::string& setting : all.front().varied) {
+    const std::string name = setting.substr(0, setting.find('='));
+    names.push_back(name.starts_with("cluster.") ? name.substr(name.find('.') + 1) : name);
+  }
+  return fmt::format("{}", fmt::join(names, ", "));
+}
+
+bool has_runs_cut_short(const Repetitions& one) {
+  return std::max(one.elections.size(), one.median_latency.size()) < one.runs;
+}
+
+bool fails_without_randomness(const Repetitions& one) {
+  const auto is_single_timeout = [](const std::string& setting) {
+    return setting.starts_with("cluster.election_timeout=") && !setting.ends_with('}');
+  };
+  return one.passed() < one.runs && std::ranges::any_of(one.varied, is_single_timeout);
+}
+
+std::string cell_of(const Sample& sample, int digits) {
+  if (sample.empty()) return "-";
+  if (sample.size() == 1) return fmt::format("{:.{}f}", sample.mean(), digits);
+  return fmt::format("{0:.{2}f} ± {1:.{2}f}", sample.mean(), sample.deviation(), digits);
+}
+
+std::vector<std::string> figures_of(const Repetitions& one, std::string label) {
+  const std::size_t undecided = one.failed_seeds.size() - one.failures;
+  std::vector<std::string> row{
+      std::move(label), fmt::format("{}{}/{}/{}", has_runs_cut_short(one) ? "*" : "", one.passed(),
+                                    one.failures, undecided)};
+  for (const Column& column : kComparedColumns) {
+    const Sample& sample = one.*column.sample;
+    const bool is_bound = &sample == &one.outage && one.has_unended_outage;
+    row.push_back((is_bound ? ">" : "") + cell_of(sample, column.digits));
+  }
+  return row;
+}
+
+std::vector<std::string> changes_of(const Repetitions& one, const Repetitions& first) {
+  std::vector<std::string> row{"  change", ""};
+  for (const Column& column : kComparedColumns) {
+    const Sample& sample = one.*column.sample;
+    const Sample& base = first.*column.sample;
+    if (sample.empty() || base.empty()) {
+      row.emplace_back("-");
+    } else if (!sample.differs_from(base)) {
+      row.emplace_back("~");
+    } else {
+      row.push_back(base.mean() == 0
+                        ? "more"
+                        : fmt::format("{:+.0f}%", 100 * (sample.mean() / base.mean() - 1)));
+    }
+  }
+  return row;
+}
+
+std::vector<std::string> notes_on(const std::vector<Repetitions>& all, bool has_changes) {
+  std::vector<std::string> notes{
+      "Mean ± deviation. verdicts: pass/fail/unknown. failover: a run's longest time without a "
+      "leader. outage: its longest time without service. p50, p99: latency of successes."};
+  if (std::ranges::any_of(all, has_runs_cut_short))
+    notes.emplace_back("*: the figures leave out runs that ended early, and may look too good.");
+  if (std::ranges::any_of(all, fails_without_randomness))
+    notes.emplace_back(
+        "A single election_timeout is not random, so votes may split: give {min, max}.");
+  if (has_changes)
+    notes.emplace_back("change: against the first row; ~ may be chance (Mann-Whitney, p > 0.05).");
+  if (!has_changes && !all.front().varied.empty())
+    notes.emplace_back("--repeat 10 runs ten seeds of each, and tests the differences.");
+  if (std::ranges::any_of(all, &Repetitions::has_unended_outage))
+    notes.emplace_back(">: an outage lasted until the end of a run.");
+  const bool lacks_clients =
+      std::ranges::all_of(all, [](const Repetitions& one) { return one.outage.empty(); });
+  notes.emplace_back(lacks_clients ? "Outages need a scenario with a `workload`."
+                                   : "A client waits for a dead node until its `request_timeout`.");
+  return notes;
+}
+
+}  // namespace
+
+double Sample::mean() const {
+  return std::reduce(values_.begin(), values_.end()) / static_cast<double>(values_.size());
+}
+
+double Sample::deviation() const {
+  if (values_.size() < 2) return 0;
+  const double centre = mean();
+  double squares = 0;
+  for (const double value : values_)
+    squares += (value - centre) * (value - centre);
+  return std::sqrt(squares / static_cast<double>(values_.size() - 1));
+}
+
+void Sample::write(proxy::JsonLine& json, std::string_view name) const {
+  if (values_.empty()) return;
+  json.begin_object(name).field("mean", mean()).field("deviation", deviation());
+  json.field("min", std::ranges::min(values_)).field("max", std::ranges::max(values_));
+  json.field("runs", values_.size()).end_object();
+}
+
+// The Mann-Whitney U test, by its normal approximation. Ignoring ties errs towards "no".
+bool Sample::differs_from(const Sample& other) const {
+  constexpr double kTwoSided5Percent = 1.96;
+  std::vector<double> theirs = other.values_;
+  std::ranges::sort(theirs);
+  double wins = 0;
+  for (const double value : values_) {
+    const auto [low, high] = std::equal_range(theirs.begin(), theirs.end(), value);
+    wins += static_cast<double>(low - theirs.begin()) + static_cast<double>(high - low) / 2;
+  }
+  const auto n = static_cast<double>(values_.size());
+  const auto m = static_cast<double>(theirs.size());
+  return std::abs(wins - n * m / 2) - 0.5 > kTwoSided5Percent * std::sqrt(n * m * (n + m + 1) / 12);
+}
+
+std::vector<Repetitions> repetitions_among(const RunRecords& runs) {
+  std::map<std::pair<std::string, std::size_t>, Repetitions> groups;
+  for (const RunRecord& run : runs) {
+    if (run.figures.is_skipped) continue;
+    const auto group = groups.try_emplace({run.path, run.variant},
+                                          Repetitions{run.path, run.scenario, run.varied});
+    add_run(run, group.first->second);
+  }
+  std::vector<Repetitions> all;
+  all.reserve(groups.size());
+  for (auto& [key, same] : groups)
+    all.push_back(std::move(same));
+  return all;
+}
+
+Comparison comparison_of(const RunRecords& runs) {
+  std::vector<Repetitions> all = repetitions_among(runs);
+  std::erase_if(all, [](const Repetitions& one) {
+    return one.varied.empty() && (one.runs < 2 || one.outage.empty());
+  });
+  if (all.empty()) return {};
+  Comparison table{{{heading_of_labels(all), "verdicts"}}, {}};
+  for (const Column& column : kComparedColumns)
+    table.rows.front().emplace_back(column.heading);
+  bool has_changes = false;
+  const Repetitions* first = nullptr;  // of the same scenario
+  for (const Repetitions& one : all) {
+    table.rows.push_back(figures_of(one, label_of(one, all)));
+    if (first == nullptr || first->path != one.path) {
+      first = &one;
+    } else if (std::min(one.runs, first->runs) >= kRunsForDifference) {
+      table.rows.push_back(changes_of(one, *first));
+      has_changes = true;
+    }
+  }
+  table.notes = notes_on(all, has_changes);
+  return table;
+}
+
+std::string text_of(const Comparison& comparison) {
+  if (comparison.rows.empty()) return {};
+  std::vector<std::size_t> widths(comparison.rows.front().size());
+  for (const std::vector<std::string>& row : comparison.rows) {
+    for (std::size_t i = 0; i < row.size(); ++i)
+      widths[i] = std::max(widths[i], report::columns_of(report::printable(row[i])));
+  }
+  const std::size_t of_figures =
+      std::reduce(widths.begin() + 1, widths.end()) + 2 * (widths.size() - 1);
+  widths[0] = std::min(widths[0], report::kPageWidth - std::min(of_figures, report::kPageWidth));
+  std::string text;
+  for (const std::vector<std::string>& row : comparison.rows) {
+    // A label must stay whole to tell its row from the others.
+    const std::string label = report::printable(row[0]);
+    const bool fits = report::columns_of(label) <= widths[0];
+    text += (fits ? "" : report::indented(label, 0)) + report::padded(fits ? label : "", widths[0]);
+    for (std::size_t i = 1; i < row.size(); ++i)
+      text += std::string(2 + widths[i] - report::columns_of(row[i]), ' ') + row[i];
+    text += '\n';
+  }
+  return text + report::indented(fmt::format("{}", fmt::join(comparison.notes, " ")), 0);
+}
+
+}  // namespace engine

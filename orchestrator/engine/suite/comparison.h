@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// What clients have seen in several runs of a scenario, side by side for its variants. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "orchestrator/engine/suite/suite_report.h"
+#include "proxy/wire/json.h"
+
+namespace engine {
+
+class Sample {
+ public:
+  void add(double value) { values_.push_back(value); }
+  bool empty() const { return values_.empty(); }
+  std::size_t size() const { return values_.size(); }
+  // These need a value.
+  double mean() const;
+  double deviation() const;  // of the sample
+  void write(proxy::JsonLine& json, std::string_view name) const;
+  // Whether chance alone would part the two so far in fewer than 5 of 100 cases.
+  bool differs_from(const Sample& other) const;
+
+ private:
+  std::vector<double> values_;
+};
+
+// The runs of one scenario with one variant.
+struct Repetitions {
+  std::string path;
+  std::string scenario;
+  std::vector<std::string> varied;
+  std::size_t runs = 0;
+  std::size_t failures = 0;                          // with the verdict `fail`
+  std::vector<std::uint64_t> failed_seeds{};         // all that did not pass
+  Sample seconds{}, messages{}, bytes{}, commits{};  // of those that passed
+  bool shows_commits = false;
+  // Of those that reached their end, whatever the verdict.
+  Sample failover{}, outage{}, elections{}, median_latency{}, tail_latency{};
+  bool has_unended_outage = false;
+
+  std::size_t passed() const { return runs - failed_seeds.size(); }
+};
+// By path, and then in the order of the variants.
+std::vector<Repetitions> repetitions_among(const RunRecords& runs);
+
+// The first row has the headings. Empty unless there are variants, or a scenario with a workload
+// has run twice.
+struct Comparison {
+  std::vector<std::vector<std::string>> rows;
+  std::vector<std::string> notes;
+};
+Comparison comparison_of(const RunRecords& runs);
+std::string text_of(const Comparison& comparison);
+
+}  // namespace engine
