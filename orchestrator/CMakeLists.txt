@@ -85,7 +85,7 @@ squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster inspect superviso
 squall_part(debugging PCH model_pch PUBLIC engine inspect PRIVATE cluster)
 
 squall_part(search PCH model_pch PUBLIC engine)
-foreach(name default programs services blackbox servers)
+foreach(name default gentle brutal programs services blackbox servers)
   set(grammar ${CMAKE_SOURCE_DIR}/scenarios/soak/${name}.yaml)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${grammar})
   file(READ ${grammar} ${name}_text)
@@ -110,7 +110,7 @@ set_source_files_properties(${built_in} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
 # A compiler cache does not see the embedded pages of the reference, but it sees their hashes.
 set(docs ${CMAKE_SOURCE_DIR}/docs/reference)
 set(hashes "")
-foreach(name scenario-keys steps conditions faults checks kinds)
+foreach(name scenario-keys steps conditions faults checks kinds ../concepts)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${docs}/${name}.md)
   file(SHA1 ${docs}/${name}.md hash)
   string(APPEND hashes ${hash})

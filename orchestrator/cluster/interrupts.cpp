@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/cluster/interrupts.h"
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cerrno>
@@ -36,6 +37,7 @@ struct Shared {
   std::atomic<int> event{-1};             // an eventfd
   std::atomic<bool> has_come{false};
   std::atomic<std::chrono::milliseconds> patience{Interrupts::kPatience};
+  std::atomic<std::chrono::milliseconds> sigint_patience{Interrupts::kPatience};
   std::atomic<bool> has_folder{false};
   std::array<char, PATH_MAX> folder{};
   std::atomic<bool> has_file{false};
@@ -122,7 +124,7 @@ void on_signal(int signal) {
     shared.first = shared.untaken = signal;
     const std::uint64_t one = 1;
     [[maybe_unused]] const ssize_t written = ::write(shared.event, &one, sizeof one);
-    arm_alarm(shared.patience.load());
+    arm_alarm(Interrupts::patience());
   }
   errno = error;
 }
@@ -156,7 +158,7 @@ Interrupts::Interrupts() {
 Interrupts::~Interrupts() {
   if (--objects > 0) return;
   arm_alarm({});
-  shared.patience = kPatience;
+  set_patience(kPatience);
   ::sigaction(SIGALRM, &before.back(), nullptr);
   for (std::size_t i = 0; i < kServed.size(); ++i)
     ::sigaction(kServed[i], &before[i], nullptr);
@@ -180,12 +182,14 @@ bool Interrupts::has_come() {
   return shared.has_come;
 }
 
-void Interrupts::set_patience(std::chrono::milliseconds patience) {
+void Interrupts::set_patience(std::chrono::milliseconds patience,
+                              std::chrono::milliseconds for_sigint) {
   shared.patience = patience;
+  shared.sigint_patience = std::max(patience, for_sigint);
 }
 
 std::chrono::milliseconds Interrupts::patience() {
-  return shared.patience;
+  return shared.first == SIGINT ? shared.sigint_patience.load() : shared.patience.load();
 }
 
 RemovedAtOnce::RemovedAtOnce(const std::filesystem::path& folder) {

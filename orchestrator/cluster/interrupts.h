@@ -31,8 +31,10 @@ class Interrupts {
   // Whether this process has got a signal. It stays true when the last object has gone.
   static bool has_come();
   // Replaces kPatience until the last object has gone, also in the workers that start from now on.
-  static void set_patience(std::chrono::milliseconds patience);
-  static std::chrono::milliseconds patience();
+  // `for_sigint` is the time for an orderly end after Ctrl-C, if that may take longer.
+  static void set_patience(std::chrono::milliseconds patience,
+                           std::chrono::milliseconds for_sigint = {});
+  static std::chrono::milliseconds patience();  // for the signal that has come
 };
 
 // A folder without subfolders that the immediate end removes. At most one at a time.

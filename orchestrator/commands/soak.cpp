@@ -11,8 +11,8 @@ namespace commands {
 int soak(const search::SoakOptions& options) {
   report::ConsoleLog console(report::console_style(options.no_color, options.json));
   try {
-    return search::run_soak(options, search::soak_grammar(options.grammar, options.limits),
-                            console);
+    return search::run_soak(
+        options, search::soak_grammar(options.grammar, options.limits, options.overrides), console);
   } catch (const search::GrammarError& error) {
     console.warn(error.text(search::grammar_source(options)));
     return engine::kUsage;

@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // The options of `squall soak`.
+#include <algorithm>
+#include <set>
+
 #include <CLI/CLI.hpp>
 
 #include "orchestrator/commands/options.h"
 #include "orchestrator/commands/soak.h"
+#include "orchestrator/report/terminal.h"
 #include "orchestrator/scenario/start_date.h"
 #include "orchestrator/scenario/time_scale.h"
+#include "orchestrator/search/campaign/campaign_file.h"
 #include "orchestrator/search/grammar/motif_loop.h"
+#include "orchestrator/text/printable.h"
 
 namespace command_line {
 namespace {
@@ -33,6 +39,52 @@ void apply_defaults_of_length(search::SoakOptions& o, bool has_keep) {
   if (o.seeds == 1 && !has_keep) o.keep = engine::Keep::always;
 }
 
+void apply_defaults_of_pace(search::Limits& limits) {
+  constexpr int kFaultsPerRun = 10;
+  if (limits.max_down && !limits.fault_interval) limits.fault_interval = std::chrono::seconds(10);
+  if (limits.fault_interval && !limits.length)
+    limits.length = std::min(kFaultsPerRun * *limits.fault_interval, search::kMaxLength);
+}
+
+// A burst of the grammar must not exceed the user's rate.
+void apply_fixed_rate(search::SoakOptions& o) {
+  constexpr std::string_view kKey = "workload.rate=";
+  for (const std::string& setting : o.overrides) {
+    if (!setting.starts_with(kKey)) continue;
+    if (const auto rate = search::number_from(setting.substr(kKey.size()));
+        rate && *rate <= 1'000'000)
+      o.limits.rate = static_cast<unsigned>(*rate);
+  }
+}
+
+// Those that say which soak it is, and not where and how it reports.
+std::vector<std::string> arguments_of(const CLI::App& soak) {
+  const std::set<std::string> of_output{"--resume", "--out", "--json", "--no-color", "--log-level"};
+  std::vector<std::string> arguments;
+  for (const CLI::Option* option : soak.get_options()) {
+    const std::string name = option->get_name();
+    if (of_output.contains(name)) continue;
+    for (const std::string& value : option->results()) {
+      const bool is_flag = option->get_type_size() == 0;
+      arguments.push_back(option->get_positional() ? value : is_flag ? name : name + '=' + value);
+    }
+  }
+  return arguments;
+}
+
+void add_pace_and_settings(CLI::App& soak, search::SoakOptions& o) {
+  add_duration(soak, "--fault-interval", o.limits.fault_interval,
+               "inject one plain fault at a time, about this often");
+  soak.add_option("--max-down", o.limits.max_down,
+                  "kill or pause up to N random nodes at once, and never have more down")
+      ->type_name("N")
+      ->check(whole_number(1, 101));
+  soak.add_option("--set", o.overrides,
+                  "fix a setting, such as cluster.pre_vote=false; the others fit around it")
+      ->type_name("NAME=VALUE")
+      ->allow_extra_args(false);
+}
+
 void add_disk_faults(CLI::App* soak, const std::shared_ptr<search::SoakOptions>& o) {
   soak->add_option_function<std::string>(
           "--disk-faults", [o](const std::string& word) { o->disk_faults = word == "yes"; },
@@ -49,12 +101,19 @@ void add_upgrade(CLI::App& soak, const std::shared_ptr<search::SoakOptions>& o) 
                                         "start on this older binary, and upgrade node by node")
       ->check(CLI::ExistingFile.description(""))
       ->type_name("FILE")
-      ->excludes("--length");
+      ->excludes("--length", "--fault-interval", "--max-down");
 }
 
-}  // namespace
+void complete(const CLI::App& soak, search::SoakOptions& o) {
+  const bool has_keep = soak.count("--keep") > 0;
+  apply_defaults_of_pace(o.limits);
+  apply_defaults_of_length(o, has_keep);
+  apply_fixed_rate(o);
+  o.keeps_first = !has_keep;
+  o.arguments = arguments_of(soak);
+}
 
-Command declare_soak(CLI::App& soak) {
+std::shared_ptr<search::SoakOptions> add_soak_options(CLI::App& soak) {
   auto o = std::make_shared<search::SoakOptions>();
   const auto add = [&](const char* name, auto& value, const char* type, const char* help) {
     return soak.add_option(name, value, help)->type_name(type)->allow_extra_args(false);
@@ -78,7 +137,7 @@ Command declare_soak(CLI::App& soak) {
   soak.add_flag("--until-fail", o->until_fail, "run without a time limit");
   soak.add_flag("--keep-going", o->keep_going, "continue after a failure")
       ->excludes("--until-fail");
-  soak.add_flag("--resume", o->resume, "resume where the same command stopped");
+  soak.add_flag("--resume", o->resume, "continue the interrupted soak; needs no other option");
   add("--shard", shard, "I/N", "run shard I of N, for 'squall merge'");
   add("--faults", only.faults, "LIST", "only these faults: kill,partition,pause")->delimiter(',');
   add("--without", only.without, "LIST", "exclude these faults: power_loss,disk_full")
@@ -106,6 +165,7 @@ Command declare_soak(CLI::App& soak) {
   add("--start-date", only.start_date, "DATE", "the simulated date: now, or such as 2026-03-01")
       ->check(why_no_start_date);
   add_duration(soak, "--length", only.length, "run each cluster for this long, up to 24h");
+  add_pace_and_settings(soak, *o);
   add_upgrade(soak, o);
   add("--vary", o->vary, "SEEDS", "mutate the scenario of this seed")
       ->delimiter(',')
@@ -119,8 +179,45 @@ Command declare_soak(CLI::App& soak) {
   add_known(soak, o->known);
   soak.add_flag("--no-shrink", o->no_shrink, "report a failure without shrinking it");
   add_search(soak, *o, true);
-  soak.callback([o, &soak] { apply_defaults_of_length(*o, soak.count("--keep") > 0); });
-  return [o] { return commands::soak(*o); };
+  soak.callback([o, &soak] { complete(soak, *o); });
+  return o;
+}
+
+// Runs the command that the campaign's file has kept, with the options of `given` for its output.
+int resume_last(const search::SoakOptions& given) {
+  const std::optional<search::Campaign> last = search::last_unfinished_in(given.out);
+  if (!last || last->commit != given.commit) {
+    report::print_error("squall soak: cannot resume: {} in {}\n",
+                        last ? "another commit of squall ran the unfinished soak"
+                             : "one long run cannot go on, and there is no other unfinished soak",
+                        report::printable(given.out.string()));
+    return engine::kUsage;
+  }
+  report::print_error("{} --resume\n", report::printable(search::command_of(*last)));
+  CLI::App soak;
+  const std::shared_ptr<search::SoakOptions> o = add_soak_options(soak);
+  try {
+    soak.parse(std::vector(last->arguments.rbegin(), last->arguments.rend()));
+  } catch (const CLI::ParseError& error) {
+    report::print_error("squall soak: cannot resume: {}\n", report::printable(error.what()));
+    return engine::kUsage;
+  }
+  o->resume = o->must_resume = true;
+  o->out = given.out;
+  o->json = given.json;
+  o->no_color = given.no_color;
+  if (given.jobs) o->jobs = given.jobs;
+  return commands::soak(*o);
+}
+
+}  // namespace
+
+Command declare_soak(CLI::App& soak) {
+  return [o = add_soak_options(soak)] {
+    const auto is_of_jobs = [](const std::string& word) { return word.starts_with("--jobs="); };
+    const bool is_alone = o->resume && std::ranges::all_of(o->arguments, is_of_jobs);
+    return is_alone ? resume_last(*o) : commands::soak(*o);
+  };
 }
 
 }  // namespace command_line

@@ -131,7 +131,11 @@ int play(const ResolvedScenario& resolved, const ScenarioRunOptions& options,
     runner.hand_over_to(*options.player);
   }
   watcher.report_to(options.progress, runner.view());
+  if (options.finishes_on_sigint) runner.finish_on_sigint();
+  if (options.times_failovers) runner.measurements().set_needed();
   const int signal = runner.run(options.fork);
+  run.longest_failover = runner.measurements().longest_failover();
+  run.has_finished_early = runner.has_finished_early();
   run.tally = runner.tally();
   run.unmet_line = watcher.unmet_line();
   run.is_beyond_kind = watcher.is_beyond_kind();

@@ -43,7 +43,7 @@ Interpreter::Interpreter(const scenario::Scenario& scenario, Origin origin)
 
 void Interpreter::keep_open(bool open) {
   open_ = open;
-  is_played_ = true;
+  finishes_at_once_ = true;
   // The player's steps may have any condition.
   context_.measurements().set_needed();
   context_.failed_operations().set_needed();
@@ -138,6 +138,17 @@ Output Interpreter::stop(RunEnded::Reason reason, raft::Time now) {
   }
   end(reason);
   return context_.release_output();
+}
+
+bool Interpreter::skip_to_finish(raft::Time now) {
+  if (phase_ != Phase::stepping) return phase_ == Phase::finishing;
+  context_.set_now(now);
+  context_.record(
+      evidence::Decided{context_.number_of(context_.latest_step), "a signal ends the steps here"});
+  if (running_) running_->give_up(context_);
+  running_.reset();
+  finishes_at_once_ = true;
+  return true;
 }
 
 std::optional<raft::Time> Interpreter::wake_at() const {
@@ -546,8 +557,7 @@ bool Interpreter::advance_step() {
     return false;
   }
   if (phase_ == Phase::stepping) {
-    // A player who asks for the finish wants it now.
-    if (!is_played_ && awaits_timed_faults()) return false;
+    if (!finishes_at_once_ && awaits_timed_faults()) return false;
     phase_ = Phase::finishing;
     if (context_.probe()) context_.probe()->set_active(false);
     context_.latest_step = nullptr;

@@ -33,6 +33,9 @@ class Interpreter {
   Output on_event(const cluster::Event& event, raft::Time now);
   // Ends the run early.
   Output stop(RunEnded::Reason reason, raft::Time now);
+  // Gives up the remaining steps, so that the next event begins the finish. Returns false if the
+  // steps have not begun, or the run is over.
+  bool skip_to_finish(raft::Time now);
 
   // For a Player. While the run is kept open, it waits after its last step instead of finishing.
   void keep_open(bool open);
@@ -56,6 +59,7 @@ class Interpreter {
   Counts counts();
   std::vector<std::uint64_t> random_offsets() { return context_.random_offsets(); }
   void reseed(std::uint64_t seed) { context_.reseed(seed); }
+  Measurements& measurements() { return context_.measurements(); }
   // The runner feeds it, and the thresholds judge its samples.
   ResourceSampler& resources() { return resources_; }
 
@@ -119,7 +123,7 @@ class Interpreter {
   bool going_ = false;                               // the nodes have got their first `go`
   std::map<raft::NodeId, std::uint32_t> was_ready_;  // the latest such incarnation
   bool open_ = false;
-  bool is_played_ = false;
+  bool finishes_at_once_ = false;  // even while a fault with a duration lasts
   std::optional<raft::Time> idle_since_;
   std::map<raft::NodeId, raft::Time> starting_;  // start times of the nodes that are not ready yet
   raft::Time next_steps_at_{};                   // no step begins or ends before

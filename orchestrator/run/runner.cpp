@@ -2,6 +2,7 @@
 #include "orchestrator/run/runner.h"
 
 #include <algorithm>
+#include <csignal>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -92,9 +93,13 @@ void Runner::handle_next_event() {
   const raft::Time now = cluster_.now();
   const raft::Duration late = now - std::max(deadline, std::exchange(last_turn_, now));
   if (const auto stall = stalls_.on_wake(now, late)) record({*stall}, now);
-  note_signal(event);
+  const bool begins_finish = turns_into_finish(event, now);
+  if (!begins_finish) note_signal(event);
   if (meter_) interpreter_.resources().look(view(), now - began_, *meter_);
-  if (now >= wanted || !std::holds_alternative<cluster::DeadlineReached>(event)) {
+  if (begins_finish) {
+    checks_.on_event(now);
+    perform(interpreter_.on_event(cluster::DeadlineReached{}, now), now);
+  } else if (now >= wanted || !std::holds_alternative<cluster::DeadlineReached>(event)) {
     checks_.on_event(now);
     perform(interpreter_.on_event(event, now), now);
   }
@@ -148,6 +153,13 @@ void Runner::check_evidence(raft::Time now) {
   checks_.on_check(now);
   if (!observer_.violation_found()) return;
   perform(interpreter_.stop(RunEnded::Reason::violation, now), now);
+}
+
+bool Runner::turns_into_finish(const cluster::Event& event, raft::Time now) {
+  const auto* interrupted = std::get_if<cluster::Interrupted>(&event);
+  if (!finishes_on_sigint_ || interrupted == nullptr || interrupted->signal != SIGINT) return false;
+  has_finished_early_ = interpreter_.skip_to_finish(now);
+  return has_finished_early_;
 }
 
 void Runner::note_signal(const cluster::Event& event) {

@@ -59,6 +59,10 @@ class Runner {
   void hand_over_to(Player& player);
   // The same for `meter`. A run without one has no samples.
   void measure_with(ResourceMeter& meter) { meter_ = &meter; }
+  // SIGINT then ends only the steps: the run goes through its finish, and can pass.
+  void finish_on_sigint() { finishes_on_sigint_ = true; }
+  Measurements& measurements() { return interpreter_.measurements(); }
+  bool has_finished_early() const { return has_finished_early_; }
   const evidence::ResourceSamples& resources() { return interpreter_.resources().samples(); }
 
   // Returns the signal that interrupted the run, or 0. Throws evidence::HarnessError; the evidence
@@ -75,6 +79,7 @@ class Runner {
   void write_evidence(raft::Time now);
   void give_player_a_turn(raft::Time now);
   void check_evidence(raft::Time now);
+  bool turns_into_finish(const cluster::Event& event, raft::Time now);
   void note_signal(const cluster::Event& event);
   void perform(Output output, raft::Time now);
   void record(const std::vector<RunEvent>& events, raft::Time now);
@@ -107,6 +112,8 @@ class Runner {
   raft::Time last_turn_{};    // when the previous event was handled
   StallMeter stalls_;
   int signal_ = 0;
+  bool finishes_on_sigint_ = false;
+  bool has_finished_early_ = false;
   Tally tally_;
 };
 

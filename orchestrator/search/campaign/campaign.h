@@ -88,10 +88,11 @@ struct Campaign {
   std::string id;      // equal for the shards of one campaign
   std::string commit;  // of the squall that ran it
   Shard shard;
-  std::uint64_t planned = 0;  // --seeds, for all shards together; 0 without it
-  bool finished = false;      // it ran out of seeds or time
-  std::uint64_t seeds = 0;    // that ran, without gaps
-  double seconds = 0;         // of wall time
+  std::vector<std::string> arguments;  // of its command, for a --resume that has none
+  std::uint64_t planned = 0;           // --seeds, for all shards together; 0 without it
+  bool finished = false;               // it ran out of seeds or time
+  std::uint64_t seeds = 0;             // that ran, without gaps
+  double seconds = 0;                  // of wall time
   Activity activity;
   std::vector<Group> groups;
   std::map<std::string, std::uint64_t> coverage;  // how many seeds reached each point

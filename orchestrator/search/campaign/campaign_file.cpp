@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "orchestrator/engine/output/output_file.h"
+#include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/run_folder.h"
 
 namespace search {
@@ -50,6 +51,30 @@ std::optional<std::filesystem::path> CampaignFile::save(std::string_view text) {
   own_ = inode_of(fresh);
   std::filesystem::rename(fresh, path_);
   return earlier;
+}
+
+std::optional<Campaign> last_unfinished_in(const std::filesystem::path& out) {
+  std::optional<Campaign> last;
+  auto saved_at = std::filesystem::file_time_type::min();
+  std::error_code missing;
+  for (const auto& file : std::filesystem::directory_iterator(out, missing)) {
+    const std::string name = file.path().filename();
+    if (!name.starts_with("campaign-") || !name.ends_with(".json")) continue;
+    const auto time = file.last_write_time(missing);
+    if (time <= saved_at) continue;
+    const auto campaign = campaign_from(engine::text_of_file(file.path()).value_or(""));
+    if (!campaign || campaign->finished) continue;
+    last = *campaign;
+    saved_at = time;
+  }
+  return last;
+}
+
+std::string command_of(const Campaign& campaign) {
+  std::string command = engine::program() + " soak";
+  for (const std::string& argument : campaign.arguments)
+    command += ' ' + engine::shell_quoted(argument);
+  return command;
 }
 
 }  // namespace search

@@ -10,6 +10,8 @@
 
 #include <sys/types.h>
 
+#include "orchestrator/search/campaign/campaign.h"
+
 namespace search {
 
 class CampaignFile {
@@ -28,5 +30,10 @@ class CampaignFile {
   std::filesystem::path path_;
   std::optional<ino_t> own_;  // the file that this soak has written last, or has resumed
 };
+
+// Among the campaigns in this folder that have not finished, the one that was saved last.
+std::optional<Campaign> last_unfinished_in(const std::filesystem::path& out);
+// "squall soak --simulate --faults=kill"
+std::string command_of(const Campaign& campaign);
 
 }  // namespace search

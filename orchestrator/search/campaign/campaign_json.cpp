@@ -99,6 +99,7 @@ void list_fields(Io& io, Campaign& c) {
   io.optional("workloads", c.workloads).optional("documented", c.documented);
   io.optional("growth", c.growth).optional("recoveries", c.recoveries).optional("events", c.events);
   io.optional("sometimes", c.sometimes).optional("clusters", c.clusters);
+  io.optional("arguments", c.arguments);
 }
 
 struct FieldWriter {

@@ -40,8 +40,9 @@ bool is_open_ended(std::string_view point);
 
 // How much happened in one run or in many, by name: faults, kills, restarts, partitions, elections
 // (candidacies), terms (with a leader), commits, operations, ended_under_faults,
-// succeeded_under_faults and kLongestOutage.
+// succeeded_under_faults, kRunTime and kLongestOutage.
 using Activity = std::map<std::string, std::uint64_t>;
+inline constexpr const char* kRunTime = "run_ms";  // by the clocks of the runs
 inline constexpr const char* kLongestOutage = "longest_outage_ms";
 // Adds up the counts, and takes the max of kLongestOutage.
 void add_activity(Activity& sum, const Activity& more);

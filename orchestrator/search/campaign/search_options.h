@@ -25,7 +25,7 @@ struct SearchOptions {
   std::string commit = "unknown";  // the commit that squall was built from
   bool no_color = false;
   bool json = false;
-  scenario::Overrides overrides{};  // of the file that `shrink` or `confirm` reads
+  scenario::Overrides overrides{};  // of --set
   std::shared_ptr<engine::KindSurveys> surveys = std::make_shared<engine::KindSurveys>();
 };
 

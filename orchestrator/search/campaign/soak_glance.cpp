@@ -41,9 +41,26 @@ std::vector<std::string> clusters_that_ran(const Campaign& campaign) {
   return items;
 }
 
+// "1 h 30 min", "2 min 5 s" or "12 s".
+std::string length_text(std::uint64_t milliseconds) {
+  const std::uint64_t seconds = (milliseconds + 500) / 1000;
+  if (seconds < 60) return fmt::format("{} s", seconds);
+  if (seconds < 3600) return fmt::format("{} min {} s", seconds / 60, seconds % 60);
+  return fmt::format("{} h {} min", seconds / 3600, seconds / 60 % 60);
+}
+
+std::string label_of_clusters(const Campaign& campaign) {
+  const auto time = campaign.activity.find(kRunTime);
+  if (time == campaign.activity.end()) return "cluster: ";
+  return fmt::format(fmt::runtime(campaign.seeds == 1 ? "the cluster ran for {}: "
+                                                      : "the clusters ran for {} in all: "),
+                     length_text(time->second));
+}
+
 std::vector<std::string> work_done(Activity activity) {
   std::vector<std::string> items{evidence::count(activity["faults"], "fault"),
                                  evidence::count(activity["restarts"], "restart")};
+  if (activity["terms"] > 0) items.push_back(evidence::count(activity["terms"], "election"));
   if (activity["test_runs"] > 0)
     items.push_back(evidence::count(activity["test_runs"], "test run"));
   if (activity["test_runs"] == 0 || activity["operations"] > 0)
@@ -101,7 +118,7 @@ std::string first_notes(const std::vector<std::string>& notes) {
 std::string glance_at(const Campaign& campaign, const std::vector<std::string>& notes) {
   if (campaign.seeds == 0) return {};
   const Recoveries& recoveries = campaign.recoveries;
-  std::string text = glance_list("cluster: ", clusters_that_ran(campaign)) +
+  std::string text = glance_list(label_of_clusters(campaign), clusters_that_ran(campaign)) +
                      glance_list("", work_done(campaign.activity)) +
                      glance_list("took effect: ", recoveries.effects_by_fault()) +
                      glance_list("seconds to recover, median/worst: ", recoveries.times_by_fault());

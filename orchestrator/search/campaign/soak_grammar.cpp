@@ -2,6 +2,7 @@
 #include "orchestrator/search/campaign/soak_grammar.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -12,6 +13,7 @@
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/search/campaign/trial.h"
 #include "orchestrator/search/grammar/drawn_steps.h"
+#include "orchestrator/search/grammar/fixed_settings.h"
 #include "orchestrator/search/grammar/motif_loop.h"
 #include "orchestrator/search/grammar/named_faults.h"
 
@@ -69,6 +71,21 @@ void check_workloads(const Grammar& grammar, const Limits& limits) {
     throw GrammarError({}, "--workload: the grammar draws none of these workloads");
 }
 
+// A soak must not pass as one of settings that its nodes never got.
+void check_overrides(const Grammar& grammar, const Limits& limits) {
+  if (grammar.overridden.children.empty()) return;
+  const scenario::Scenario sample = generate(grammar, {1}, limits);
+  const Tree* cluster = grammar.overridden.find("cluster");
+  if (cluster == nullptr) return;
+  if (cluster->find("nodes") && !limits.nodes.empty())
+    throw GrammarError({}, "both --nodes and --set give the number of nodes");
+  const scenario::NodeKind& kind = scenario::kind_of(sample.cluster.settings);
+  for (const std::string& key : scenario::ignored_settings(sample)) {
+    if (cluster->find(key) != nullptr)
+      throw GrammarError({}, fmt::format("--set: the kind {} has no setting '{}'", kind.name, key));
+  }
+}
+
 void check_upgrade(const Grammar& grammar, const Limits& limits) {
   if (limits.upgrade_from.empty()) return;
   const scenario::Scenario sample = generate(grammar, {1}, limits);
@@ -115,6 +132,8 @@ std::string why_not_drawn(const Grammar& grammar, Limits limits, const std::stri
   if (std::ranges::count(limits.without, fault) > 0) return "this machine does not allow it";
   limits.without.clear();
   if (draws_faults(grammar, limits, fault)) return "it needs a fault that --without names";
+  if (std::exchange(limits.max_down, {}) && draws_faults(grammar, limits, fault))
+    return "it could take down more nodes than --max-down allows";
   Grammar bolder = grammar;
   bolder.majority_may_be_down = true;
   if (!grammar.majority_may_be_down && draws_faults(bolder, limits, fault))
@@ -124,7 +143,8 @@ std::string why_not_drawn(const Grammar& grammar, Limits limits, const std::stri
 
 }  // namespace
 
-Grammar soak_grammar(const std::string& file, const Limits& limits) {
+Grammar soak_grammar(const std::string& file, const Limits& limits,
+                     const std::vector<std::string>& overrides) {
   const bool built_in = file.empty();
   if (std::error_code none; !built_in && !std::filesystem::exists(file, none) &&
                             std::holds_alternative<scenario::NodeKind>(scenario::find_kind(file)))
@@ -135,6 +155,8 @@ Grammar soak_grammar(const std::string& file, const Limits& limits) {
   if (!built_in) check_grammar(grammar, 4, limits.kind);
   check_fault_words("--faults", limits.faults);
   check_fault_words("--without", limits.without);
+  grammar = with_overrides(std::move(grammar), overrides);
+  check_overrides(grammar, limits);
   check_left_out_faults(grammar, limits);
   check_workloads(grammar, limits);
   check_upgrade(grammar, limits);
@@ -147,7 +169,7 @@ NamedFaults named_faults(const Grammar& grammar, const Limits& limits) {
   for (const std::string& fault : limits.faults) {
     Limits alone = limits;
     alone.faults = {fault};
-    alone.length.reset();
+    if (!limits.fault_interval) alone.length.reset();
     alone.upgrade_from.clear();
     const std::string in_vain = why_in_vain(limits, fault);
     if (in_vain.empty() && draws_faults(grammar, alone, fault)) {

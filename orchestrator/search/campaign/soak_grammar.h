@@ -11,7 +11,8 @@ namespace search {
 
 // Reads the file or, if its name is empty, takes the built-in grammar for the kind. Throws
 // GrammarError.
-Grammar soak_grammar(const std::string& file, const Limits& limits);
+Grammar soak_grammar(const std::string& file, const Limits& limits,
+                     const std::vector<std::string>& overrides = {});
 
 struct NamedFaults {
   std::vector<std::string> drawn{};

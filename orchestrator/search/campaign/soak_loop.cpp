@@ -2,6 +2,7 @@
 #include "orchestrator/search/campaign/soak_loop.h"
 
 #include <algorithm>
+#include <csignal>
 #include <map>
 #include <set>
 
@@ -44,6 +45,8 @@ constexpr scenario::Duration kSaveInterval{1'000'000};
 // After a signal, the cluster stops at once, but the verdict on hours of work is worth a short
 // wait.
 constexpr std::chrono::seconds kTimeToJudge{15};
+// After Ctrl-C, a cluster heals and gets its final check. Workers have two thirds of this time.
+constexpr std::chrono::minutes kTimeToFinish{5};
 constexpr std::uint64_t kFoldersPerGroup = 3;
 constexpr std::ptrdiff_t kGroupsShrunk = 3;
 
@@ -73,6 +76,11 @@ std::string drawing_flags(const SoakOptions& options) {
   if (!limits.nodes.empty()) flags += fmt::format("--nodes {} ", fmt::join(limits.nodes, ","));
   if (limits.rate) flags += fmt::format("--rate {} ", *limits.rate);
   if (limits.length) flags += fmt::format("--length {} ", scenario::duration_text(*limits.length));
+  if (limits.fault_interval)
+    flags += fmt::format("--fault-interval {} ", scenario::duration_text(*limits.fault_interval));
+  if (limits.max_down) flags += fmt::format("--max-down {} ", *limits.max_down);
+  for (const std::string& setting : options.overrides)
+    flags += fmt::format("--set {} ", engine::shell_quoted(setting));
   if (limits.time_scale) flags += fmt::format("--time-scale {} ", *limits.time_scale);
   if (limits.fails_over) flags += "--fails-over ";
   if (!limits.start_date.empty()) flags += fmt::format("--start-date {} ", limits.start_date);
@@ -118,9 +126,12 @@ class Soak {
     if (const int exit_code = prepare_reports(options_.reports, console_)) return exit_code;
     if (options_.resume && !resume()) return engine::kUsage;
     campaign_.planned = options_.seeds.value_or(0);
+    campaign_.arguments = options_.arguments;
     outcome_.title = fmt::format(
         "soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
         engine::setting_text(engine::system_of(scenario_of({options_.seed})), options_.simulate));
+    if (!options_.overrides.empty())
+      outcome_.title += fmt::format(", with {}", fmt::join(options_.overrides, ", "));
     console_.prose(report::indented(outcome_.title, 0));
     const std::string unchecked = scenario::unchecked_without_driver(scenario_of({options_.seed}));
     if (!unchecked.empty()) outcome_.title += '\n' + unchecked;
@@ -153,14 +164,21 @@ class Soak {
       if (const int signal = investigate(scenario, trial, options_, console_))
         exit_code_ = engine::kSignalled + signal;
     }
+    return conclude(untested, unchecked);
+  }
+
+ private:
+  // Prints the summary, and returns the exit code.
+  int conclude(const std::string& untested, const std::string& unchecked) {
     const int verdict = summarize(
         campaign_, options_.coverage, console_,
         {.has_totals = campaign_.seeds > 0 || !is_one_run(), .has_details = options_.details});
     if (!untested.empty()) console_.prose(report::indented(untested, 2));
     if (!unchecked.empty()) console_.prose(report::indented(unchecked, 0));
     if (!doubt_.empty()) console_.prose(report::indented(doubt_, 0));
-    if (is_one_run() && campaign_.seeds > 0 && verdict != engine::kFail)
-      console_.prose(reading_text(last_kept_));
+    const bool has_run_to_read =
+        is_one_run() ? verdict != engine::kFail : exit_code_with(verdict) == engine::kPass;
+    if (campaign_.seeds > 0 && has_run_to_read) console_.prose(reading_text(last_kept_));
     report_once();
     console_.prose(options_.known.unused_text(campaign_.broken_rules()));
     for (const std::uint64_t seed : failed_out_of_turn_)
@@ -172,12 +190,13 @@ class Soak {
     if (campaign_.finished && campaign_.seeds == 0) console_.warn("This shard has no seeds.");
     const int code = exit_code_with(verdict);
     using Colour = report::ConsoleLog::Colour;
-    console_.prose(console_.coloured(code == engine::kPass ? Colour::good : Colour::bad,
-                                     verdict_lines(campaign_, code)));
+    const bool is_judged_in_full = is_one_run() && campaign_.seeds > 0 && untested.empty();
+    const int shown = code >= engine::kSignalled && is_judged_in_full ? verdict : code;
+    console_.prose(console_.coloured(shown == engine::kPass ? Colour::good : Colour::bad,
+                                     verdict_lines(campaign_, shown)));
     return code == engine::kPass && reports_written_ == false ? engine::kHarnessError : code;
   }
 
- private:
   // From its request to its report.
   struct OpenSeed {
     Lineage lineage;
@@ -192,7 +211,8 @@ class Soak {
     if (options_.guided) series.window = Campaign::kLag;
     series.request = [&](std::uint64_t place) { return request(first + place); };
     series.report = [&](std::uint64_t, Trial trial) { return on_finished(trial); };
-    series.report_early = [&](std::uint64_t place, const Trial& trial) {
+    series.report_early = [&](std::uint64_t place, Trial trial) {
+      if (is_one_run()) return static_cast<void>(on_finished(trial));
       on_failure_out_of_turn(seeds_.at(first + place), trial);
     };
     series.progress = [&](const TrialProgress& running) { show_status(running, first); };
@@ -203,8 +223,17 @@ class Soak {
       preview(first + place, trial);
     };
     if (options_.limits.length) {
-      cluster::Interrupts::set_patience(kTimeToJudge);
-      series.report_interrupted = [&](std::uint64_t place, const Trial& trial) {
+      cluster::Interrupts::set_patience(kTimeToJudge,
+                                        finishes_on_sigint() ? kTimeToFinish : kTimeToJudge);
+      series.on_signal = [&](int signal) {
+        if (signal != SIGINT || !finishes_on_sigint()) return;
+        status_.erase();
+        console_.warn("Healing the cluster for its final check. A second Ctrl-C stops at once.");
+        report::standard_error().flush();
+      };
+      series.report_interrupted = [&](std::uint64_t place, Trial trial) {
+        if (is_one_run() && trial.verdict != TrialVerdict::interrupted)
+          return static_cast<void>(on_finished(trial));
         on_interrupted(seeds_.at(first + place).lineage.back(), trial);
       };
     }
@@ -214,6 +243,9 @@ class Soak {
   }
 
   bool is_one_run() const { return options_.limits.length && options_.seeds == 1; }
+
+  // Many short runs have their verdicts already, and --resume repeats the last ones.
+  bool finishes_on_sigint() const { return is_one_run() || is_long(options_.limits.length); }
 
   void on_interrupted(std::uint64_t seed, const Trial& trial) {
     status_.erase();
@@ -325,12 +357,13 @@ class Soak {
   }
 
   bool resume() {
-    const auto text = file().resume();
-    if (!text) {
+    if (is_one_run() && !is_saved()) {
       console_.warn(
-          "No earlier soak has these options and this commit, so this one starts from scratch.");
-      return true;
+          "cannot resume one long run: its cluster has stopped. Omit --resume to run again.");
+      return false;
     }
+    const auto text = file().resume();
+    if (!text) return may_start_from_scratch();
     const auto earlier = campaign_from(*text);
     if (!earlier) {
       console_.warn(fmt::format("cannot resume {}: {}", file().path().string(), earlier.error()));
@@ -347,6 +380,25 @@ class Soak {
       shown_.insert(group.signature);
       resume_shrinking(group);
     }
+    return true;
+  }
+
+  // A job that a scheduler may repeat has --resume from its first start on.
+  bool may_start_from_scratch() {
+    const std::optional<Campaign> other = last_unfinished_in(options_.out);
+    if (other && options_.must_resume) {
+      console_.warn(
+          fmt::format("cannot resume: {} changed since that soak ran",
+                      other->commit != options_.commit ? "squall has" : "its grammar or kind has"));
+      return false;
+    }
+    if (other && other->commit == options_.commit && options_.shard.count == 1) {
+      console_.warn("cannot resume: the unfinished soak has other options: " + command_of(*other) +
+                    "\n--resume alone continues that one. Omit --resume to start this one.");
+      return false;
+    }
+    console_.warn(
+        "No earlier soak has these options and this commit, so this one starts from scratch.");
     return true;
   }
 
@@ -477,6 +529,8 @@ class Soak {
                            &options_.known};
       // Without files, a signal would leave nothing, and a failure would have to run twice.
       request.options.needs_files = is_long(options_.limits.length);
+      request.options.finishes_on_sigint = finishes_on_sigint();
+      if (options_.keeps_first && place == 0) request.options.keep = engine::Keep::always;
       seeds_[place].expected = run::expected_time(scenario::in_real_time(request.scenario));
       return request;
     } catch (const GrammarError& error) {

@@ -27,6 +27,9 @@ struct SoakOptions : SearchOptions {
   Lineage vary;             // each seed varies the scenario of these seeds
   Shard shard;
   bool resume = false;
+  bool must_resume = false;            // it may not start from scratch
+  std::vector<std::string> arguments;  // of the command, without those about its output
+  bool keeps_first = false;            // the first seed's folder remains even after a pass
   bool no_shrink = false;
   bool details = false;
   std::filesystem::path coverage;  // the file to write it to

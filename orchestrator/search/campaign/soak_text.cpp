@@ -324,8 +324,11 @@ std::string interrupted_text(std::uint64_t seed, const Trial& trial, bool has_de
   const std::vector<std::string> served = under_faults_facts(alone.activity);
   const std::string glance = glance_at(alone, notes_of(alone)) +
                              (served.empty() ? "" : report::indented(served.front(), 2));
-  return fmt::format("\nseed {} was interrupted after {}\n{}{}{}", seed, stopwatch(trial.seconds),
-                     trial.account, has_details ? facts_and_reach(alone) : glance,
+  const std::string verdict = trial.verdict == TrialVerdict::interrupted
+                                  ? ""
+                                  : fmt::format("; until then: {}", name_of(trial.verdict));
+  return fmt::format("\nseed {} was interrupted after {}{}\n{}{}{}", seed, stopwatch(trial.seconds),
+                     verdict, trial.account, has_details ? facts_and_reach(alone) : glance,
                      reading_text(trial.folder));
 }
 

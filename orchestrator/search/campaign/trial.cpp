@@ -148,6 +148,7 @@ Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& list
     return trial;
   }
   trial.verdict = trial_verdict_of(run.result.verdict);
+  if (run.has_finished_early) trial.signal = SIGINT;
   if (run.exit_code == engine::kPass) return trial;
   trial.random_offsets = run.tally.random_offsets;
   if (run.faults) trial.faults = *run.faults;
@@ -179,7 +180,8 @@ std::vector<std::string> traits_of_cluster(const scenario::Scenario& scenario) {
   std::vector<std::string> traits{evidence::count(scenario.cluster.nodes, "node")};
   const auto& settings = scenario.cluster.settings;
   const auto is_set = [&settings](const char* name) {
-    return std::ranges::count(scenario::kind_of(settings).settings, name) > 0;
+    const auto& taken = scenario::kind_of(settings).settings;
+    return std::ranges::count(taken, name) + std::ranges::count(taken, "all") > 0;
   };
   if (is_set("pre_vote") && !settings.raft.pre_vote) traits.emplace_back("no pre-vote");
   if (is_set("check_quorum") && !settings.raft.check_quorum) traits.emplace_back("no quorum check");
@@ -227,6 +229,8 @@ Trial run_trial(const TrialRequest& request, Coverage* coverage) {
   trial.sometimes = observers.sometimes();
   if (!coverage) return trial;
   trial.activity = coverage->activity();
+  trial.activity[kRunTime] = static_cast<std::uint64_t>(1000 * trial.seconds);
+  trial.activity["terms"] = std::max<std::uint64_t>(trial.activity["terms"], run.tally.terms);
   trial.activity[kLongestOutage] =
       static_cast<std::uint64_t>(1000 * trial.recoveries.longest.seconds);
   trial.events = observers.events().counts(scenario::kind_of(request.scenario.cluster.settings));

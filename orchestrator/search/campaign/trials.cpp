@@ -126,6 +126,8 @@ class SeriesRun {
       const raft::Time due = proxy::monotonic_now() + kTrialProgressInterval;
       const std::optional<engine::Workers::Done> done = workers_.wait_for(kTrialProgressInterval);
       keep_pace(proxy::monotonic_now() - due);
+      if (workers_.signal() != 0 && series_.on_signal && !std::exchange(has_told_signal_, true))
+        series_.on_signal(workers_.signal());
       pipe_.receive(unreported_);
       if (done) on_done(*done);
       look_for_slow_trials();
@@ -139,7 +141,8 @@ class SeriesRun {
         continue;
       }
       if (previewed_.contains(place)) continue;
-      if (workers_.signal() != 0 && trial.verdict != TrialVerdict::interrupted) continue;
+      if (workers_.signal() != 0 && trial.verdict != TrialVerdict::interrupted && trial.signal == 0)
+        continue;
       if (workers_.signal() != 0 && series_.report_interrupted) {
         series_.report_interrupted(place, trial);
         continue;
@@ -238,7 +241,7 @@ class SeriesRun {
       }
       const Trial trial = run_trial(requests_.at(place), series_.progress ? &coverage : nullptr);
       engine::Workers::send_early(to_json(trial));
-      if (trial.verdict != TrialVerdict::pass) break;
+      if (trial.verdict != TrialVerdict::pass || trial.signal != 0) break;
     }
     return {};
   }
@@ -275,7 +278,7 @@ class SeriesRun {
     for (std::string line; place != batch.places.end() && std::getline(lines, line); ++place) {
       auto trial = trial_from(line);
       if (!trial) break;
-      ended_early = trial->verdict != TrialVerdict::pass;
+      ended_early = trial->verdict != TrialVerdict::pass || trial->signal != 0;
       const bool is_unfinished = batch.stopped_at && (trial->verdict == TrialVerdict::interrupted ||
                                                       trial->verdict == TrialVerdict::unknown);
       finish(*place, is_unfinished ? unfinished(*place, trial->folder) : *std::move(trial));
@@ -340,6 +343,7 @@ class SeriesRun {
   std::uint64_t reported_ = 0;
   bool has_more_ = true;
   bool is_wanted_ = true;
+  bool has_told_signal_ = false;
   bool is_in_real_time_ = false;  // or in lockstep, where a seed may not repeat its run either
   raft::Duration time_per_trial_ = kBatchTime;
   std::optional<ConcurrencyLimiter> pace_;

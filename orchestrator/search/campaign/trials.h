@@ -36,8 +36,10 @@ struct TrialSeries {
   // Gets the failures that `report` did not, because it was not their turn: all after a signal, and
   // otherwise those that their seed may not repeat. Their folders remain.
   std::function<void(std::uint64_t place, const Trial& trial)> report_early{};
-  // If set, it gets the trials that a signal has cut short, and their folders remain.
+  // If set, it gets the trials that a signal has cut short or has finished early, and
+  // their folders remain.
   std::function<void(std::uint64_t place, const Trial& trial)> report_interrupted{};
+  std::function<void(int signal)> on_signal{};  // once, while the trials are ending
   // If set, the trials measure their coverage and activity. It is called several times a second
   // with the sum of those that are not reported yet.
   std::function<void(const TrialProgress&)> progress{};

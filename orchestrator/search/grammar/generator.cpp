@@ -13,9 +13,11 @@
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/grammar/draw.h"
 #include "orchestrator/search/grammar/drawn_steps.h"
+#include "orchestrator/search/grammar/fixed_settings.h"
 #include "orchestrator/search/grammar/motif_loop.h"
 #include "orchestrator/search/grammar/named_faults.h"
 #include "orchestrator/search/grammar/openings.h"
+#include "orchestrator/search/grammar/paced_faults.h"
 #include "orchestrator/search/grammar/workloads.h"
 
 namespace search {
@@ -26,6 +28,7 @@ using Words = std::set<std::string>;
 constexpr unsigned kMotifAttempts = 5000;
 constexpr unsigned kAttemptsWithNamedFaults = 300;  // then the plain motifs serve
 constexpr unsigned kSwarmAttempts = 20;             // then any motif will do
+constexpr unsigned kSettingsAttempts = 100;
 constexpr std::size_t kMostMotifs = 1000;
 constexpr std::uint64_t kMaxNodes = 1000;  // only bounds the drawing: the reader has the real limit
 
@@ -143,9 +146,11 @@ class Generator {
       : grammar_(grammar),
         limits_(limits),
         plan_(std::move(plan)),
+        fixed_(grammar, limits.kind),
         drawer_(grammar.rules, plan_.frame),
         plain_drawer_(plain_faults().rules, plan_.frame) {
     drawer_.let(grammar.let);
+    set_unit();
     leave_out_faults();
   }
 
@@ -153,7 +158,9 @@ class Generator {
     Tree root = draw_settings(seed);
     fit_to_kind(root);
     add(draw_steps(drawer_, grammar_.first));
-    if (limits_.length) {
+    if (is_paced()) {
+      add_paced_loop();
+    } else if (limits_.length) {
       add_loop(*limits_.length);
     } else if (!limits_.upgrade_from.empty()) {
       add_upgrade();
@@ -165,13 +172,16 @@ class Generator {
     Tree last = draw_steps(drawer_, grammar_.last);
     if (!limits_.length) add_faults_of_turn(last);
     ++motifs_;
-    add(std::move(last));
+    if (!is_paced()) add(std::move(last));
     put(root, "steps", std::move(steps_));
     if (is_long(limits_.length)) bound_growth(root, grammar_.is_built_in);
+    lay_over(root, grammar_.overridden);  // over a workload's keys, and those of a long run
     if (!limits_.start_date.empty()) put(root, "start_date", scalar(limits_.start_date));
     if (!root.find("time_limit")) {
+      const Duration::rep slowness = std::max<Duration::rep>(
+          fixed_.unit().value_or(Duration{}) / scenario::kUsualElectionTimeout, 1);
       const Duration limit = std::chrono::ceil<std::chrono::minutes>(
-          10 * slept_ + std::chrono::seconds(60 + 20 * motifs_));
+          10 * slept_ + slowness * std::chrono::seconds(60 + 20 * motifs_));
       put(root, "time_limit",
           scalar(scenario::duration_text(std::min<Duration>(limit, std::chrono::hours(24)))));
     }
@@ -179,6 +189,18 @@ class Generator {
   }
 
  private:
+  bool is_paced() const { return limits_.length && limits_.fault_interval; }
+  bool is_ordinary() const { return grammar_.is_built_in && limits_.length >= kOrdinaryRun; }
+
+  void set_unit() {
+    const Tree* own = grammar_.own.find("let");
+    if ((own != nullptr && own->find("T")) || (!fixed_.unit() && !is_ordinary())) return;
+    const Duration unit = fixed_.unit().value_or(scenario::kUsualElectionTimeout);
+    Tree variables{.kind = Tree::Kind::map};
+    put(variables, "T", scalar(scenario::duration_text(unit)));
+    drawer_.let(variables);
+  }
+
   // Swarm testing (Groce and others, 2012): one fault often hides what another has begun, so each
   // scenario goes without some.
   void leave_out_faults() {
@@ -200,6 +222,8 @@ class Generator {
 
   Tree draw_settings(std::uint64_t seed) {
     Tree root = drawer_.draw(grammar_.settings);
+    if (is_ordinary()) make_ordinary(root, !limits_.workloads.empty());
+    fixed_.fit(root);
     put(root, "version", scalar("1"));
     put(root, "name", scalar("soak"));
     put(root, "description", free_text(fmt::format("Drawn from the grammar '{}'.", grammar_.name)));
@@ -217,11 +241,11 @@ class Generator {
       drop(cluster, "voters");
       drop(cluster, "learners");
     }
-    if (limits_.nodes.empty()) fit_size_to_kind(cluster);
+    if (limits_.nodes.empty() && !fixed_.has("nodes")) fit_size_to_kind(cluster);
     const std::uint64_t nodes = number_from(text_at(cluster, "nodes")).value_or(3);
     nodes_ = std::clamp<std::uint64_t>(nodes, 1, kMaxNodes);
     drawer_.set_nodes(nodes_);
-    needs_every_node_ = (!limits_.nodes.empty() && nodes < 3) ||
+    needs_every_node_ = ((!limits_.nodes.empty() || fixed_.has("nodes")) && nodes < 3) ||
                         (is_long(limits_.length) && limits_.faults.empty());
     return root;
   }
@@ -250,7 +274,7 @@ class Generator {
     uses_posix_model_ = kind.survives_posix && raft::mix(plan_.frame + 1) % 2 == 0;
     // `elect` uses faults that --faults and --without may have ruled out.
     may_open_ = grammar_.is_built_in && kind.can_be_steered && limits_.faults.empty() &&
-                limits_.without.empty() && limits_.workloads.empty();
+                limits_.without.empty() && limits_.workloads.empty() && fixed_.empty();
     needs_true_clock_ = kind.needs_accurate_clock;
     needs_calm_start_ = kind.needs_fault_free_start;
     if (!kind.processes.empty()) drawer_.set_processes(kind.processes);
@@ -267,7 +291,8 @@ class Generator {
       change_workload(entry(root, "workload"), workload, drawer_.draw(*changes));
     for (const Motif& motif : grammar_.motifs)
       weights_.push_back(applies(motif, workload, kind, limits_.workloads) ? motif.weight : 0);
-    for (const std::string& fault : limits_.faults) {
+    const bool takes_any = is_paced() && limits_.faults.empty();
+    for (const std::string& fault : takes_any ? grammar_.faults : limits_.faults) {
       const Motif* plain = plain_motif_of(fault);
       if (plain != nullptr && applies(*plain, workload, kind, {})) named_.push_back(plain);
     }
@@ -303,11 +328,16 @@ class Generator {
 
   // A plain motif may need other steps, such as the removal of a node before its wipe.
   bool is_within_limits(const Tree& steps, Words& few, bool is_plain = false) const {
-    if (!grammar_.majority_may_be_down && !ends_few(steps, few)) return false;
-    const bool names_faults = !limits_.faults.empty() || !limits_.without.empty();
+    if (!grammar_.majority_may_be_down && !limits_.max_down && !ends_few(steps, few)) return false;
+    if (!fixed_.empty() && fixed_.is_changed_by(steps)) return false;
+    if (is_ordinary() && changes_settings(steps)) return false;
+    const bool names_faults =
+        !limits_.faults.empty() || !limits_.without.empty() || fixed_.has_leases() || is_paced();
     if (!names_faults && !limits_.spares_disks && !needs_every_node_) return true;
     Words faults;
     collect_faults(steps, faults);
+    if (is_paced() && !is_plain && !faults.empty()) return false;
+    if (fixed_.has_leases() && !is_plain && has_inherited_clocks(steps)) return false;
     const auto is_unwanted = [&](const std::string& fault) {
       return std::ranges::count(limits_.without, fault) > 0 ||
              std::ranges::count(limits_.without, basic_fault_of(fault)) > 0;
@@ -320,6 +350,11 @@ class Generator {
     for (const std::string& allowed : limits_.faults)
       faults.erase(allowed);
     return faults.empty();
+  }
+  bool has_inherited_clocks(const Tree& steps) const {
+    Words faults;
+    if (grammar_.is_built_in) collect_faults(steps, faults);
+    return faults.contains("clock") || has_inherited_clock_fault(steps);
   }
   static Words small_targets() { return {"leader", "follower", "one", "minority"}; }
 
@@ -346,6 +381,25 @@ class Generator {
       throw GrammarError({}, "--length needs motifs that take time; add `between: [sleep: 1s]`");
     steps_ = std::move(before);
     steps_.children.push_back(loop_over(std::move(motifs)));
+  }
+
+  void add_paced_loop() {
+    Tree before = std::exchange(steps_, {.kind = Tree::Kind::sequence});
+    raft::Random random(plan_.motifs.back());
+    std::vector<Tree> motifs;
+    const std::size_t count = std::max(motifs_in_loop(*limits_.length), named_.size());
+    for (std::size_t i = 0; i < count && !named_.empty(); ++i) {
+      std::optional<Tree> steps =
+          paced(draw_plain(*named_[i % named_.size()]), nodes_, limits_.max_down, random);
+      if (Words few = small_targets(); !steps || !is_within_limits(*steps, few, /*is_plain=*/true))
+        continue;
+      ++motifs_;
+      append(*std::move(steps));
+      motifs.push_back(std::exchange(steps_, {.kind = Tree::Kind::sequence}));
+    }
+    steps_ = std::move(before);
+    if (!motifs.empty()) return steps_.children.push_back(loop_over(std::move(motifs)));
+    if (limits_.faults.empty()) throw GrammarError({}, why_no_motif());
   }
 
   bool add_opening(Tree& root) {
@@ -420,12 +474,18 @@ class Generator {
     }
   }
 
-  void add_plain(const Motif& plain) {
+  Tree draw_plain(const Motif& plain) {
     Tree steps = draw_steps(plain_drawer_, plain.steps);
+    if (const std::optional<Duration> unit = fixed_.unit()) stretch_plain(steps, *unit);
+    put(steps.children.front(), "name", free_text(plain.name));
+    return steps;
+  }
+
+  void add_plain(const Motif& plain) {
+    Tree steps = draw_plain(plain);
     if (Words few = small_targets(); !is_within_limits(steps, few, /*is_plain=*/true)) return;
     if (has_mixed_versions_ && changes_any_member(steps)) return;
     ++motifs_;
-    put(steps.children.front(), "name", free_text(plain.name));
     append(std::move(steps));
     append(draw_steps(plain_drawer_, plain_faults().between));
   }
@@ -469,7 +529,7 @@ class Generator {
 
   void append(Tree steps) {
     if (!has_clients_) std::erase_if(steps.children, has_inherited_clients);
-    if (!grammar_.majority_may_be_down) walk(steps, restart_before_kills);
+    if (!grammar_.majority_may_be_down && !is_paced()) walk(steps, restart_before_kills);
     walk(steps, allow_to_miss);
     if (grammar_.is_built_in && limits_.rate > 0U)
       walk(steps, [this](Tree& step) { limit_rate(step, *limits_.rate); });
@@ -486,6 +546,7 @@ class Generator {
   const Grammar& grammar_;
   const Limits& limits_;
   const Plan plan_;
+  const FixedSettings fixed_;
   Drawer drawer_;
   Drawer plain_drawer_;
   std::vector<const Motif*> named_;  // the plain motifs of --faults
@@ -510,20 +571,54 @@ class Generator {
   bool needs_every_node_ = false;
 };
 
+// The errors of the keys other than `steps`.
+scenario::Errors errors_in_settings(Tree root) {
+  Tree step{.kind = Tree::Kind::map};
+  put(step, "sleep", scalar("1ms"));
+  entry(root, "steps").children = {step};
+  scenario::ReadResult read = scenario::read_scenario_tree(root, "");
+  auto* errors = std::get_if<scenario::Errors>(&read);
+  return errors != nullptr ? std::move(*errors) : scenario::Errors{};
+}
+
+// Draws the settings again while they contradict those that the user has fixed.
+Tree draw_around_fixed(const Grammar& grammar, const Lineage& lineage, const Limits& limits) {
+  const bool has_fixed = !FixedSettings(grammar, limits.kind).empty();
+  Plan plan = plan_of(grammar, lineage);
+  for (unsigned attempt = 1;; ++attempt, plan.frame = raft::mix(plan.frame + 1)) {
+    Tree root = Generator(grammar, limits, plan).draw(lineage.back());
+    if (!has_fixed) return root;
+    scenario::Errors errors = errors_in_settings(root);
+    // The kind goes without the drawn settings that it lacks.
+    std::erase_if(errors,
+                  [](const auto& one) { return one.is_about_kind && !is_about_override(one); });
+    if (errors.empty()) return root;
+    if (attempt < kSettingsAttempts) continue;
+    if (grammar.overridden.children.empty()) return root;  // generate() names the line
+    const auto own = std::ranges::find_if(errors, is_about_override);
+    throw GrammarError({}, "--set: " + (own != errors.end() ? *own : errors.front()).message);
+  }
+}
+
 }  // namespace
 
 scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, const Limits& limits) {
-  Tree root = Generator(grammar, limits, plan_of(grammar, lineage)).draw(lineage.back());
+  Tree root = draw_around_fixed(grammar, lineage, limits);
   // The grammar was written for other nodes than these, so a refusal is no mistake in it.
   // A step that --without has removed may have set an id, which a later step uses.
   const bool is_changed = !limits.nodes.empty() || !limits.kind.empty() ||
-                          !limits.without.empty() || !limits.faults.empty();
-  const bool adapts = entry(root, "cluster").find("kind") || is_changed;
+                          !limits.without.empty() || !limits.faults.empty() ||
+                          !grammar.overridden.children.empty() || limits.fault_interval;
+  const bool has_fixed = !FixedSettings(grammar, limits.kind).empty();
+  const bool adapts = entry(root, "cluster").find("kind") || is_changed || has_fixed;
   scenario::ReadResult read = scenario::read_scenario_tree(root, grammar.name);
   // A misspelt key must not vanish with the steps that the grammar's own kind lacks.
   if (const auto* errors = std::get_if<scenario::Errors>(&read); errors && adapts && !is_changed) {
-    for (const scenario::Error& error : *errors)
-      if (!error.is_about_kind) throw GrammarError(error.at, error.message);
+    for (const scenario::Error& error : *errors) {
+      const bool is_of_inherited_step = has_fixed && error.at.line == 0;
+      if (!error.is_about_kind && !is_of_inherited_step)
+        throw GrammarError(error.at, error.message);
+    }
   }
   while (adapts && std::holds_alternative<scenario::Errors>(read) && drop_refused(root))
     read = scenario::read_scenario_tree(root, grammar.name);
@@ -534,7 +629,7 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
   if (grammar.is_built_in) aim_actions(drawn.steps, scenario::kind_of(drawn.cluster.settings));
   if (limits.fails_over) drawn.fails_over = true;
   if (limits.time_scale) drawn = scenario::fitted_to_time_scale(drawn, *limits.time_scale);
-  if (limits.length) set_loop_length(drawn, *limits.length);
+  if (limits.length) set_loop_length(drawn, *limits.length, limits.fault_interval);
   return std::move(drawn);
 }
 
@@ -574,7 +669,7 @@ std::optional<scenario::Error> mistake_in(const scenario::Document& grammar,
 bool draws_faults(const Grammar& grammar, const Limits& limits, const std::string& fault) {
   const std::uint64_t sample = fault.empty() ? 50 : 10;
   for (std::uint64_t seed = 1; seed <= sample; ++seed) {
-    Tree root = Generator(grammar, limits, plan_of(grammar, {seed})).draw(seed);
+    Tree root = draw_around_fixed(grammar, {seed}, limits);
     while (drop_refused(root)) {
     }
     Words faults;

@@ -30,6 +30,9 @@ struct Limits {
   std::string start_date{};
   std::string upgrade_from{};  // the binary with which the servers begin
   scenario::TestOptions tests{};
+  // With it and `length`, one plain fault comes at a time, in place of the grammar's motifs.
+  std::optional<Duration> fault_interval{};
+  std::optional<unsigned> max_down{};  // the nodes that one of those faults may end or pause
 };
 
 // The seeds that made a scenario. The first draws it, each further one varies its list of motifs,

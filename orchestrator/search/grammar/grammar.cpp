@@ -41,31 +41,14 @@ Tree optional_map(const Tree& map, std::string_view key) {
   return part ? *part : Tree{.kind = Tree::Kind::map};
 }
 
-// Maps are merged key by key. Choices, rules and all other values are replaced.
-void lay_over(Tree& base, const Tree& changes) {
-  // The keys of `changes` differ, so each is looked up only among the few that `base` had before.
-  const auto inherited = std::ssize(base.children);
-  for (const Tree& change : changes.children) {
-    const auto end = base.children.begin() + inherited;
-    const auto found = std::ranges::find(base.children.begin(), end, change.key, &Tree::key);
-    Tree& old = found == end ? base.children.emplace_back() : *found;
-    const bool merges = is_map(old) && is_map(change) && !old.children.empty() &&
-                        !old.find("one_of") && !change.find("one_of") && base.key != "rules";
-    if (merges) {
-      lay_over(old, change);
-    } else {
-      old = change;
-    }
-  }
-}
-
 Tree with_base(const Tree& root) {
   const Tree* extends = root.find("extends");
   if (!extends) return root;
   const std::string_view text = built_in_grammar_text(extends->text);
   if (text.empty()) {
-    throw GrammarError(extends->at,
-                       "expected 'extends: default', or programs, services, blackbox or servers");
+    throw GrammarError(
+        extends->at,
+        "expected 'extends: default', or gentle, brutal, programs, services, blackbox or servers");
   }
   Tree base = with_base(scenario::parse_yaml(text, extends->text).root);
   walk(base, [](Tree& tree) { tree.at = tree.key_at = {}; });  // they are not the user's lines
@@ -179,6 +162,7 @@ Grammar read_grammar(const scenario::Document& document, const std::filesystem::
   grammar.let = optional_map(root, "let");
   grammar.rules = optional_map(root, "rules");
   grammar.settings = optional_map(root, "scenario");
+  if (own.find("extends")) grammar.own = own;
   grammar.workloads = optional_map(root, "workloads");
   require_keys_among(grammar.workloads, "workloads", workloads::names());
   for (const Tree& workload : grammar.workloads.children)

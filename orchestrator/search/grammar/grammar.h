@@ -44,17 +44,19 @@ struct Grammar {
   std::string text;  // all of it on one line: equal texts draw equal scenarios
   bool is_built_in = false;
   bool majority_may_be_down = false;
-  Tree let;        // variables, drawn once for each scenario
-  Tree rules;      // templates with names, drawn at each use
-  Tree settings;   // the keys of the scenario apart from its name, seed and steps
-  Tree workloads;  // by name, beyond registers: the keys that change in `workload`
-  Tree count;      // of motifs in a scenario
-  Tree swarm;      // the chance in percent that a scenario goes without a fault, for each fault
-  Tree focus;      // the number of different motifs to which a scenario keeps
-  Tree upgrade;    // the steps `before` a rolling upgrade, for each `node`, and `after` it
-  Tree first;      // steps before the first motif,
-  Tree between;    // after each motif,
-  Tree last;       // and at the end
+  Tree let;         // variables, drawn once for each scenario
+  Tree rules;       // templates with names, drawn at each use
+  Tree settings;    // the keys of the scenario apart from its name, seed and steps
+  Tree workloads;   // by name, beyond registers: the keys that change in `workload`
+  Tree count;       // of motifs in a scenario
+  Tree swarm;       // the chance in percent that a scenario goes without a fault, for each fault
+  Tree focus;       // the number of different motifs to which a scenario keeps
+  Tree upgrade;     // the steps `before` a rolling upgrade, for each `node`, and `after` it
+  Tree first;       // steps before the first motif,
+  Tree between;     // after each motif,
+  Tree last;        // and at the end
+  Tree own;         // the user's file, if that extends another grammar
+  Tree overridden;  // the keys of the scenario that --set gives; these are no templates
   std::vector<Motif> motifs;
   std::vector<std::string>
       faults;  // that they can draw, with `membership`, `transfer`, `maintenance`
@@ -68,8 +70,7 @@ bool changes_members(const std::string& key);
 // A kind that it names may be a file in `folder`.
 Grammar read_grammar(const scenario::Document& document, const std::filesystem::path& folder = {});
 
-// The files of scenarios/soak/ that are built into the program: default, programs, blackbox and
-// servers. The text of any other name is empty.
+// The files of scenarios/soak/ are built into the program. The text of any other name is empty.
 std::string_view built_in_grammar_text(std::string_view name);
 const Grammar& built_in_grammar(std::string_view name);
 inline const Grammar& default_grammar() {

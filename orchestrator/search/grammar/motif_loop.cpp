@@ -55,7 +55,8 @@ std::vector<Tree>* choices_of_loop(Tree& step) {
   return &entry(entry(entry(step, "repeat"), "steps").children.at(0), "choose").children;
 }
 
-void set_loop_length(scenario::Scenario& scenario, Duration length) {
+void set_loop_length(scenario::Scenario& scenario, Duration length,
+                     std::optional<Duration> interval) {
   const auto step = std::ranges::find(scenario.steps, kLoopName, &scenario::Step::name);
   if (step == scenario.steps.end()) return;  // the kind supports none of the motifs
   // The run multiplies each duration by the scenario's own time_scale.
@@ -63,8 +64,25 @@ void set_loop_length(scenario::Scenario& scenario, Duration length) {
       std::max<Duration>(length / scenario.time_scale, std::chrono::milliseconds(1));
   auto& loop = std::get<scenario::RepeatStep>(step->action);
   loop.duration = written;
-  if (is_long(length)) loop.steps.push_back(pause_of_faults(written));
   scenario.time_limit = written + std::min<Duration>(scenario.time_limit, std::chrono::hours(1));
+  if (interval) {
+    const Duration half = *interval / scenario.time_scale / 2;
+    loop.steps.emplace_back().action = scenario::SleepStep{half, 3 * half};
+    scenario.time_limit += 3 * half;
+  } else if (is_long(length)) {
+    loop.steps.push_back(pause_of_faults(written));
+  }
+}
+
+void make_ordinary(Tree& root, bool keeps_workload) {
+  std::erase_if(entry(root, "cluster").children, [](const Tree& one) { return one.key != "kind"; });
+  if (!keeps_workload && root.find("workload")) entry(root, "workload").children.clear();
+  drop(root, "deliver_stale");
+}
+
+bool changes_settings(const Tree& steps) {
+  if (steps.key == "set") return steps.find("rate") == nullptr;
+  return std::ranges::any_of(steps.children, changes_settings);
 }
 
 void bound_growth(Tree& root, bool is_built_in) {

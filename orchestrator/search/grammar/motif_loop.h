@@ -13,6 +13,8 @@ namespace search {
 // A longer run leaves out whatever needs more memory with each operation, and pauses its faults
 // now and then.
 inline constexpr Duration kLongRun = std::chrono::minutes(5);
+// From this length on, a soak is about one cluster as its operator would configure it.
+inline constexpr Duration kOrdinaryRun = std::chrono::minutes(1);
 inline constexpr Duration kMaxLength = std::chrono::hours(24);
 
 inline bool is_long(std::optional<Duration> length) {
@@ -27,8 +29,15 @@ Tree loop_over(std::vector<Tree> motifs);
 // The choices of a step that loop_over() made, each with the key `serial`; null for any other step.
 std::vector<Tree>* choices_of_loop(Tree& step);
 
-// Call it on the scenario that is already stretched for its kind, since the length is not.
-void set_loop_length(scenario::Scenario& scenario, Duration length);
+// Call it on the scenario that is already stretched for its kind, since these times are not.
+// `interval` is the mean pause after each motif.
+void set_loop_length(scenario::Scenario& scenario, Duration length,
+                     std::optional<Duration> interval = {});
+
+// Removes the drawn settings of the cluster, and those of a workload unless `keeps_workload`.
+void make_ordinary(Tree& root, bool keeps_workload);
+// Whether a step changes a setting of the nodes.
+bool changes_settings(const Tree& steps);
 
 // Replaces the settings of a built-in grammar under which a log or a value grows without limit.
 // Those that the user's own grammar states remain.

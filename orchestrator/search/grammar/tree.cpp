@@ -34,6 +34,23 @@ void drop(Tree& map, std::string_view key) {
   std::erase_if(map.children, [key](const Tree& child) { return child.key == key; });
 }
 
+void lay_over(Tree& base, const Tree& changes) {
+  // The keys of `changes` differ, so each is looked up only among the few that `base` had before.
+  const auto inherited = std::ssize(base.children);
+  for (const Tree& change : changes.children) {
+    const auto end = base.children.begin() + inherited;
+    const auto found = std::ranges::find(base.children.begin(), end, change.key, &Tree::key);
+    Tree& old = found == end ? base.children.emplace_back() : *found;
+    const bool merges = is_map(old) && is_map(change) && !old.children.empty() &&
+                        !old.find("one_of") && !change.find("one_of") && base.key != "rules";
+    if (merges) {
+      lay_over(old, change);
+    } else {
+      old = change;
+    }
+  }
+}
+
 std::string text_at(const Tree& map, std::string_view key) {
   const Tree* value = map.find(key);
   return value ? value->text : "";

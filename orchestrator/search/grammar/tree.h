@@ -30,6 +30,8 @@ Tree& entry(Tree& map, std::string_view key);
 // Adds or replaces the value under `key`.
 void put(Tree& map, std::string_view key, Tree value);
 void drop(Tree& map, std::string_view key);
+// Maps are merged key by key. Choices, rules and all other values are replaced.
+void lay_over(Tree& base, const Tree& changes);
 // The scalar under `key`, or an empty text.
 std::string text_at(const Tree& map, std::string_view key);
 
