@@ -17,13 +17,9 @@ constexpr auto kDailyExamples = std::to_array<std::string_view>({
 
 constexpr auto kHelpExamples = std::to_array<std::string_view>({
     "run scenarios/first_light.yaml",
-    "run --simulate --repeat 100 scenarios/lab",
-    "run --repeat 10 --set cluster.heartbeat_interval=20ms,100ms mine.yaml",
-    "run --simulate --repeat 10 --kind old.yaml --kind new.yaml mine.yaml",
+    "run --simulate --repeat 10 --set cluster.nodes=3,5 mine.yaml",
     "run --kind etcd --test 'pytest tests' my_scenario.yaml",
-    "soak --faults kill --length 10m",
     "soak --faults kill --length 8h --fault-interval 30s --max-down 2",
-    "soak --set 'cluster.election_timeout={min: 1s, max: 2s}' --nodes 5",
     "soak --simulate --kind etcd --for 10m",
     "soak --simulate --kind mine.yaml --test 'go test ./...'",
     "sweep --simulate my_scenario.yaml",

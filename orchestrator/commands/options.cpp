@@ -130,10 +130,12 @@ void add_no_color(CLI::App& app, bool& no_color) {
 
 void add_set(CLI::App& command, std::vector<std::string>& overrides, bool compares) {
   command
-      .add_option("--set", overrides,
-                  compares ? "override a scenario variable, or a key such as cluster.nodes; a list "
-                             "compares its values: cluster.nodes=3,5"
-                           : "override a scenario variable, or a key such as cluster.nodes")
+      .add_option(
+          "--set", overrides,
+          compares ? "override a scenario variable, or a key such as cluster.nodes; a list "
+                     "compares its values: 'cluster.election_timeout={min: 1s, max: 2s},{min: 2s, "
+                     "max: 4s}'"
+                   : "override a scenario variable, or a key such as cluster.nodes")
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
   const auto value_of_kind = [&command](const std::string& kind) {

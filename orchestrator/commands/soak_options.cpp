@@ -80,7 +80,8 @@ void add_pace_and_settings(CLI::App& soak, search::SoakOptions& o) {
       ->type_name("N")
       ->check(whole_number(1, 101));
   soak.add_option("--set", o.overrides,
-                  "fix a setting, such as cluster.pre_vote=false; the others fit around it")
+                  "fix a setting, such as 'cluster.election_timeout={min: 1s, max: 2s}'; the "
+                  "others fit around it")
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
 }

@@ -132,9 +132,7 @@ int play(const ResolvedScenario& resolved, const ScenarioRunOptions& options,
   }
   watcher.report_to(options.progress, runner.view());
   if (options.finishes_on_sigint) runner.finish_on_sigint();
-  if (options.times_failovers) runner.measurements().set_needed();
   const int signal = runner.run(options.fork);
-  run.longest_failover = runner.measurements().longest_failover();
   run.has_finished_early = runner.has_finished_early();
   run.tally = runner.tally();
   run.unmet_line = watcher.unmet_line();

@@ -67,7 +67,6 @@ struct ScenarioRunOptions {
   // The steps have little load, and take seconds. A simulation of them that takes far longer is
   // cut: a node that keeps itself busy would stretch it into minutes.
   bool is_brief = false;
-  bool times_failovers = false;     // which takes memory for each operation
   bool finishes_on_sigint = false;  // see run::Runner
   // The runs of one command share these, since a survey takes seconds.
   std::shared_ptr<KindSurveys> surveys = std::make_shared<KindSurveys>();
@@ -91,7 +90,6 @@ struct FinishedRun {
   int unmet_line = 0;           // in the scenario file, of an expectation that was not met; 0: none
   bool was_too_slow = false;    // the simulation was cut for its real time
   bool is_beyond_kind = false;  // the nodes cannot do what a premise asks
-  std::optional<raft::Duration> longest_failover;  // see run::Measurements
   bool has_finished_early = false;  // after SIGINT; `exit_code` is that of its verdict
 };
 

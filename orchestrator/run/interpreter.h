@@ -59,7 +59,6 @@ class Interpreter {
   Counts counts();
   std::vector<std::uint64_t> random_offsets() { return context_.random_offsets(); }
   void reseed(std::uint64_t seed) { context_.reseed(seed); }
-  Measurements& measurements() { return context_.measurements(); }
   // The runner feeds it, and the thresholds judge its samples.
   ResourceSampler& resources() { return resources_; }
 

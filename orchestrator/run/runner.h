@@ -61,7 +61,6 @@ class Runner {
   void measure_with(ResourceMeter& meter) { meter_ = &meter; }
   // SIGINT then ends only the steps: the run goes through its finish, and can pass.
   void finish_on_sigint() { finishes_on_sigint_ = true; }
-  Measurements& measurements() { return interpreter_.measurements(); }
   bool has_finished_early() const { return has_finished_early_; }
   const evidence::ResourceSamples& resources() { return interpreter_.resources().samples(); }
 

@@ -21,10 +21,12 @@ class Comparison(Daily):
 
     def figures_of(self, folder):
         invoked, latencies = {}, []
+        finish = next(event["mono_us"] for event in self.file_of_run("faults.jsonl", folder)
+                      if event["event"] == "finishing")
         for event in self.file_of_run("history.jsonl", folder):
             if event["event"] == "invoke":
                 invoked[event["client"]] = event["mono_us"]
-            if event["event"] == "ok":
+            if event["event"] == "ok" and invoked[event["client"]] < finish:
                 latencies.append((event["mono_us"] - invoked[event["client"]]) / 1000)
         wins = sorted(event["mono_us"] for node in "123"
                       for event in self.file_of_run(f"nodes/n{node}.jsonl", folder)

@@ -45,8 +45,8 @@ class Signals(Case):
             scenario: {cluster: {nodes: 3}, workload: {clients: 8, rate: 1000}}
             motif_count: 1
             motifs: {a: {steps: [{sleep: 20s}, {expect: {leader: none}}]}}""")
-        with subprocess.Popen([SQUALL, *SOAK, grammar], cwd=self.folder, text=True,
-                              stdout=subprocess.PIPE) as soak:
+        with subprocess.Popen([SQUALL, *SOAK, grammar, "--keep", "failed"], cwd=self.folder,
+                              text=True, stdout=subprocess.PIPE) as soak:
             while soak.poll() is None and not list(self.folder.glob("runs/soak/*")):
                 os.sched_yield()
             soak.terminate()

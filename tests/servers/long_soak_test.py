@@ -48,16 +48,16 @@ class LongSoak(Case):
 
 
 class InterruptedSoak(Case):
-    def test_ctrl_c_judges_what_ran_and_keeps_it(self):
+    def test_sigterm_judges_what_ran_and_keeps_it(self):
         command = [SQUALL, "soak", "--faults", "kill", "--length", "1h", "--rate", "20"]
         with subprocess.Popen(command, cwd=self.folder, text=True, stdout=subprocess.PIPE,
                               stderr=subprocess.PIPE) as soak:
             progress = next(line for line in soak.stderr if "restarts" in line and
                             " 0 restarts" not in line)
             live = self.squall(PASS, "logs", "--tail", 1)
-            soak.send_signal(signal.SIGINT)
+            soak.send_signal(signal.SIGTERM)
             said = soak.communicate()[0]
-        self.assertEqual(soak.returncode, 130)
+        self.assertEqual(soak.returncode, 143)
         self.assertRegex(progress, r"of 1:00:00, \d+ restarts, \d+ operations")
         self.assertRegex(said, r"(?s)interrupted after .* [1-9]\d* restarts.* succeeded while")
         self.assertRegex(live, r"runs/soak/\S+ \(still running\)")

@@ -88,7 +88,7 @@ TEST_F(ManyRuns, have_the_same_summary_with_any_number_of_jobs) {
     return out_.substr(out_.find(R"({"event":"summary")"));
   };
   EXPECT_EQ(summary(1), summary(4));
-  EXPECT_THAT(out_, HasSubstr(R"({"path":"bad.yaml","runs":3,"failed_seeds":[1,2,3]})"));
+  EXPECT_THAT(out_, HasSubstr(R"({"path":"bad.yaml","runs":3,"failed_seeds":[1,2,3],)"));
 }
 
 TEST_F(ManyRuns, that_pass_quietly_print_one_line) {

@@ -127,8 +127,9 @@ std::vector<std::string> changes_of(const Repetitions& one, const Repetitions& f
 
 std::vector<std::string> notes_on(const std::vector<Repetitions>& all, bool has_changes) {
   std::vector<std::string> notes{
-      "Mean ± deviation. verdicts: pass/fail/unknown. failover: a run's longest time without a "
-      "leader. outage: its longest time without service. p50, p99: latency of successes."};
+      "Mean ± deviation. verdicts: pass/fail/unknown. failover: a run's longest time from a fault "
+      "on a leader to the next leader. outage: its longest time without service. p50, p99: latency "
+      "of successes."};
   if (std::ranges::any_of(all, has_runs_cut_short))
     notes.emplace_back("*: the figures leave out runs that ended early, and may look too good.");
   if (std::ranges::any_of(all, fails_without_randomness))

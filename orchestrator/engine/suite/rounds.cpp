@@ -11,8 +11,8 @@
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/suite/commands_again.h"
-#include "orchestrator/engine/suite/latency_meter.h"
 #include "orchestrator/engine/suite/order.h"
+#include "orchestrator/engine/suite/service_meter.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/policy/ledger.h"
@@ -169,11 +169,10 @@ std::string not_understood_in(const checks::Operations& operations) {
 }
 
 // A run that was cut short has had less time for outages and elections.
-RunRecord::Service service_in(const FinishedRun& run, const LatencyMeter& latencies) {
+RunRecord::Service service_in(const FinishedRun& run, const ServiceMeter& meter) {
   if (run.result.ended != "completed") return {};
-  RunRecord::Service service{.median_ms = latencies.milliseconds_at(50),
-                             .p99_ms = latencies.milliseconds_at(99)};
-  if (run.longest_failover) service.failover_seconds = squall::in_seconds(*run.longest_failover);
+  RunRecord::Service service{.median_ms = meter.latency_ms(50), .p99_ms = meter.latency_ms(99)};
+  service.failover_seconds = meter.longest_failover_seconds();
   if (run.tally.terms > 0) service.elections = run.tally.terms;
   if (const std::optional<checks::Outage>& outage = run.result.operations.longest_outage) {
     service.outage_seconds = outage->seconds;
@@ -247,9 +246,8 @@ class Rounds {
                            options_.keep,     record.run_again, options_.commit};
     how.progress = progress;
     how.surveys = options_.surveys;
-    LatencyMeter latencies;
-    how.times_failovers = !record.varied.empty() || (options_.repeat > 1 && scenario.workload);
-    if (how.times_failovers) how.observer = &latencies;
+    ServiceMeter meter;
+    if (!record.varied.empty() || (options_.repeat > 1 && scenario.workload)) how.observer = &meter;
     report::ConsoleLog console(style_);
     const auto began = proxy::monotonic_now();
     const FinishedRun run = run_scenario(scenario, how, console);
@@ -262,7 +260,7 @@ class Rounds {
     record.figures = {run.exit_code, run.unmet_line, wall.count(), run.result.numbers};
     const bool has_avoided_points =
         run.result.is_not_reached && run.reason.check == "points" && may_be_avoided(scenario);
-    record.figures.service = service_in(run, latencies);
+    record.figures.service = service_in(run, meter);
     record.figures.is_skipped =
         run.exit_code == kUnknown && (run.is_beyond_kind || has_avoided_points) && has_several_;
     record.figures.is_not_reached = run.exit_code == kUnknown && run.result.is_not_reached &&

@@ -264,10 +264,11 @@ std::string summary_json(const RunRecords& runs, std::size_t skipped) {
   for (const Repetitions& same : repetitions_among(runs)) {
     json.begin_object().field("path", same.path).field("runs", same.runs);
     add_variant(json, same.varied);
-    json.field("passed", same.passed()).field("failed", same.failures).begin_array("failed_seeds");
+    json.begin_array("failed_seeds");
     for (const std::uint64_t seed : same.failed_seeds)
       json.element(seed);
     json.end_array();
+    json.field("passed", same.passed()).field("failed", same.failures);
     same.seconds.write(json, "seconds");
     same.messages.write(json, "messages");
     same.bytes.write(json, "bytes");

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cmath>
 #include <numeric>
-#include <utility>
 
 #include <fmt/format.h>
 
@@ -72,13 +71,8 @@ void Measurements::on_event(const RunEvent& event, raft::Time now) {
 void Measurements::look(const ClusterView& view, raft::Time now) {
   if (!is_needed_) return;
   const bool is_electing = !view.leader() && view.has_quorum();
-  const bool had_leader = std::exchange(has_had_leader_, has_had_leader_ || view.leader());
   if (is_electing == leaderless_since_.has_value()) return;
-  if (!is_electing && view.leader()) {
-    elections_.push_back(now - *leaderless_since_);
-    if (had_leader)
-      longest_failover_ = std::max(longest_failover_, std::optional(elections_.back()));
-  }
+  if (!is_electing && view.leader()) elections_.push_back(now - *leaderless_since_);
   leaderless_since_ = is_electing ? std::optional(now) : std::nullopt;
 }
 

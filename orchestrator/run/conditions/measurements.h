@@ -45,8 +45,6 @@ class Measurements {
   Gaps gaps(replay::Interval within, const scenario::Threshold& threshold = {}) const;
   // The periods in which a quorum was connected and no connected node led. The last may last still.
   Durations elections(raft::Time now) const;
-  // The longest of those that ended with a leader, apart from the wait for the first one.
-  std::optional<raft::Duration> longest_failover() const { return longest_failover_; }
 
  private:
   struct Answer {
@@ -63,8 +61,6 @@ class Measurements {
   std::vector<Answer> answers_;
   Durations elections_;
   std::optional<raft::Time> leaderless_since_;
-  bool has_had_leader_ = false;
-  std::optional<raft::Duration> longest_failover_;
 };
 
 // The smallest of the times that `percent` of them do not exceed. Precondition: there is one.

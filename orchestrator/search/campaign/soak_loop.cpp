@@ -187,6 +187,8 @@ class Soak {
                       exit_code_ >= engine::kSignalled ? "the signal came" : "the soak ended"));
     if (exit_code_ >= engine::kSignalled && !campaign_.finished && !is_one_run())
       console_.prose("Interrupted. The same command with --resume continues it.\n");
+    if (exit_code_ >= engine::kSignalled && is_one_run() && campaign_.seeds > 0)
+      console_.prose("Interrupted. The verdict is on the time that ran.\n");
     if (campaign_.finished && campaign_.seeds == 0) console_.warn("This shard has no seeds.");
     const int code = exit_code_with(verdict);
     using Colour = report::ConsoleLog::Colour;

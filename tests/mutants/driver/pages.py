@@ -4,6 +4,7 @@ import re
 import textwrap
 
 from .mutant import ROOT
+from .trial import file_of
 
 GENERATED = "<!-- `tests/mutants/gallery pages` writes the rest of this page. -->\n"
 
@@ -42,7 +43,7 @@ def section(mutant, outcome):
     account = "\n".join([textwrap.fill(message, 100)] + [f"  {line}" for line in cited])
     return f"""\
 {_mistake(mutant)}
-`{check}` fails in [{scenario}](../../scenarios/{scenario}.yaml), seed {outcome.seed}:
+`{check}` fails in [{scenario}](../../scenarios/{file_of(scenario)}), seed {outcome.seed}:
 
 ```
 {account}

@@ -3,7 +3,7 @@
 import dataclasses
 
 from .mutant import Mutant
-from .trial import Judges
+from .trial import Judges, file_of
 
 GOALS = {Judges.ALL: 100, Judges.HARM: 90, Judges.CLIENTS: 70}  # percent of the mutants
 SOON = 10  # seconds; five of six mutants must be caught within them
@@ -102,7 +102,7 @@ def _markdown(heads, rows):
 def _cells(row):
     mutant, scenario = row.mutant, row.mutant.fields["Scenario"]
     return [f"[{mutant.name}]({mutant.family}.md#{mutant.name})",
-            f"[{scenario}](../../scenarios/{scenario}.yaml)"] + [row.cell(j) for j in Judges]
+            f"[{scenario}](../../scenarios/{file_of(scenario)})"] + [row.cell(j) for j in Judges]
 
 
 def as_page(rows, simulated, seeds):

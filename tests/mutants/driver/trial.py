@@ -40,6 +40,12 @@ def scenario_file(name):
     return SCENARIOS / f"{name}.yaml"
 
 
+def file_of(scenario: str) -> str:
+    """A combination has no file of its own."""
+    with_parts = f"{scenario.rpartition('/')[0]}.yaml"
+    return with_parts if (ROOT / "scenarios" / with_parts).is_file() else f"{scenario}.yaml"
+
+
 def claims():
     """Maps each shipped scenario to the mutants of its line '# Fails with:'."""
     found = {}

@@ -137,7 +137,7 @@ TEST_F(CheckHistoryTest, an_initial_value_is_suggested) {
   EXPECT_EQ(run(reads + kWrite + "[1 :invoke :write \"a b\"]\n[1 :ok :write \"a b\"]\n"), 1);
   EXPECT_THAT(out_, HasSubstr("--initial")) << "a later write does not explain the read";
   EXPECT_EQ(run(reads + kWrite + reads), 1);
-  EXPECT_THAT(out_, testing::ContainsRegex("is.then.still.not.linearizable"));
+  EXPECT_THAT(out_, Not(HasSubstr("--initial"))) << "it would not help";
   EXPECT_EQ(run(kWrite + "[1 :invoke :read nil]\n[1 :ok :read nil]\n"), 1);
   EXPECT_THAT(out_, Not(HasSubstr("--initial")));
 }
