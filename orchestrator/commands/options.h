@@ -10,7 +10,7 @@
 #include "orchestrator/scenario/test_keys.h"
 #include "orchestrator/search/shrink/investigation.h"
 
-namespace CLI {
+namespace CLI {  // NOLINT(readability-identifier-naming): the name of the library
 class App;
 class Validator;
 }  // namespace CLI

@@ -4,6 +4,7 @@
 #include <set>
 
 #include <CLI/CLI.hpp>
+#include <fmt/format.h>
 
 #include "orchestrator/commands/options.h"
 #include "orchestrator/commands/soak.h"
@@ -66,7 +67,9 @@ std::vector<std::string> arguments_of(const CLI::App& soak) {
     if (of_output.contains(name)) continue;
     for (const std::string& value : option->results()) {
       const bool is_flag = option->get_type_size() == 0;
-      arguments.push_back(option->get_positional() ? value : is_flag ? name : name + '=' + value);
+      arguments.push_back(option->get_positional() ? value
+                          : is_flag                ? name
+                                                   : fmt::format("{}={}", name, value));
     }
   }
   return arguments;

@@ -19,8 +19,6 @@
 namespace scenario {
 namespace {
 
-namespace fs = std::filesystem;
-
 constexpr std::size_t kMaxDimensions = 8;
 constexpr std::size_t kMaxProduct = 20'000;
 constexpr char kJoint = '-';
@@ -147,7 +145,7 @@ void put_steps_in_place(YamlNode& node, const std::string& dimension, const Yaml
   const YamlNode* steps = part.find("steps");
   if (steps == nullptr) std::erase_if(node.children, is_place);
   for (YamlNode& child : node.children) {
-    if (!is_place(child)) {
+    if (steps == nullptr || !is_place(child)) {
       put_steps_in_place(child, dimension, part);
       continue;
     }
@@ -260,15 +258,9 @@ std::vector<std::string> parts_in_name(const std::string& name) {
   return parts;
 }
 
-fs::path path_of_combination(const fs::path& file, const std::string& name) {
+std::filesystem::path path_of_combination(const std::filesystem::path& file,
+                                          const std::string& name) {
   return file.parent_path() / file.stem() / (name + file.extension().string());
-}
-
-std::optional<fs::path> file_with_parts_of(const fs::path& path) {
-  std::error_code none;
-  const fs::path file = path.parent_path().concat(path.extension().string());
-  if (fs::exists(path, none) || !fs::is_regular_file(file, none)) return std::nullopt;
-  return file;
 }
 
 }  // namespace scenario

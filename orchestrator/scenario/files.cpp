@@ -152,4 +152,11 @@ bool is_kind_file(const fs::path& file) {
   return TopKeys(file).is_kind();
 }
 
+std::optional<fs::path> file_with_parts_of(const fs::path& path) {
+  std::error_code none;
+  const fs::path file = path.parent_path().concat(path.extension().string());
+  if (fs::exists(path, none) || !fs::is_regular_file(file, none)) return std::nullopt;
+  return file;
+}
+
 }  // namespace scenario

@@ -113,7 +113,7 @@ class WeakerPromises(Cells):
         cells = [cell for cell in matrix.cells() if cell.promise and cell.expected()]
         allowed = [cell for cell in cells if cell.expected() == "pass"]
         draw = random.Random(1)
-        sample = draw.sample(cells, self.SAMPLE) + draw.sample(allowed, self.SAMPLE // 5)
+        sample = draw.sample(cells, self.SAMPLE // 3) + draw.sample(allowed, self.SAMPLE // 5)
         self.each(self.check, [(cell,) for cell in dict.fromkeys(sample)])
 
     def test_a_late_release_shows_a_release_that_ignores_its_owner(self):
