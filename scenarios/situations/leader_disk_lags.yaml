@@ -10,7 +10,7 @@ cluster: {nodes: 3}
 steps:
   - agree: {nodes: 3}
   - wait_for: {leader: stable, as: old}
-  - {fault: partition, isolate: old+2}
+  - {fault: partition, isolate: old+2, may_not_match: true}
   - {fault: slow_disk, target: old, calls: sync, latency: 1s}
   - put: {client: bob, key: x, at: old, retry: false, may_fail: true, timeout: 100ms}
   - sleep: 60ms
