@@ -81,6 +81,15 @@ class Interruption(Daily):
         self.squall(PASS, "check", "runs/latest")
         self.squall(USAGE, *SOAK, *long_run, "--resume")
 
+        self.write("calm.yml", "grammar: calm\nscenario: {workload: {}}\n"
+                               "motifs: {rest: {steps: [sleep: 1s]}}")
+        with subprocess.Popen([SQUALL, *SOAK, "calm.yml", "--length", "24h", "--out", "calm"],
+                              cwd=self.folder, text=True, stdout=subprocess.PIPE) as soak:
+            while not any(log.stat().st_size for log in self.folder.glob("calm/*/*/history.jsonl")):
+                self.assertIsNone(soak.poll())
+            soak.send_signal(signal.SIGINT)
+            self.assertEqual(soak.stdout.read().split()[-1], "UNKNOWN", "no fault was tested")
+
     def test_resume_alone_continues_and_starts_no_other_soak(self):
         self.squall(USAGE, "soak", "--resume")
         before = self.interrupt(lambda soak: soak.stdout.readline(), "--faults", "kill",

@@ -192,7 +192,9 @@ class Soak {
     if (campaign_.finished && campaign_.seeds == 0) console_.warn("This shard has no seeds.");
     const int code = exit_code_with(verdict);
     using Colour = report::ConsoleLog::Colour;
-    const bool is_judged_in_full = is_one_run() && campaign_.seeds > 0 && untested.empty();
+    // Ctrl-C may have come before the first fault.
+    const bool has_met_faults = !campaign_.recoveries.effects.empty() && untested.empty();
+    const bool is_judged_in_full = is_one_run() && campaign_.seeds > 0 && has_met_faults;
     const int shown = code >= engine::kSignalled && is_judged_in_full ? verdict : code;
     console_.prose(console_.coloured(shown == engine::kPass ? Colour::good : Colour::bad,
                                      verdict_lines(campaign_, shown)));
