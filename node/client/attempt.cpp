@@ -35,7 +35,7 @@ Descriptor new_socket() {
 
 class SocketAttempt final : public Attempt {
  public:
-  SocketAttempt(const Description& client, const Request& request,
+  SocketAttempt(const RequestTemplates& client, const Request& request,
                 std::optional<std::uint16_t> reply_port)
       : socket_(new_socket()),
         exchange_(exchange_for(request.protocol, client)),
@@ -173,7 +173,7 @@ class CommandAttempt final : public Attempt {
 
 }  // namespace
 
-std::unique_ptr<Attempt> begin_on_socket(const Description& client, const Request& request,
+std::unique_ptr<Attempt> begin_on_socket(const RequestTemplates& client, const Request& request,
                                          std::optional<std::uint16_t> reply_port) {
   return std::make_unique<SocketAttempt>(client, request, reply_port);
 }

@@ -30,7 +30,7 @@ class Attempt {
 };
 
 // These throw as advance() does. With `reply_port`, the server answers by connecting to that.
-std::unique_ptr<Attempt> begin_on_socket(const Description& client, const Request& request,
+std::unique_ptr<Attempt> begin_on_socket(const RequestTemplates& client, const Request& request,
                                          std::optional<std::uint16_t> reply_port);
 std::unique_ptr<Attempt> begin_command(const Request& request);
 

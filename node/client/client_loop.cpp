@@ -161,7 +161,7 @@ class ClientLoop {
     std::fflush(stdout);
   }
 
-  const Description client_;
+  const RequestTemplates client_;
   const bool is_survey_;
   ReplyShapes shapes_;
   Tree addresses_;

@@ -2,7 +2,7 @@
 // The loop of squall-client: the driver of a kind with the key `client`.
 #pragma once
 
-#include "node/client/description.h"
+#include "node/client/request_templates.h"
 
 namespace node::client {
 

@@ -102,7 +102,8 @@ std::string from_xml(std::string_view text) {
 
 }  // namespace
 
-std::string spelled(std::string_view text, const Values& values, const Spell& spell) {
+std::string substitute(std::string_view text, const Values& values,
+                       const Substitution& substitution) {
   std::string result;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const std::size_t end = text[at] == '{' ? text.find('}', at) : std::string_view::npos;
@@ -112,7 +113,7 @@ std::string spelled(std::string_view text, const Values& values, const Spell& sp
     if (value == values.end()) {
       result += text[at];
     } else {
-      result += spell(text.substr(0, at), *value);
+      result += substitution(text.substr(0, at), *value);
       at = end;
     }
   }
@@ -120,11 +121,11 @@ std::string spelled(std::string_view text, const Values& values, const Spell& sp
 }
 
 std::string filled(std::string_view text, const Values& values) {
-  return spelled(text, values,
-                 [](std::string_view, const auto& named) { return named.second.shown(); });
+  return substitute(text, values,
+                    [](std::string_view, const auto& named) { return named.second.shown(); });
 }
 
-std::string as_it_is(const std::string& text) {
+std::string identity(const std::string& text) {
   return text;
 }
 
@@ -159,7 +160,7 @@ std::string within_quotes(const std::string& text) {
 }
 
 std::string escaped(std::string_view text, const Values& values, Escape escape) {
-  return spelled(text, values, [&](std::string_view before, const auto& named) {
+  return substitute(text, values, [&](std::string_view before, const auto& named) {
     const std::string value =
         ends_in_json_string(before) ? within_quotes(named.second.shown()) : named.second.shown();
     if (!is_xml(text)) return escape(value);

@@ -15,16 +15,18 @@ using rpc::Tree;
 // By the name of their placeholder. They are inserted as data, and are not searched for others.
 using Values = std::map<std::string, Tree, std::less<>>;
 
-// Replaces each placeholder that has a value with what `spell` returns. That gets the text before
-// the placeholder, and the value with its name.
-using Spell = std::function<std::string(std::string_view before, const Values::value_type& named)>;
-std::string spelled(std::string_view text, const Values& values, const Spell& spell);
+// Replaces each placeholder that has a value with what `substitution` returns. That gets the text
+// before the placeholder, and the value with its name.
+using Substitution =
+    std::function<std::string(std::string_view before, const Values::value_type& named)>;
+std::string substitute(std::string_view text, const Values& values,
+                       const Substitution& substitution);
 // Replaces them with their values as they are.
 std::string filled(std::string_view text, const Values& values);
 
 // What the carrier of a text needs, such as a URL.
 using Escape = std::string (*)(const std::string&);
-std::string as_it_is(const std::string& text);
+std::string identity(const std::string& text);
 std::string percent_encoded(const std::string& text);
 // Encodes only the signs that mean something in a form.
 std::string within_form(const std::string& text);
@@ -33,7 +35,7 @@ std::string within_line(const std::string& text);
 std::string within_quotes(const std::string& text);
 
 // Escapes each value for the string of JSON or the XML that it stands in, and then for the carrier.
-std::string escaped(std::string_view text, const Values& values, Escape escape = as_it_is);
+std::string escaped(std::string_view text, const Values& values, Escape escape = identity);
 // Undoes escaped() for the part of a reply's text that begins and ends at these positions.
 std::string unescaped(std::string_view text, std::size_t begin, std::size_t end);
 

@@ -11,7 +11,7 @@ using decoders::append_bounded, decoders::HttpStream;
 
 // Errors are often plain texts all the same. Each ASCII character is also a number of msgpack, so a
 // body that begins with one is a text.
-std::optional<Tree> unpacked(const Description& client, std::string_view bytes) try {
+std::optional<Tree> unpacked(const RequestTemplates& client, std::string_view bytes) try {
   constexpr unsigned char kLastAscii = 127;
   if (!client.uses_msgpack() || bytes.empty() || static_cast<unsigned char>(bytes[0]) <= kLastAscii)
     return std::nullopt;
@@ -23,7 +23,7 @@ std::optional<Tree> unpacked(const Description& client, std::string_view bytes) 
 
 class HttpExchange final : public Exchange {
  public:
-  explicit HttpExchange(const Description& client) : client_(client) {}
+  explicit HttpExchange(const RequestTemplates& client) : client_(client) {}
 
   void begin(const Request& request) override {
     http_.expect_response(!request.bytes.starts_with("HEAD "));
@@ -50,7 +50,7 @@ class HttpExchange final : public Exchange {
     return std::nullopt;
   }
 
-  const Description& client_;
+  const RequestTemplates& client_;
   HttpStream http_{HttpStream::kResponses, ""};
   unsigned status_ = 0;
   std::string body_;
@@ -112,7 +112,7 @@ class MsgpackExchange final : public Exchange {
 
 class FrameExchange final : public Exchange {
  public:
-  explicit FrameExchange(const Description& client) : client_(client) {}
+  explicit FrameExchange(const RequestTemplates& client) : client_(client) {}
 
   std::optional<Reply> on_bytes(std::string_view bytes) override {
     constexpr std::size_t kPrefixBytes = 4;
@@ -127,13 +127,13 @@ class FrameExchange final : public Exchange {
   }
 
  private:
-  const Description& client_;
+  const RequestTemplates& client_;
   std::string read_;
 };
 
 }  // namespace
 
-std::unique_ptr<Exchange> exchange_for(Request::Protocol protocol, const Description& client) {
+std::unique_ptr<Exchange> exchange_for(Request::Protocol protocol, const RequestTemplates& client) {
   using enum Request::Protocol;
   RAFT_ASSERT(protocol != command);
   if (protocol == grpc) return grpc_exchange(client);

@@ -26,7 +26,7 @@ class Exchange {
   std::string unsent_;
 };
 
-std::unique_ptr<Exchange> exchange_for(Request::Protocol protocol, const Description& client);
-std::unique_ptr<Exchange> grpc_exchange(const Description& client);
+std::unique_ptr<Exchange> exchange_for(Request::Protocol protocol, const RequestTemplates& client);
+std::unique_ptr<Exchange> grpc_exchange(const RequestTemplates& client);
 
 }  // namespace node::client

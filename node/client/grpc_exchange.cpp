@@ -22,7 +22,7 @@ std::string_view text_of_bytes(const std::uint8_t* bytes, std::size_t size) {
 
 class GrpcExchange final : public Exchange {
  public:
-  explicit GrpcExchange(const Description& client) : client_(client) {
+  explicit GrpcExchange(const RequestTemplates& client) : client_(client) {
     nghttp2_session_callbacks* callbacks = nullptr;
     if (nghttp2_session_callbacks_new(&callbacks) != 0) throw std::bad_alloc();
     nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);
@@ -130,14 +130,14 @@ class GrpcExchange final : public Exchange {
     return 0;
   }
 
-  const Description& client_;
+  const RequestTemplates& client_;
   GrpcCall call_;
   nghttp2_session* session_ = nullptr;
 };
 
 }  // namespace
 
-std::unique_ptr<Exchange> grpc_exchange(const Description& client) {
+std::unique_ptr<Exchange> grpc_exchange(const RequestTemplates& client) {
   return std::make_unique<GrpcExchange>(client);
 }
 

@@ -29,7 +29,7 @@ bool quotes_a_number(const Reply& reply) {
 
 }  // namespace
 
-Operation::Operation(const Description& client, ReplyShapes& shapes, bool is_survey,
+Operation::Operation(const RequestTemplates& client, ReplyShapes& shapes, bool is_survey,
                      const Tree& line, std::int64_t id, const Tree& addresses)
     : client_(client),
       shapes_(shapes),
@@ -95,7 +95,7 @@ void Operation::on_reply(const Reply& reply) {
   if (type_ == "status")
     return reply.is_good ? succeed(status_in(*described(), reply, client_.layout()))
                          : on_lost(reply.quoted());
-  const Asked asked{client_, *described(), values()};
+  const RequestContext asked{client_, *described(), values()};
   if (is_control_) {
     const bool may_mislead = type_ == "read" ? outcome_of(asked, reply, shapes_).kind == missing
                                              : may_be_success(asked, reply);

@@ -15,7 +15,7 @@ class Operation {
   // `line` is from the host, `id` makes the keys of a probe unique, and `addresses` are those of
   // `init`. `is_survey` lets a write probe the node first, and add to `shapes`, until they know a
   // success.
-  Operation(const Description& client, ReplyShapes& shapes, bool is_survey, const Tree& line,
+  Operation(const RequestTemplates& client, ReplyShapes& shapes, bool is_survey, const Tree& line,
             std::int64_t id, const Tree& addresses);
 
   // The request to make next, after pause(). Null once there is an answer.
@@ -52,7 +52,7 @@ class Operation {
   void succeed(Tree fields = {Tree::Kind::map});
   void fail(int code, const std::string& text);
 
-  const Description& client_;
+  const RequestTemplates& client_;
   ReplyShapes& shapes_;
   bool is_survey_;
   Tree line_;

@@ -24,7 +24,7 @@ bool holds_ok(const Tree& ok, const Reply& reply, const Tree* explained) {
   return held != nullptr && (reply.is_good || held->find(kStatusKey) != nullptr);
 }
 
-Tree place_in(const Asked& asked, const Reply& reply, const ReplyShapes& shapes) {
+Tree place_in(const RequestContext& asked, const Reply& reply, const ReplyShapes& shapes) {
   if (const auto* confirmed = shapes.first("read", Meaning::done)) return confirmed->place;
   const Tree* stated = asked.described.find("value");
   return stated != nullptr ? *stated : Tree::of_text(reply.has_body_fields() ? "value" : kTextKey);
@@ -32,7 +32,7 @@ Tree place_in(const Asked& asked, const Reply& reply, const ReplyShapes& shapes)
 
 class Classifier {
  public:
-  Classifier(const Asked& asked, const Reply& reply, const ReplyShapes& shapes)
+  Classifier(const RequestContext& asked, const Reply& reply, const ReplyShapes& shapes)
       : asked_(asked),
         reply_(reply),
         shapes_(shapes),
@@ -155,7 +155,7 @@ class Classifier {
                                 done->condition, condition);
   }
 
-  const Asked& asked_;
+  const RequestContext& asked_;
   const Reply& reply_;
   const ReplyShapes& shapes_;
   const std::string& request_;
@@ -165,14 +165,14 @@ class Classifier {
 
 }  // namespace
 
-Outcome outcome_of(const Asked& asked, const Reply& reply, const ReplyShapes& shapes) {
+Outcome outcome_of(const RequestContext& asked, const Reply& reply, const ReplyShapes& shapes) {
   Outcome outcome = Classifier(asked, reply, shapes).outcome();
   RAFT_ASSERT(outcome.kind != Kind::unclear || outcome.unclear.has_value());
   RAFT_ASSERT(outcome.kind == Kind::ok || outcome.value.empty());
   return outcome;
 }
 
-bool is_refusal(const Asked& asked, const Reply& reply) {
+bool is_refusal(const RequestContext& asked, const Reply& reply) {
   const Tree* refused = asked.client.setting(asked.described, "refused");
   if (refused == nullptr) {
     // RFC 9110, 15.4.8: the request must be repeated elsewhere.
@@ -188,7 +188,7 @@ bool is_refusal(const Asked& asked, const Reply& reply) {
   return held != nullptr && (!held->is_zero() || std::ranges::all_of(held->children, is_stated));
 }
 
-bool may_be_success(const Asked& asked, const Reply& reply) {
+bool may_be_success(const RequestContext& asked, const Reply& reply) {
   const Tree* ok = asked.client.setting(asked.described, "ok");
   return !is_refusal(asked, reply) &&
          (ok != nullptr ? holds_ok(*ok, reply, nullptr) : reply.is_good);

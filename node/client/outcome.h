@@ -26,16 +26,16 @@ struct Outcome {
 };
 
 // One request, as it was sent.
-struct Asked {
-  const Description& client;
+struct RequestContext {
+  const RequestTemplates& client;
   const Tree& described;
   const Values& values;
 };
 
-Outcome outcome_of(const Asked& asked, const Reply& reply, const ReplyShapes& shapes);
+Outcome outcome_of(const RequestContext& asked, const Reply& reply, const ReplyShapes& shapes);
 
-bool is_refusal(const Asked& asked, const Reply& reply);
+bool is_refusal(const RequestContext& asked, const Reply& reply);
 // By the kind's `ok`, or without that by its status alone.
-bool may_be_success(const Asked& asked, const Reply& reply);
+bool may_be_success(const RequestContext& asked, const Reply& reply);
 
 }  // namespace node::client

@@ -18,7 +18,7 @@ bool Backoff::wait_longer() {
   return true;
 }
 
-Probe::Probe(const Description& client, std::int64_t id)
+Probe::Probe(const RequestTemplates& client, std::int64_t id)
     : client_(client), id_(id), backoff_(client.time_scale()) {
   constexpr int kNone = 0;
   constexpr int kNeverWritten = 9;
@@ -64,7 +64,7 @@ void Probe::on_reply(const Reply& reply) {
   RAFT_ASSERT(!steps_.empty());
   if (to_confirm_) return on_read_back(reply);
   const Step& step = steps_.front();
-  const Asked asked{client_, *step.described, step.values};
+  const RequestContext asked{client_, *step.described, step.values};
   if (step.meaning == Meaning::done && may_be_success(asked, reply)) {
     to_confirm_ = reply;
     return;
@@ -88,7 +88,7 @@ void Probe::on_read_of_deleted(const Reply& reply) {
   ReplyShapes shapes;
   for (const ReplyShapes::Sample& sample : samples_)
     shapes.add(sample);
-  const Asked read{client_, *client_.find("read"), steps_.front().values};
+  const RequestContext read{client_, *client_.find("read"), steps_.front().values};
   const bool is_gone = outcome_of(read, reply, shapes).kind == Outcome::Kind::missing;
   if (!is_gone && backoff_.wait_longer()) return;
   if (is_gone)

@@ -43,7 +43,7 @@ class Backoff {
 class Probe {
  public:
   // `id` is unique in the run.
-  Probe(const Description& client, std::int64_t id);
+  Probe(const RequestTemplates& client, std::int64_t id);
 
   // The request to make next, after pause(). Null once it is over.
   const Tree* described() const;
@@ -69,7 +69,7 @@ class Probe {
   void next_step();
   void give_up() { steps_.clear(); }
 
-  const Description& client_;
+  const RequestTemplates& client_;
   std::int64_t id_;
   std::deque<Step> steps_;
   std::vector<std::string> written_;

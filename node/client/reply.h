@@ -2,7 +2,7 @@
 // A server's reply to a client, and the conditions and paths of a kind file that read it.
 #pragma once
 
-#include "node/client/description.h"
+#include "node/client/request_templates.h"
 
 namespace node::client {
 

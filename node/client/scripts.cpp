@@ -68,7 +68,7 @@ std::string from_harmless_form(std::string_view text) {
 }
 
 std::string filled_word(std::string_view word, const Values& values) {
-  return spelled(word, values, [](std::string_view before, const auto& named) {
+  return substitute(word, values, [](std::string_view before, const auto& named) {
     return is_own_variable(before) ? '{' + named.first + '}' : named.second.shown();
   });
 }

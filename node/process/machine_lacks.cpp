@@ -43,12 +43,13 @@ Container container_of_this_process() {
   return is_announced && ::access("/run/WSL", F_OK) != 0 ? Container::other : Container::none;
 }
 
-bool lacks_any(const Lacks& lacks, std::initializer_list<Facility> facilities) {
-  return std::ranges::any_of(
-      lacks, [&](const Lack& lack) { return std::ranges::count(facilities, lack.facility) > 0; });
+bool lacks_any(const MissingRequirements& lacks, std::initializer_list<Facility> facilities) {
+  return std::ranges::any_of(lacks, [&](const MissingRequirement& lack) {
+    return std::ranges::count(facilities, lack.facility) > 0;
+  });
 }
 
-bool is_kernel_too_old(const Lacks& lacks, const Surroundings& around) {
+bool is_kernel_too_old(const MissingRequirements& lacks, const Surroundings& around) {
   return lacks_any(lacks, {Facility::seccomp}) && kernel_version(around.kernel) < kOldestKernel;
 }
 
@@ -64,7 +65,7 @@ std::string container_remedy(const Surroundings& around) {
 }
 
 // Empty if no permission is missing.
-std::string permission_remedy(const Lacks& lacks, const Surroundings& around) {
+std::string permission_remedy(const MissingRequirements& lacks, const Surroundings& around) {
   using enum Facility;
   const bool needs_namespaces = lacks_any(lacks, {namespaces, mounts});
   const bool is_refused = needs_namespaces || lacks_any(lacks, {filtered_syscalls, ptrace}) ||
@@ -87,7 +88,8 @@ std::string permission_remedy(const Lacks& lacks, const Surroundings& around) {
          "no seccomp filter";
 }
 
-std::vector<std::string> remedies_for(const Lacks& lacks, const Surroundings& around) {
+std::vector<std::string> remedies_for(const MissingRequirements& lacks,
+                                      const Surroundings& around) {
   using enum Facility;
   const std::string_view place = around.container == Container::none ? "" : " on the host";
   std::vector<std::string> remedies;
@@ -111,7 +113,7 @@ std::vector<std::string> remedies_for(const Lacks& lacks, const Surroundings& ar
 
 }  // namespace
 
-Lack lack_of(Facility facility, std::string_view attempt, int error) {
+MissingRequirement lack_of(Facility facility, std::string_view attempt, int error) {
   return {facility, fmt::format("{} ({})", attempt, std::generic_category().message(error))};
 }
 
@@ -136,16 +138,16 @@ Surroundings Surroundings::of_this_process() {
           .restricts_ptrace = number_in_setting("/proc/sys/kernel/yama/ptrace_scope", 0) > 1};
 }
 
-std::string explain_lacks(const Lacks& lacks, const Surroundings& around) {
+std::string explain_lacks(const MissingRequirements& lacks, const Surroundings& around) {
   if (lacks.empty()) return {};
   std::string attempts;
-  for (const Lack& lack : lacks)
+  for (const MissingRequirement& lack : lacks)
     attempts += (attempts.empty() ? "" : &lack == &lacks.back() ? ", or " : ", ") + lack.text;
   return fmt::format("on this machine squall cannot {}; {}", attempts,
                      fmt::join(remedies_for(lacks, around), ", and "));
 }
 
-std::string explain_lacks(const Lacks& lacks) {
+std::string explain_lacks(const MissingRequirements& lacks) {
   return lacks.empty() ? "" : explain_lacks(lacks, Surroundings::of_this_process());
 }
 

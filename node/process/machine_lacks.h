@@ -23,14 +23,14 @@ enum class Facility : std::uint8_t {
   clock_patch,  // squall cannot replace the clock on this processor, or in this kernel's vDSO
 };
 
-struct Lack {
+struct MissingRequirement {
   Facility facility;
   std::string text;  // "make a network namespace (Operation not permitted)"
 };
-using Lacks = std::vector<Lack>;
+using MissingRequirements = std::vector<MissingRequirement>;
 
 // `attempt` continues "squall cannot ...".
-Lack lack_of(Facility facility, std::string_view attempt, int error);
+MissingRequirement lack_of(Facility facility, std::string_view attempt, int error);
 
 // Major and minor version of a release such as "6.12.9-1-amd64"; zeros if it has none.
 std::pair<int, int> kernel_version(std::string_view release);
@@ -50,7 +50,7 @@ struct Surroundings {
 };
 
 // One line with all that is missing, and the remedy. Empty if nothing is.
-std::string explain_lacks(const Lacks& lacks, const Surroundings& around);
-std::string explain_lacks(const Lacks& lacks);
+std::string explain_lacks(const MissingRequirements& lacks, const Surroundings& around);
+std::string explain_lacks(const MissingRequirements& lacks);
 
 }  // namespace node

@@ -222,7 +222,7 @@ std::string flow_map(const CallRule::Roles& roles, const Words& order) {
 
 }  // namespace
 
-Trial survey(const RpcSpec& given, const Traffic& traffic) {
+Validation survey(const RpcSpec& given, const Traffic& traffic) {
   RAFT_ASSERT(!traffic.empty());
   const std::string& first_bytes = traffic.front().bytes;
   const std::string greeted = framing_by_greeting(first_bytes);
@@ -240,9 +240,9 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
   if (!reading.question.empty()) return {given, {reading.question}};
   if (is_readable(reading)) {
     reading = with_id_field(std::move(reading), traffic);
-    Trial trial = try_mapping(std::move(reading.spec), reading.calls);
-    if (trial.questions.empty() && !trial.has_seen_raft)
-      trial.questions.push_back(question_on_call(
+    Validation validation = validate_mapping(std::move(reading.spec), reading.calls);
+    if (validation.questions.empty() && !validation.has_seen_raft)
+      validation.questions.push_back(question_on_call(
           WireType::request_vote,
           fmt::format("No call on this port looks like one of Raft. The first is {}.",
                       Shape(std::ranges::find_if(
@@ -252,10 +252,10 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
                           .text()),
           "NAME, term: FIELD"));
     // Without names, the bytes may only happen to fit the encoding.
-    if (!trial.questions.empty() && reading.with_term == 0 && given.encoding.empty())
-      trial.questions = {fmt::format("Read as {}: {} {}", trial.spec.encoding,
-                                     trial.questions.front(), kOfferOfDecoder)};
-    return trial;
+    if (!validation.questions.empty() && reading.with_term == 0 && given.encoding.empty())
+      validation.questions = {fmt::format("Read as {}: {} {}", validation.spec.encoding,
+                                          validation.questions.front(), kOfferOfDecoder)};
+    return validation;
   }
   std::string cause = reading.problem.empty() ? "no message has fields" : reading.problem;
   if (given.schema.empty() && reading.with_fields == 0 && reading.compressed == 0)
@@ -272,7 +272,8 @@ Trial survey(const RpcSpec& given, const Traffic& traffic) {
                    first_bytes.substr(0, 32), kOfferOfDecoder)}};
 }
 
-Trial survey_with_controls(const RpcSpec& given, const Trial& first, const Traffic& traffic) {
+Validation survey_with_controls(const RpcSpec& given, const Validation& first,
+                                const Traffic& traffic) {
   RAFT_ASSERT(!first.spec.framing.empty());
   RpcSpec spec = first.spec;
   spec.mapping = given.mapping;
@@ -280,11 +281,12 @@ Trial survey_with_controls(const RpcSpec& given, const Trial& first, const Traff
   const Reading reading = read_as(spec, traffic);
   if (!is_readable(reading)) return first;
   const ShownByValues shown = shown_by_values(spec, reading.calls);
-  const Trial trial = try_mapping(spec, reading.calls, shown);
-  const bool maps_more = trial.questions.empty() && trial.notes.size() < first.notes.size();
-  const bool is_better =
-      !shown.mapping.empty() && trial.has_seen_leader && (!first.questions.empty() || maps_more);
-  return is_better ? trial : first;
+  const Validation validation = validate_mapping(spec, reading.calls, shown);
+  const bool maps_more =
+      validation.questions.empty() && validation.notes.size() < first.notes.size();
+  const bool is_better = !shown.mapping.empty() && validation.has_seen_leader &&
+                         (!first.questions.empty() || maps_more);
+  return is_better ? validation : first;
 }
 
 std::optional<SnapshotTransfer> survey_snapshot(const RpcSpec& spec, const Traffic& traffic) {

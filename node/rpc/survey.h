@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds out from the traffic of a quiet run how a server's peers talk: it tries each framing with
-// each encoding, and gives the calls of the best pair to the mapping's trial.
+// each encoding, and gives the calls of the best pair to the mapping's validation.
 #pragma once
 
 #include "node/rpc/mapping/snapshots.h"
-#include "node/rpc/mapping/trial.h"
+#include "node/rpc/mapping/validation.h"
 
 namespace node::rpc {
 
@@ -19,13 +19,14 @@ struct Piece {
 using Traffic = std::vector<Piece>;
 
 // Completes what `given` leaves open. The traffic must not be empty.
-Trial survey(const RpcSpec& given, const Traffic& traffic);
+Validation survey(const RpcSpec& given, const Traffic& traffic);
 
 // The same for a control run (mapping/by_values.h). `first` is the survey of a quiet run, whose
 // framing and encoding it keeps.
-Trial survey_with_controls(const RpcSpec& given, const Trial& first, const Traffic& traffic);
+Validation survey_with_controls(const RpcSpec& given, const Validation& first,
+                                const Traffic& traffic);
 
-// The snapshot that a follower has got. `spec` has passed its trial.
+// The snapshot that a follower has got. `spec` has passed its validation.
 std::optional<SnapshotTransfer> survey_snapshot(const RpcSpec& spec, const Traffic& traffic);
 
 // Whether the built-in decoder reads all of the traffic, and finds messages in it.

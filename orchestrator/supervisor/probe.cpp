@@ -73,7 +73,7 @@ void try_supervision(bool with_clock) {
     checked(-1, "guard an answer against signals");
 }
 
-node::Lacks probe_machine(bool with_clock) {
+node::MissingRequirements probe_machine(bool with_clock) {
   using node::Facility;
   try {
     try_supervision(with_clock);
@@ -89,9 +89,9 @@ node::Lacks probe_machine(bool with_clock) {
 }
 
 // No permission helps on another processor, so that is said even if an earlier step is refused.
-node::Lacks probe_own_clock() {
+node::MissingRequirements probe_own_clock() {
   if (cpu::is_supported()) return probe_machine(true);
-  node::Lacks lacks = supervisor_lacks();
+  node::MissingRequirements lacks = supervisor_lacks();
   lacks.push_back(
       {node::Facility::clock_patch, "replace a program's clock (that needs x86-64 or arm64)"});
   return lacks;
@@ -110,13 +110,13 @@ bool kernel_may_drop_answers() {
   return ::uname(&system) != 0 || may_drop_answers(system.release);
 }
 
-const node::Lacks& supervisor_lacks() {
-  static const node::Lacks kLacks = probe_machine(false);
+const node::MissingRequirements& supervisor_lacks() {
+  static const node::MissingRequirements kLacks = probe_machine(false);
   return kLacks;
 }
 
-const node::Lacks& own_clock_lacks() {
-  static const node::Lacks kLacks = probe_own_clock();
+const node::MissingRequirements& own_clock_lacks() {
+  static const node::MissingRequirements kLacks = probe_own_clock();
   return kLacks;
 }
 

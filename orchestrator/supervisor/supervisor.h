@@ -39,9 +39,9 @@ struct SupervisorSettings {
 };
 
 // Empty if this machine allows a supervisor. The first call tries it on a child process.
-const node::Lacks& supervisor_lacks();
+const node::MissingRequirements& supervisor_lacks();
 // The same for a supervisor that serves the clock.
-const node::Lacks& own_clock_lacks();
+const node::MissingRequirements& own_clock_lacks();
 // The first in words, with the remedy.
 std::string why_no_supervisor();
 

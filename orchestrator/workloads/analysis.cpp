@@ -42,7 +42,8 @@ Picture picture_of(Analysis analysis, const replay::Incidents& incidents) {
     for (const std::size_t place : shape.violations) {
       const bool is_excused =
           weaknesses.excuse_for(analysis.findings.violations[place]).has_value();
-      shape.tone = std::max(shape.tone, is_excused ? Tone::documented : Tone::wrong);
+      shape.severity =
+          std::max(shape.severity, is_excused ? Severity::documented : Severity::wrong);
     }
   }
   return std::move(analysis.picture);

@@ -16,8 +16,8 @@
 namespace workloads {
 
 // From the least to the most important.
-enum class Tone : std::uint8_t { plain, good, open, documented, wrong };
-constexpr std::array<std::string_view, 5> words_of(Tone) {
+enum class Severity : std::uint8_t { plain, good, open, documented, wrong };
+constexpr std::array<std::string_view, 5> words_of(Severity) {
   return {"plain", "good", "open", "documented", "wrong"};
 }
 
@@ -26,10 +26,11 @@ struct Picture {
     std::size_t lane = 0;
     raft::Time from{};
     raft::Time to{};  // equals `from` for a mark
-    Tone tone = Tone::plain;
+    Severity severity = Severity::plain;
     std::uint32_t line = 0;  // of the history
     std::string label{};
-    std::vector<std::size_t> violations{};  // that it shows; the ruling on them decides its tone
+    std::vector<std::size_t>
+        violations{};  // that it shows; the ruling on them decides its severity
   };
   struct Arrow {
     std::size_t from = 0;  // into `shapes`
@@ -38,7 +39,7 @@ struct Picture {
   };
 
   std::string title;
-  std::map<Tone, std::string> legend;
+  std::map<Severity, std::string> legend;
   std::vector<std::string> lanes;
   std::vector<Shape> shapes;
   std::vector<Arrow> arrows;

@@ -58,16 +58,16 @@ void try_as_traffic(fuzz::Input input) {
     traffic.push_back({{1}, 0, {}, from, std::string(input.bytes(input.byte()))});
   }
   if (traffic.empty()) return;
-  const Trial trial = survey(given, traffic);
-  const auto whole = decode(trial.spec, traffic, UINT8_MAX);
-  const auto in_parts = decode(trial.spec, traffic, 7);
+  const Validation validation = survey(given, traffic);
+  const auto whole = decode(validation.spec, traffic, UINT8_MAX);
+  const auto in_parts = decode(validation.spec, traffic, 7);
   fuzz::must(!whole || !in_parts || *whole == *in_parts,
              "the messages do not depend on the segments");
 }
 
 void try_as_reply(std::string_view bytes) {
   using Protocol = node::client::Request::Protocol;
-  static const node::client::Description kClient(
+  static const node::client::RequestTemplates kClient(
       {.keys = R"({"read":{"grpc":"Get","leader":"a"}})", .schema = kSchema});
   const Tree& read = *kClient.find("read");
   for (const Protocol protocol :

@@ -4,7 +4,7 @@
 #include <stdexcept>
 
 #include "node/hosts/binary/lifecycle/private_dirs.h"
-#include "node/hosts/binary/packets/pump.h"
+#include "node/hosts/binary/packets/forwarder.h"
 #include "node/hosts/binary/user_tests/test_processes.h"
 #include "node/hosts/host.h"
 
@@ -16,17 +16,17 @@ class ClientHost final : public Host {
   ClientHost(const Launch& how, const ServerSettings& settings, ServerSpec spec)
       : Host(settings, how.nodes),
         spec_(std::move(spec)),
-        pump_(*how.site, kClientHost, nodes_, spec_,
-              [this](const Packet& packet, std::string_view bytes) {
-                last_sent_ = now_.mono;
-                out_.frames.push_back(
-                    addressed_packet(packet.dst, {packet.src_port, packet.dst_port}, bytes));
-              }),
+        forwarder_(*how.site, kClientHost, nodes_, spec_,
+                   [this](const Packet& packet, std::string_view bytes) {
+                     last_sent_ = now_.mono;
+                     out_.frames.push_back(
+                         addressed_packet(packet.dst, {packet.src_port, packet.dst_port}, bytes));
+                   }),
         folder_(how.folder, spec_.private_dirs),
-        why_no_host_names_(how.site->enter_names(pump_.names(), pump_.addresses(),
+        why_no_host_names_(how.site->enter_names(forwarder_.names(), forwarder_.addresses(),
                                                  folder_.work().parent_path() / "hosts")),
-        commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits, pump_.addresses(),
-                  why_no_host_names_),
+        commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits,
+                  forwarder_.addresses(), why_no_host_names_),
         tests_(
             commands_, folder_.config(), poller_, kTestsBit,
             [this](std::string_view text, std::size_t prefix) {
@@ -36,7 +36,7 @@ class ClientHost final : public Host {
     if (!spec_.aliases.empty() && !why_no_host_names_.empty())
       throw std::runtime_error("the tests can have no host aliases here: " + why_no_host_names_);
     evidence_.set_known({.term = false, .role = false});
-    poller_.add(pump_.descriptor(), kPacketsBit);
+    poller_.add(forwarder_.descriptor(), kPacketsBit);
     if (!how.site->is_in_virtual_time())
       isolate_files(spec_, home_of_private_dirs(kClientHost, how.folder));
   }
@@ -65,43 +65,43 @@ class ClientHost final : public Host {
   void on_requests(std::vector<ClientRequest>& /*requests*/) override {}
   void on_maintain(const Maintain& order) override {
     if (order.command.empty()) return tests_.give_up(order.id, now_.mono);
-    pump_.follow_moves(now_);
+    forwarder_.follow_moves(now_);
     tests_.start(order);
   }
 
   void on_wake() override {
     const unsigned readable = poller_.readable();
-    if ((readable & kPacketsBit) != 0 || pump_.has_deferred()) pump_.forward(now_);
+    if ((readable & kPacketsBit) != 0 || forwarder_.has_deferred()) forwarder_.forward(now_);
     if ((readable & kTestsBit) != 0) tests_.read(now_.mono);
   }
 
   void on_step_end() override {
     if (now_.mono >= pulse_at_) {
       pulse_at_ = now_.mono + kPulse;
-      pump_.retransmit(now_);
+      forwarder_.retransmit(now_);
       tests_.read_files(now_.mono);
     }
-    const bool needs_pulse = pump_.needs_pulse() || !tests_.is_idle();
+    const bool needs_pulse = forwarder_.needs_pulse() || !tests_.is_idle();
     kind_wake_at_ = needs_pulse ? std::optional(pulse_at_) : std::nullopt;
-    if (pump_.has_deferred()) kind_wake_at_ = now_.mono;
-    pump_.flush();
+    if (forwarder_.has_deferred()) kind_wake_at_ = now_.mono;
+    forwarder_.flush();
   }
 
   void on_message(const squall_message& message) override {
     const std::string_view bytes(message.bytes.data, message.bytes.size);
     if (const auto packet = parse_packet(bytes); packet && packet->is_from_a_program())
       tests_.on_answer_of_node();
-    pump_.deliver(bytes, incarnation_of_sender(message), now_);
+    forwarder_.deliver(bytes, incarnation_of_sender(message), now_);
   }
 
   void on_peer_reset(raft::NodeId peer, proxy::Ports ports) override {
-    pump_.on_peer_reset(peer, ports.src, ports.dst, now_);
+    forwarder_.on_peer_reset(peer, ports.src, ports.dst, now_);
   }
 
   void on_stop() override { tests_.kill_all(); }
 
   const ServerSpec spec_;
-  Pump pump_;
+  PacketForwarder forwarder_;
   const ServerFolder folder_;
   const std::string why_no_host_names_;
   ServerCommands commands_;

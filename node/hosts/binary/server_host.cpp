@@ -14,7 +14,7 @@
 #include "node/hosts/binary/lifecycle/operator_commands.h"
 #include "node/hosts/binary/lifecycle/server_lifecycle.h"
 #include "node/hosts/binary/packets/dial_watch.h"
-#include "node/hosts/binary/packets/pump.h"
+#include "node/hosts/binary/packets/forwarder.h"
 #include "node/hosts/host.h"
 #include "proxy/wire/utf8.h"
 
@@ -34,11 +34,13 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   ServerHost(const Launch& how, const ServerSettings& settings, ServerSpec spec)
       : Host(settings, how.nodes),
         spec_(std::move(spec)),
-        pump_(*how.site, status_.node, nodes_, spec_,
-              [this](const Packet& packet, std::string_view bytes) { to_peer(packet, bytes); }),
+        forwarder_(
+            *how.site, status_.node, nodes_, spec_,
+            [this](const Packet& packet, std::string_view bytes) { to_peer(packet, bytes); }),
         folder_(how.folder, spec_.private_dirs),
-        commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits, pump_.addresses(),
-                  how.site->enter_names(pump_.names(), pump_.addresses(),
+        commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits,
+                  forwarder_.addresses(),
+                  how.site->enter_names(forwarder_.names(), forwarder_.addresses(),
                                         folder_.work().parent_path() / "hosts")),
         lifecycle_(*this, spec_, settings_, folder_, commands_, poller_, kServerBit),
         bootstrap_(spec_, commands_, poller_, kBootstrapBit,
@@ -50,14 +52,14 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
         driver_(*this, spec_, DriverProtocol(status_.node, nodes_, spec_.deduplicates), poller_,
                 kDriverBit) {
     evidence_.set_known({.term = false, .role = false});
-    poller_.add(pump_.descriptor(), kPacketsBit);
+    poller_.add(forwarder_.descriptor(), kPacketsBit);
     if (!how.site->is_in_virtual_time()) isolate_files(spec_, how.folder);
     if (spec_.wire.port.is_set()) tap_wire();
     if (spec_.watches_dials) dials_.emplace(status_.node);
   }
 
   int descriptor() const override { return poller_.descriptor(); }
-  void on_logged() override { pump_.release(); }
+  void on_logged() override { forwarder_.release(); }
 
  private:
   void tap_wire() {
@@ -65,7 +67,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
                   [this](std::string_view event, std::string_view text) {
                     return evidence_.line(event, text, status_.term, status_.role, "debug");
                   });
-    pump_.watch_deliveries([this](const Packet& packet, std::string_view bytes) {
+    forwarder_.watch_deliveries([this](const Packet& packet, std::string_view bytes) {
       if (packet.src.value <= nodes_) wire_->on_packet(packet, bytes, now_.mono - now_.error);
     });
   }
@@ -160,7 +162,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   void on_wake() override {
     guarded([this] {
       const unsigned readable = poller_.readable();
-      if ((readable & kPacketsBit) != 0 || pump_.has_deferred()) pump_.forward(now_);
+      if ((readable & kPacketsBit) != 0 || forwarder_.has_deferred()) forwarder_.forward(now_);
       if ((readable & kServerBit) != 0) lifecycle_.read();
       if ((readable & kDriverBit) != 0) driver_.read();
       if ((readable & kBootstrapBit) != 0) bootstrap_.read();
@@ -170,7 +172,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   // Any step can be the pulse. Otherwise each packet that waited during a pause would log a stall.
   void on_step_end() override {
-    for (const Notice notice : pump_.take_notices()) {
+    for (const Notice notice : forwarder_.take_notices()) {
       if (now_.mono < next_notice_at_[notice]) continue;
       next_notice_at_[notice] =
           now_.mono + kPulse;  // a server may retry its lookup in a tight loop
@@ -178,8 +180,8 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     }
     if (!failure_ && now_.mono >= pulse_at_) guarded([this] { on_pulse(); });
     if (!failure_) kind_wake_at_ = needs_pulse() ? std::optional(pulse_at_) : std::nullopt;
-    if (!failure_ && pump_.has_deferred()) kind_wake_at_ = now_.mono;
-    pump_.flush();
+    if (!failure_ && forwarder_.has_deferred()) kind_wake_at_ = now_.mono;
+    forwarder_.flush();
     if (!driver_.is_refreshing()) {
       for (const StatusRequest& request : std::exchange(status_requests_, {}))
         Host::on_status_request(request);
@@ -192,13 +194,14 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   // In real time, a late pulse is what shows a stall. In virtual time, the pulses would take most
   // of the CPU time of an idle node.
   bool needs_pulse() const {
-    return !commands_.site().is_in_virtual_time() || pump_.needs_pulse() || driver_.needs_pulse() ||
-           lifecycle_.needs_pulse() || bootstrap_.needs_pulse() || operator_.needs_pulse();
+    return !commands_.site().is_in_virtual_time() || forwarder_.needs_pulse() ||
+           driver_.needs_pulse() || lifecycle_.needs_pulse() || bootstrap_.needs_pulse() ||
+           operator_.needs_pulse();
   }
 
   void on_pulse() {
     pulse_at_ = now_.mono + kPulse;
-    pump_.retransmit(now_);
+    forwarder_.retransmit(now_);
     log_dials();
     driver_.on_pulse(kPulse);  // first, or this pulse would count for a driver that it starts
     lifecycle_.on_pulse(kPulse);
@@ -207,7 +210,8 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   }
 
   void on_message(const squall_message& message) override {
-    pump_.deliver({message.bytes.data, message.bytes.size}, incarnation_of_sender(message), now_);
+    forwarder_.deliver({message.bytes.data, message.bytes.size}, incarnation_of_sender(message),
+                       now_);
     if (!join_if_called_) return;
     const auto packet = parse_packet({message.bytes.data, message.bytes.size});
     if (packet && packet->src == join_if_called_->if_called_by && packet->is_from_a_program())
@@ -215,11 +219,11 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   }
 
   void on_peer_reset(raft::NodeId peer, proxy::Ports ports) override {
-    pump_.on_peer_reset(peer, ports.src, ports.dst, now_);
+    forwarder_.on_peer_reset(peer, ports.src, ports.dst, now_);
   }
 
   void on_reset(const ResetConnections& reset) override {
-    const std::size_t count = pump_.reset(reset.port, now_);
+    const std::size_t count = forwarder_.reset(reset.port, now_);
     log_remark(fmt::format("squall: connections reset: {}", count),
                {.type = LineType::connections_reset, .number = count});
   }
@@ -262,19 +266,19 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   // The peers learn that the connections are closed.
   void on_stop() override {
     driver_.drop();
-    pump_.forward_all(now_);
-    pump_.flush();
+    forwarder_.forward_all(now_);
+    forwarder_.flush();
     if (wire_) wire_->flush();
   }
 
-  // From the pump
+  // From the forwarder
 
   void to_peer(const Packet& packet, std::string_view bytes) {
     out_.frames.push_back(addressed_packet(packet.dst, {packet.src_port, packet.dst_port}, bytes));
-    if (packet.dst == kMirror && pump_.addresses().has_remote_drivers) {
+    if (packet.dst == kMirror && forwarder_.addresses().has_remote_drivers) {
       proxy::Envelope& envelope = out_.frames.back().envelope;
       envelope.dst = envelope.src;
-      (pump_.is_from_server(packet) ? envelope.ports.dst : envelope.ports.src) = 0;
+      (forwarder_.is_from_server(packet) ? envelope.ports.dst : envelope.ports.src) = 0;
     }
     if (packet.dst.value > nodes_) return;
     if (packet.is_from_a_program()) lifecycle_.on_peer_called();
@@ -298,7 +302,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   void on_server_open() override {
     if (spec_.driver.empty()) return lifecycle_.on_driver_ready();
-    driver_.start(commands_.driver(), pump_.addresses());
+    driver_.start(commands_.driver(), forwarder_.addresses());
   }
   void on_server_started() override { bootstrap_.on_server_started(); }
   void on_node_ready() override { report_ready(); }
@@ -414,7 +418,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   }
 
   const ServerSpec spec_;
-  Pump pump_;
+  PacketForwarder forwarder_;
   const ServerFolder folder_;
   ServerCommands commands_;
   Poller poller_;

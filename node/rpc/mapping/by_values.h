@@ -9,10 +9,10 @@
 //   accepted            is in the replies to the next entries, and in none to those beyond a gap
 //
 // A role stays open unless exactly one field behaves so. A buggy server can spoil a control, and
-// then nothing is shown. Like a guess by names, the result has to pass its trial.
+// then nothing is shown. Like a guess by names, the result has to pass its validation.
 #pragma once
 
-#include "node/rpc/mapping/trial.h"
+#include "node/rpc/mapping/validation.h"
 
 namespace node::rpc {
 

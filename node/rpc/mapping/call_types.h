@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/rpc/mapping/guess.h"
-#include "node/rpc/mapping/trial.h"
+#include "node/rpc/mapping/validation.h"
 
 namespace node::rpc {
 

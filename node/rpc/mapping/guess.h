@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Guesses a rule from the names in a call. This is only a hypothesis: trial.h tests it.
+// Guesses a rule from the names in a call. This is only a hypothesis: validation.h tests it.
 //
 //   Vote {term, lastIdx, lastTerm}       request_vote: {term: term, log_index: lastIdx, ...}
 //   Vote reply {term, denied: false}     request_vote_reply: {term: term, success: denied == false}

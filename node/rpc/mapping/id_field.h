@@ -7,7 +7,7 @@
 // `seq` is an id, since no two requests to one peer share its value. `term` is none.
 #pragma once
 
-#include "node/rpc/mapping/trial.h"
+#include "node/rpc/mapping/validation.h"
 
 namespace node::rpc {
 

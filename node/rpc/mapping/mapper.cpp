@@ -106,7 +106,7 @@ const CallRule* Mapper::rule_of(WireType type) const {
 }
 
 // The survey may see no snapshot, and no reply that only rejects. Such a call has had no
-// trial, so it counts only if its name and its fields both say what it is.
+// validation, so it counts only if its name and its fields both say what it is.
 const CallRule* Mapper::learn(const Call& call, decoders::Decoded& out) {
   using enum WireType;
   constexpr std::size_t kMaxRules = 64;
@@ -123,7 +123,7 @@ const CallRule* Mapper::learn(const Call& call, decoders::Decoded& out) {
   const auto given = type ? spec_.mapping.find(std::string(name_of(*type))) : spec_.mapping.end();
   const bool has_overrides = given != spec_.mapping.end() && !given->second.contains("call");
   CallRule::Roles roles = has_overrides ? given->second : CallRule::Roles{};
-  // A field that has passed its trial in an append means the same here, whatever its name.
+  // A field that has passed its validation in an append means the same here, whatever its name.
   const CallRule* tried = rule_of(type && is_reply(*type) ? append_entries_reply : append_entries);
   for (const Role role : {Role::term, Role::success}) {
     Selector same = tried != nullptr ? (*tried)[role] : Selector();

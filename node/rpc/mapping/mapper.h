@@ -14,7 +14,7 @@ namespace node::rpc {
 
 class Mapper {
  public:
-  // `spec.mapping` has passed its trial.
+  // `spec.mapping` has passed its validation.
   explicit Mapper(const RpcSpec& spec);
 
   // Adds the call's message, if it is one of Raft's, or a doubt if it may be one.

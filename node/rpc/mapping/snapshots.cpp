@@ -91,7 +91,7 @@ CallRule rule_in(const RpcSpec::Mapping& mapping, WireType type) {
   return {type, roles == mapping.end() ? CallRule::Roles{} : roles->second};
 }
 
-// A field that has passed its trial in an append, or in its reply, means the same here.
+// A field that has passed its validation in an append, or in its reply, means the same here.
 CallRule::Roles with_namesakes(CallRule::Roles roles, const Shape& shape, const CallRule& tried) {
   for (const Role role : {Role::term, Role::success, Role::group}) {
     Selector same = tried[role];

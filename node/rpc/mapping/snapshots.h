@@ -9,7 +9,7 @@
 // term, shows that, and that its term is `b` and not `version`.
 #pragma once
 
-#include "node/rpc/mapping/trial.h"
+#include "node/rpc/mapping/validation.h"
 
 namespace node::rpc {
 
@@ -22,7 +22,7 @@ struct SnapshotTransfer {
   bool fits_its_names = false;  // the mapper reads it so without help
 };
 
-// The first in the calls of any node. `spec.mapping` has passed its trial.
+// The first in the calls of any node. `spec.mapping` has passed its validation.
 std::optional<SnapshotTransfer> transfer_in(const RpcSpec& spec,
                                             const std::vector<ObservedCall>& calls);
 

@@ -30,7 +30,7 @@ const Rule kReplicasDiffer{"state_machine_safety.replicas_differ", Rule::safety,
                            "replicas at the same position have the same content.", by::kLossOnNode};
 
 using Sample = ReplicaRecord::Sample;
-using workloads::Tone;
+using workloads::Severity;
 using NodeSet = std::set<raft::NodeId>;
 
 constexpr Metric kEqualContent{&kReplicasDiffer, {}, "replica comparisons differ"};
@@ -78,7 +78,7 @@ class HistoryComparison {
       RAFT_ASSERT(!level.samples.empty());
       comparisons += level.samples.size() - 1;
       if (level.samples.size() == 1) {
-        draw(*level.samples.front(), Tone::plain);
+        draw(*level.samples.front(), Severity::plain);
       } else {
         judge_level(level, level.agrees() ? level.samples.front() : reference_at(place));
       }
@@ -127,9 +127,9 @@ class HistoryComparison {
     if (is_new) report(level, reference, odd);
     for (const Sample* sample : level.samples) {
       const bool is_odd = std::ranges::count(odd, sample) > 0;
-      auto& shape = draw(*sample, Tone::good);
+      auto& shape = draw(*sample, Severity::good);
       if (is_odd && is_known(sample)) shape.violations = {diverged_.at(sample->node)};
-      if (is_odd && !is_known(sample)) shape.tone = Tone::open;
+      if (is_odd && !is_known(sample)) shape.severity = Severity::open;
       // A node that has both contents stays diverged.
       if (is_odd || std::ranges::count(odd, sample->node, &Sample::node) > 0) continue;
       if (level.nodes_with(sample->content).size() < 2) continue;
@@ -187,9 +187,9 @@ class HistoryComparison {
                                         before->position, incidents_.clock(before->at, 3)));
   }
 
-  workloads::Picture::Shape& draw(const Sample& sample, Tone tone) {
+  workloads::Picture::Shape& draw(const Sample& sample, Severity severity) {
     return analysis_.picture.shapes.emplace_back(
-        workloads::Picture::Shape{sample.node.value - 1, sample.at, sample.at, tone,
+        workloads::Picture::Shape{sample.node.value - 1, sample.at, sample.at, severity,
                                   sample.where.line, std::to_string(sample.position)});
   }
 
@@ -400,11 +400,11 @@ std::string ReplicaRecord::gap_in_comparisons(const replay::Incidents& incidents
 workloads::Analysis ReplicaRecord::compare(const replay::Incidents& incidents) const {
   workloads::Analysis analysis;
   analysis.picture.title = "Samples of each replica, with their positions";
-  analysis.picture.legend = {{Tone::good, "agrees"},
-                             {Tone::plain, "not compared"},
-                             {Tone::open, "differs from a diverged replica"},
-                             {Tone::documented, "diverged, as documented"},
-                             {Tone::wrong, "diverged"}};
+  analysis.picture.legend = {{Severity::good, "agrees"},
+                             {Severity::plain, "not compared"},
+                             {Severity::open, "differs from a diverged replica"},
+                             {Severity::documented, "diverged, as documented"},
+                             {Severity::wrong, "diverged"}};
   for (raft::NodeId node{1}; node.value <= incidents.nodes(); ++node)
     analysis.picture.add_lane(node::node_name(node));
   std::map<raft::Time, std::vector<const Sample*>> histories;  // by their beginnings

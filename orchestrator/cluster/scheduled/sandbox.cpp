@@ -165,7 +165,7 @@ int sandbox_namespaces(const node::NamespaceSetup& setup) {
          (setup.needs_user() ? CLONE_NEWUSER : 0);
 }
 
-node::Lacks probe_mounts() {
+node::MissingRequirements probe_mounts() {
   node::Pipe reports;
   const pid_t child = clone_process(sandbox_namespaces(node::NamespaceSetup()) & ~CLONE_NEWNET);
   SandboxReport report{.failed = "make a node's mount namespace", .error = errno};
@@ -188,7 +188,7 @@ node::Lacks probe_mounts() {
 }
 
 // With these arguments, a kernel that receives the call answers with another error.
-void add_filtered_syscalls(node::Lacks& lacks) {
+void add_filtered_syscalls(node::MissingRequirements& lacks) {
   constexpr std::pair<const char*, long> kNeeded[] = {{"setns", SYS_setns},
                                                       {"close_range", SYS_close_range},
                                                       {"pidfd_send_signal", SYS_pidfd_send_signal},
@@ -202,9 +202,9 @@ void add_filtered_syscalls(node::Lacks& lacks) {
   }
 }
 
-node::Lacks probe_sandbox() {
+node::MissingRequirements probe_sandbox() {
   constexpr unsigned long kQuery = 0xffff'ffff;
-  node::Lacks lacks = probe_mounts();
+  node::MissingRequirements lacks = probe_mounts();
   const int own = ::personality(kQuery);
   if (::personality(ADDR_NO_RANDOMIZE) < 0)
     lacks.push_back(node::lack_of(node::Facility::filtered_syscalls, "turn ASLR off", errno));
@@ -241,8 +241,8 @@ bool prepare_deterministic_exec() noexcept {
   return ::personality(ADDR_NO_RANDOMIZE) >= 0;
 }
 
-const node::Lacks& sandbox_lacks() {
-  static const node::Lacks kLacks = probe_sandbox();
+const node::MissingRequirements& sandbox_lacks() {
+  static const node::MissingRequirements kLacks = probe_sandbox();
   return kLacks;
 }
 
@@ -276,7 +276,7 @@ Sandbox::Sandbox(const Plan& plan) {
     if (!node::read_message(reports.reader.get(), &report, sizeof report))
       refuse_sandbox("keep the first process", ESRCH);
     if (report.failed != nullptr) refuse_sandbox(report.failed, report.error);
-    if (const node::Lacks lacks = report.network.lacks(); !lacks.empty())
+    if (const node::MissingRequirements lacks = report.network.lacks(); !lacks.empty())
       throw evidence::HarnessError(node::explain_lacks(lacks));
     socket_ = report.network.socket;
     timestamps_ = report.timestamps;

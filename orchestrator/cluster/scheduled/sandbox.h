@@ -25,7 +25,7 @@ std::vector<std::string> deterministic_environment(const node::ChildPlan& child)
 bool prepare_deterministic_exec() noexcept;
 
 // What a sandbox needs beyond the namespaces of a real run. The first call tries it in a child.
-const node::Lacks& sandbox_lacks();
+const node::MissingRequirements& sandbox_lacks();
 
 // The functions throw HarnessError.
 class Sandbox {

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "node/client/description.h"
+#include "node/client/request_templates.h"
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/suggest.h"

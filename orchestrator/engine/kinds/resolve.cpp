@@ -27,13 +27,13 @@ std::string why_not_scheduled(const scenario::Scenario& scenario) {
 }
 
 // All at once, so that the remedy for one does not lead to the next error.
-node::Lacks lacks_for(const scenario::Scenario& scenario, bool simulate) {
+node::MissingRequirements lacks_for(const scenario::Scenario& scenario, bool simulate) {
   const auto has_own_network = [](const scenario::NodeKind* kind) {
     return kind->speaks.has_own_network;
   };
   const bool is_unmodified = scenario::has_scheduled_kind(scenario);
-  node::Lacks lacks;
-  const auto add = [&lacks](const node::Lacks& more) {
+  node::MissingRequirements lacks;
+  const auto add = [&lacks](const node::MissingRequirements& more) {
     lacks.insert(lacks.end(), more.begin(), more.end());
   };
   if (std::ranges::any_of(scenario::kinds_of(scenario), has_own_network) ||

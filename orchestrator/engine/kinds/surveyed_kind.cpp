@@ -9,9 +9,9 @@
 
 #include "node/client/probe.h"
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/kinds/baseline_run.h"
 #include "orchestrator/engine/kinds/experiments.h"
 #include "orchestrator/engine/kinds/proto_files.h"
-#include "orchestrator/engine/kinds/quiet_run.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/kinds/survey_cache.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -39,7 +39,7 @@ std::vector<unsigned> scales_to_try(const NodeKind& kind) {
   return {*kind.time_scale, std::min(3 * *kind.time_scale, scenario::kMaxTimeScale)};
 }
 
-std::string why_no_traffic(const QuietRun& run, const node::Port& port) {
+std::string why_no_traffic(const BaselineRun& run, const node::Port& port) {
   if (run.problems.contains(port))
     return fmt::format("The traffic on port {} cannot be read: {}.", port.text(),
                        run.problems.at(port));
@@ -74,17 +74,18 @@ bool suits_size(const WireSurvey& survey, unsigned nodes) {
 
 // A snapshot spoils a control run, if it falls among the writes that the follower misses. So a
 // second run makes more writes before them. Returns the exit code of the last one.
-int apply_controls(node::rpc::Trial& trial, const node::RpcSpec& given, const NodeKind& kind,
-                   unsigned nodes, unsigned scale, bool simulate) {
-  const node::rpc::Trial first = trial;
+int apply_controls(node::rpc::Validation& validation, const node::RpcSpec& given,
+                   const NodeKind& kind, unsigned nodes, unsigned scale, bool simulate) {
+  const node::rpc::Validation first = validation;
   for (const unsigned more_writes : {0U, 5U}) {
-    const QuietRun run = run_controls(kind, nodes, scale, simulate, more_writes);
+    const BaselineRun run = run_controls(kind, nodes, scale, simulate, more_writes);
     const auto traffic = run.traffic.find(kind.server().spec.wire.port);
     if (traffic == run.traffic.end()) return run.exit_code;
-    node::rpc::Trial controlled = node::rpc::survey_with_controls(given, first, traffic->second);
-    if (more_writes == 0 || controlled.questions.size() < trial.questions.size())
-      trial = std::move(controlled);
-    if (trial.questions.empty() || run.was_too_slow) break;
+    node::rpc::Validation controlled =
+        node::rpc::survey_with_controls(given, first, traffic->second);
+    if (more_writes == 0 || controlled.questions.size() < validation.questions.size())
+      validation = std::move(controlled);
+    if (validation.questions.empty() || run.was_too_slow) break;
   }
   return kPass;
 }
@@ -98,7 +99,7 @@ int survey_snapshots(node::WireSpec& wire, const NodeKind& kind, unsigned nodes,
     return kPass;
   std::vector<node::rpc::SnapshotTransfer> transfers;
   for (const bool after_failover : {false, true}) {
-    const QuietRun run = run_past_snapshot(kind, nodes, scale, simulate, after_failover);
+    const BaselineRun run = run_past_snapshot(kind, nodes, scale, simulate, after_failover);
     const auto traffic = run.traffic.find(wire.port);
     if (traffic == run.traffic.end()) return run.exit_code;
     const auto transfer = node::rpc::survey_snapshot(wire.rpc, traffic->second);
@@ -130,7 +131,7 @@ WireSurvey survey_quietly(const NodeKind& kind, unsigned nodes, bool simulate) {
   bool has_watched_dials = false;
   for (const unsigned scale : scales_to_try(kind)) {
     found.time_scale = scale;
-    const QuietRun run = run_quietly(kind, nodes, scale, simulate);
+    const BaselineRun run = run_quietly(kind, nodes, scale, simulate);
     if (passes_on_signal(run.exit_code)) return interrupted_survey(run.exit_code);
     const bool has_broken_off =
         run.exit_code == kFail || run.exit_code == kHarnessError || run.was_too_slow;
@@ -139,11 +140,12 @@ WireSurvey survey_quietly(const NodeKind& kind, unsigned nodes, bool simulate) {
     const bool lacks_cluster = run.traffic.empty() && run.problems.empty() && !has_broken_off &&
                                (found.wire.uses_rpc() || !has_confirmed_write(found.samples));
     if (lacks_cluster && !std::exchange(has_watched_dials, true)) {
-      QuietRun watched;
-      const DeadEnds dead_ends = find_dead_ends(kind, nodes, watched.exit_code);
+      BaselineRun watched;
+      const ConnectivityDiagnosis connectivity =
+          diagnose_connectivity(kind, nodes, watched.exit_code);
       if (passes_on_signal(watched.exit_code)) return interrupted_survey(watched.exit_code);
-      if (!dead_ends.lines.empty())
-        return {.questions = {"The nodes do not meet. " + dead_ends.text}};
+      if (!connectivity.lines.empty())
+        return {.questions = {"The nodes do not meet. " + connectivity.text}};
     }
     if (!found.wire.uses_rpc()) {
       if (has_broken_off || has_confirmed_write(found.samples)) break;
@@ -165,24 +167,24 @@ WireSurvey survey_quietly(const NodeKind& kind, unsigned nodes, bool simulate) {
       if (has_broken_off || !kind.server().has_client || has_confirmed_write(found.samples)) break;
       continue;
     }
-    node::rpc::Trial trial = node::rpc::survey(given, traffic->second);
-    const bool needs_controls = (!trial.questions.empty() || trial.has_open_roles) &&
-                                !trial.spec.framing.empty() && kind.takes_requests();
+    node::rpc::Validation validation = node::rpc::survey(given, traffic->second);
+    const bool needs_controls = (!validation.questions.empty() || validation.has_open_roles) &&
+                                !validation.spec.framing.empty() && kind.takes_requests();
     if (needs_controls && !has_broken_off) {
-      const int exit_code = apply_controls(trial, given, kind, nodes, scale, simulate);
+      const int exit_code = apply_controls(validation, given, kind, nodes, scale, simulate);
       if (passes_on_signal(exit_code)) return interrupted_survey(exit_code);
     }
-    found.wire.rpc = std::move(trial.spec);
-    found.questions = std::move(trial.questions);
-    found.notes = std::move(trial.notes);
+    found.wire.rpc = std::move(validation.spec);
+    found.questions = std::move(validation.questions);
+    found.notes = std::move(validation.notes);
     found.was_cut = run.was_too_slow;
     if (found.was_cut)
       found.notes.emplace_back(
           "The survey was cut short, because a node kept itself busy. Does it retry without a "
           "pause, or forward a request to itself?");
     const bool is_unreadable = !found.questions.empty() && found.wire.rpc.framing.empty();
-    if (has_broken_off || trial.has_seen_second_election || is_unreadable) break;
-    if (trial.has_seen_leader && (!found.questions.empty() || scale > 1)) break;
+    if (has_broken_off || validation.has_seen_second_election || is_unreadable) break;
+    if (validation.has_seen_leader && (!found.questions.empty() || scale > 1)) break;
   }
   return found;
 }
@@ -215,13 +217,14 @@ void collect_settings(std::vector<scenario::Step>& steps,
 WireSurvey proposal_for(const node::Port& port, const node::rpc::Traffic& traffic,
                         const NodeKind& kind) {
   if (const auto protocol = protocol_of(traffic)) return {{.port = port, .protocol = *protocol}};
-  node::rpc::Trial best = node::rpc::survey({}, traffic);
+  node::rpc::Validation best = node::rpc::survey({}, traffic);
   if (best.spec.framing.empty()) {
     for (const std::string& file : proto_files_near(kind)) {
       const squall::Result<std::string> schema = schema_of({file}, kind);
       if (!schema) continue;
-      node::rpc::Trial trial = node::rpc::survey({.proto = {file}, .schema = *schema}, traffic);
-      if (trial.has_seen_leader && !best.has_seen_leader) best = std::move(trial);
+      node::rpc::Validation validation =
+          node::rpc::survey({.proto = {file}, .schema = *schema}, traffic);
+      if (validation.has_seen_leader && !best.has_seen_leader) best = std::move(validation);
     }
   }
   return {{.port = port, .rpc = std::move(best.spec)},
@@ -236,7 +239,7 @@ squall::Result<node::client::Config> client_of(const NodeKind& kind) try {
   const squall::Result<std::string> schema = schema_of(kind.server().client_proto, kind);
   if (!schema) return squall::Error{schema.error()};
   client.schema = *schema;
-  node::client::Description(client).try_all();
+  node::client::RequestTemplates(client).try_all();
   return client;
 } catch (const node::rpc::Undecodable& error) {
   return squall::Error{
@@ -245,7 +248,7 @@ squall::Result<node::client::Config> client_of(const NodeKind& kind) try {
 }
 
 WireSurvey propose_wire(const NodeKind& kind, unsigned nodes, bool simulate) {
-  const QuietRun run = run_quietly(kind, nodes, kind.time_scale.value_or(5), simulate);
+  const BaselineRun run = run_quietly(kind, nodes, kind.time_scale.value_or(5), simulate);
   if (passes_on_signal(run.exit_code)) return {.interrupted_with = run.exit_code};
   WireSurvey best;
   const auto merit = [](const WireSurvey& one) {

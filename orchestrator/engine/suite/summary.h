@@ -104,7 +104,7 @@ std::string summary_markdown(const SuiteSummary& summary);
 // Plain text in HTML and in Markdown.
 std::string markup_escaped(std::string_view raw);
 
-struct SuiteOccasion {
+struct RunMetadata {
   std::string setting;  // "simulated" or "on processes"
   std::string commit;
   std::chrono::system_clock::time_point began{};
@@ -112,6 +112,6 @@ struct SuiteOccasion {
 };
 // The page in `out`, with links to the pages of its runs.
 std::string summary_page(const SuiteSummary& summary, const std::filesystem::path& out,
-                         const SuiteOccasion& occasion);
+                         const RunMetadata& metadata);
 
 }  // namespace engine

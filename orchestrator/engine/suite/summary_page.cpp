@@ -104,7 +104,7 @@ std::string length_part(double seconds) {
 }
 
 std::string verdict_part(const SuiteSummary& summary, const std::string& title,
-                         const SuiteOccasion& occasion) {
+                         const RunMetadata& metadata) {
   // By Outcome. The bar leaves out the skipped ones.
   constexpr std::array<std::string_view, 4> kColours{"bad", "candidate", "edge", "good"};
   const std::string_view style = summary.exit_code == kPass   ? "pass"
@@ -114,10 +114,10 @@ std::string verdict_part(const SuiteSummary& summary, const std::string& title,
       fmt::format(R"(<div class="title">{}<h2>{}</h2><span class="soft">{}, by squall {}, )"
                   R"(on <time>{:%Y-%m-%d at %H:%M} UTC</time>, in {}</span></div>)"
                   R"(<p class="finding">{}</p><div class="bar">)",
-                  badge(style, word_for(summary.exit_code)), title, occasion.setting,
-                  markup_escaped(occasion.commit),
-                  fmt::gmtime(std::chrono::system_clock::to_time_t(occasion.began)),
-                  length_part(occasion.seconds), summary.score());
+                  badge(style, word_for(summary.exit_code)), title, metadata.setting,
+                  markup_escaped(metadata.commit),
+                  fmt::gmtime(std::chrono::system_clock::to_time_t(metadata.began)),
+                  length_part(metadata.seconds), summary.score());
   for (std::size_t i = 0; i < kColours.size(); ++i) {
     if (summary.totals.at(i) > 0)
       html += fmt::format(R"html(<i style="flex: {}; background: var(--{})"></i>)html",
@@ -276,7 +276,7 @@ std::string skips_part(const SuiteSummary& summary) {
 }  // namespace
 
 std::string summary_page(const SuiteSummary& summary, const fs::path& out,
-                         const SuiteOccasion& occasion) {
+                         const RunMetadata& metadata) {
   const std::string title =
       summary.system.empty() ? "squall's own Raft" : markup_escaped(summary.system);
   std::vector<std::string> paths;
@@ -285,7 +285,7 @@ std::string summary_page(const SuiteSummary& summary, const fs::path& out,
     paths.push_back(one.path);
   const std::size_t shared = common_folder(paths).size();
   return fmt::format(kHead, fmt::arg("title", title), fmt::arg("style", report::page_style())) +
-         verdict_part(summary, title, occasion) + comparison_part(summary.comparison) +
+         verdict_part(summary, title, metadata) + comparison_part(summary.comparison) +
          tools_part(summary) + causes_part(summary, out, shared) +
          scenarios_part(summary, out, shared) + rules_part(summary) + skips_part(summary) +
          "</main>\n" + std::string(kScript) + "</html>\n";

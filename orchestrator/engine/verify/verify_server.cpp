@@ -12,14 +12,14 @@
 #include "node/client/reply_shapes.h"
 #include "node/rpc/survey.h"
 #include "orchestrator/cluster/interrupts.h"
-#include "orchestrator/engine/kinds/quiet_run.h"
+#include "orchestrator/engine/kinds/baseline_run.h"
 #include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/verify/busy_threads.h"
+#include "orchestrator/engine/verify/recorder.h"
 #include "orchestrator/engine/verify/verify.h"
-#include "orchestrator/engine/verify/witness.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/reader.h"
@@ -342,18 +342,18 @@ std::string fault_of_server(const scenario::NodeKind& kind, const FinishedRun& r
 
 // Each step first starts a cluster, and may fail there.
 std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& scenario,
-                       const FinishedRun& run, const Witness& witness, const WireSurvey* survey) {
+                       const FinishedRun& run, const Recorder& recorder, const WireSurvey* survey) {
   const scenario::NodeKind& kind = *scenario.cluster.settings.kind;
-  const bool may_have_come_early = !witness.has_begun_steps() && run.reason.check == "no_crash" &&
+  const bool may_have_come_early = !recorder.has_begun_steps() && run.reason.check == "no_crash" &&
                                    kind.server().spec.starts == node::Starts::together;
   if (may_have_come_early)
     return "A node has exited before the cluster formed. If it needs the first node to be there, "
            "say `starts: joining`. Otherwise the server is at fault.";
   if (std::string fault = fault_of_server(kind, run); !fault.empty()) return fault;
-  if (!witness.were_all_ready(scenario.cluster.nodes))
+  if (!recorder.were_all_ready(scenario.cluster.nodes))
     return "Check `command`, `setup` and `ready`, and that a `driver` answers `init`. If a node "
            "exits because the first one is not there yet, say `starts: joining`.";
-  if (!witness.has_begun_steps()) {
+  if (!recorder.has_begun_steps()) {
     return "Do the nodes find each other at their addresses? Do `initiate`, `after_start` and "
            "`formed` succeed? Does the `client` or `driver` get a write through, and does a read "
            "return it at `value`? "
@@ -376,12 +376,12 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
                        : "");
 }
 
-void explain_failure(std::string_view advice, const FinishedRun& run, const Witness& witness,
+void explain_failure(std::string_view advice, const FinishedRun& run, const Recorder& recorder,
                      Page& page) {
   page.print(report::indented(full_cause(run), kIndent));
   if (run.folder.empty()) return;
   const bool is_on_wire = std::ranges::count(kChecksOfWire, run.reason.check) > 0;
-  page.print((is_on_wire ? "" : witness.quotes(kIndent)) + run.stuck);
+  page.print((is_on_wire ? "" : recorder.quotes(kIndent)) + run.stuck);
   if (const auto& replies = run.result.operations.indeterminate; !replies.empty())
     page.print(report::indented(replies.front().text(), kIndent));
   if (!advice.empty()) page.print(report::indented(std::string(advice), kIndent));
@@ -529,7 +529,7 @@ class Verification {
       page_.print(report::indented(why, kIndent));
       return;
     }
-    Witness witness(out_);
+    Recorder recorder(out_);
     scenario::Scenario scenario = scenario_for(verify_step, kind_);
     scenario.cluster.nodes = nodes_;
     report::ConsoleLog silent({.prose = false});
@@ -544,7 +544,7 @@ class Verification {
                                     .out = out_,
                                     .keep = Keep::failed,
                                     .run_again = "",
-                                    .observer = &witness,
+                                    .observer = &recorder,
                                     .on_step = watch_threads,
                                     .is_brief = !scenario.workload,
                                     .surveys = surveys_},
@@ -555,9 +555,9 @@ class Verification {
     }
     if (verify_step.word == "wire") demand_decoding(run);
     const bool is_ok =
-        run.exit_code == kPass || (run.exit_code == kUnknown && witness.hides_writes());
+        run.exit_code == kPass || (run.exit_code == kUnknown && recorder.hides_writes());
     announce(is_ok ? "ok" : "FAILED", verify_step.title);
-    if (const std::string advice = witness.advice_on_shared_files();
+    if (const std::string advice = recorder.advice_on_shared_files();
         !advice.empty() && !std::exchange(has_named_shared_files_, true))
       page_.print(report::indented(advice, kIndent));
     if (!busy_thread.empty()) page_.print(report::indented(busy_thread, kIndent));
@@ -569,21 +569,21 @@ class Verification {
     if (is_ok && verify_step.word == "wire") list_unjudged(run, page_);
     if (is_ok) return;
     fail(run.exit_code, verify_step.shows);
-    const bool may_be_setup = fault_of_server(kind_, run).empty() || !witness.has_begun_steps();
-    const DeadEnds found = may_be_setup ? dead_ends() : DeadEnds{};
-    const std::string usual =
-        found.lines.empty() ? advice_for(verify_step, scenario, run, witness, surveys_->find(kind_))
-                            : "";
+    const bool may_be_setup = fault_of_server(kind_, run).empty() || !recorder.has_begun_steps();
+    const ConnectivityDiagnosis found = may_be_setup ? connectivity() : ConnectivityDiagnosis{};
+    const std::string usual = found.lines.empty() ? advice_for(verify_step, scenario, run, recorder,
+                                                               surveys_->find(kind_))
+                                                  : "";
     explain_failure(usual + (usual.empty() || found.text.empty() ? "" : " ") + found.text, run,
-                    witness, page_);
+                    recorder, page_);
   }
 
   // A port to which only requests are forwarded may be missed in any step.
-  DeadEnds dead_ends() {
+  ConnectivityDiagnosis connectivity() {
     if (std::exchange(has_watched_dials_, true)) return {};
     page_.flush();
     int exit_code = kPass;
-    DeadEnds found = find_dead_ends(kind_, nodes_, exit_code);
+    ConnectivityDiagnosis found = diagnose_connectivity(kind_, nodes_, exit_code);
     if (exit_code > kSignalled) verified_.exit_code = exit_code;
     return found;
   }

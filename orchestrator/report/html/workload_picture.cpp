@@ -25,7 +25,7 @@ void write_shapes(proxy::JsonLine& json, const workloads::Picture& picture, raft
   table.numbers("took", Delta::none,
                 [&](std::size_t i) { return since(shapes[i].from, shapes[i].to); });
   table.numbers("tone", Delta::none,
-                [&](std::size_t i) { return static_cast<std::int64_t>(shapes[i].tone); });
+                [&](std::size_t i) { return static_cast<std::int64_t>(shapes[i].severity); });
   table.numbers("line", Delta::group, [&](std::size_t i) { return shapes[i].line; });
   std::string label;
   table.texts("label", [&](std::size_t i) {
@@ -41,8 +41,8 @@ void write_picture(proxy::JsonLine& json, std::string_view field, const workload
                    raft::Time start, bool plain) {
   if (picture.shapes.empty()) return;
   json.begin_object(field).field("title", picture.title).begin_object("legend");
-  for (const auto& [tone, meaning] : picture.legend)
-    json.field(words_of(tone).at(static_cast<std::size_t>(tone)), meaning);
+  for (const auto& [severity, meaning] : picture.legend)
+    json.field(words_of(severity).at(static_cast<std::size_t>(severity)), meaning);
   json.end_object().begin_array("lanes");
   for (const std::string& lane : picture.lanes)
     json.element(brief(lane, kLabelColumns));

@@ -86,11 +86,11 @@ class LockDecision {
   Analysis decide() {
     collect();
     analysis_.picture.title = "Locks and their holders, with tokens";
-    analysis_.picture.legend = {{Tone::good, "surely held; a fenced write or a renewal"},
-                                {Tone::plain, "refused"},
-                                {Tone::open, "outcome unknown"},
-                                {Tone::documented, "as documented"},
-                                {Tone::wrong, "violation"}};
+    analysis_.picture.legend = {{Severity::good, "surely held; a fenced write or a renewal"},
+                                {Severity::plain, "refused"},
+                                {Severity::open, "outcome unknown"},
+                                {Severity::documented, "as documented"},
+                                {Severity::wrong, "violation"}};
     for (auto& [key, lock] : locks_) {
       RAFT_ASSERT(lock.by_answer.size() == lock.grants.size());
       judge_tokens(lock);
@@ -443,11 +443,11 @@ class LockDecision {
 
   // ---- The picture ----
 
-  void add_shape(std::size_t lane, const Call& call, raft::Time to, Tone tone, std::string label,
-                 std::vector<std::size_t> violations = {}) {
+  void add_shape(std::size_t lane, const Call& call, raft::Time to, Severity severity,
+                 std::string label, std::vector<std::size_t> violations = {}) {
     if (const auto wrong = wrong_calls_.find(&call); wrong != wrong_calls_.end())
       violations.insert(violations.end(), wrong->second.begin(), wrong->second.end());
-    analysis_.picture.shapes.push_back({lane, call.ended.at, std::max(call.ended.at, to), tone,
+    analysis_.picture.shapes.push_back({lane, call.ended.at, std::max(call.ended.at, to), severity,
                                         call.ended.line, std::move(label), std::move(violations)});
   }
 
@@ -464,7 +464,7 @@ class LockDecision {
       lane->second = grant->lasts_until();
       if (grant->release != nullptr)
         lane->second = std::min(lane->second, grant->release->began.at);
-      add_shape(lane->first, call, lane->second, Tone::good,
+      add_shape(lane->first, call, lane->second, Severity::good,
                 fmt::format("{}, token {}", call.client, grant->token()), grant->violations);
     }
   }
@@ -477,15 +477,16 @@ class LockDecision {
         const std::string label =
             fmt::format("{} with token {}{}", use->op == node::OpKind::renew ? "renewal" : "write",
                         grant.token(), use->refused ? " refused" : "");
-        add_shape(lane, *use, {}, use->ok() ? Tone::good : Tone::plain,
+        add_shape(lane, *use, {}, use->ok() ? Severity::good : Severity::plain,
                   wrong_calls_.contains(use) ? label : "");
       }
     }
     for (const Call* call : lock.calls) {
       if (call->op != node::OpKind::acquire || call->ok()) continue;
       if (call->refused)
-        add_shape(lane, *call, {}, Tone::plain, wrong_calls_.contains(call) ? "still held" : "");
-      if (!call->failed()) add_shape(lane, *call, {}, Tone::open, "");
+        add_shape(lane, *call, {}, Severity::plain,
+                  wrong_calls_.contains(call) ? "still held" : "");
+      if (!call->failed()) add_shape(lane, *call, {}, Severity::open, "");
     }
   }
 

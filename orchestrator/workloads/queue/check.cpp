@@ -108,7 +108,7 @@ class QueueDecision {
           {.lane = lane,
            .from = at.at,
            .to = at.at,
-           .tone = message.deliveries.empty() ? Tone::plain : Tone::good,
+           .severity = message.deliveries.empty() ? Severity::plain : Severity::good,
            .line = at.line,
            .label = id});
       judge_origin(message);
@@ -362,10 +362,10 @@ class QueueDecision {
       findings.unknown = "no message was delivered, so nothing was judged";
     }
     analysis_.picture.title = "Messages by their queue, at the time of their publish";
-    analysis_.picture.legend = {{Tone::good, "delivered"},
-                                {Tone::plain, "removed, or not judged"},
-                                {Tone::documented, "as documented"},
-                                {Tone::wrong, "violation"}};
+    analysis_.picture.legend = {{Severity::good, "delivered"},
+                                {Severity::plain, "removed, or not judged"},
+                                {Severity::documented, "as documented"},
+                                {Severity::wrong, "violation"}};
   }
 
   const Record& record_;

@@ -322,36 +322,36 @@ class SetDecision {
   void draw() {
     Picture& picture = analysis_.picture;
     picture.title = "Elements by their fate, at the time of their add";
-    picture.legend = {{Tone::good, "kept"},
-                      {Tone::plain, "not judged"},
-                      {Tone::open, "outcome unknown"},
-                      {Tone::documented, "as documented"},
-                      {Tone::wrong, "violation"}};
+    picture.legend = {{Severity::good, "kept"},
+                      {Severity::plain, "not judged"},
+                      {Severity::open, "outcome unknown"},
+                      {Severity::documented, "as documented"},
+                      {Severity::wrong, "violation"}};
     std::map<std::string, std::size_t> lanes;
     std::set<const ElementFate*> drawn;
-    const auto mark = [&](const ElementFate& fate, const std::string& lane, Tone tone) {
+    const auto mark = [&](const ElementFate& fate, const std::string& lane, Severity severity) {
       const auto [place, is_new] = lanes.try_emplace(lane, picture.lanes.size());
       if (is_new) picture.add_lane(lane);
       const Moment at = call_of(fate.add != nullptr ? fate.add : fate.first_with).ended;
       picture.shapes.push_back(
-          {place->second, at.at, at.at, tone, at.line, record_.elements.texts()[fate.element]});
+          {place->second, at.at, at.at, severity, at.line, record_.elements.texts()[fate.element]});
       drawn.insert(&fate);
     };
     for (std::size_t anomaly = 0; anomaly < kSetAnomalies; ++anomaly) {
       for (const auto& [fate, violation] : anomalous_[anomaly]) {
-        mark(*fate, kSetRules[anomaly].lane, Tone::plain);
+        mark(*fate, kSetRules[anomaly].lane, Severity::plain);
         picture.shapes.back().violations = {violation};
       }
     }
     for (const ElementFate& fate : fates_) {
       if (drawn.contains(&fate)) continue;
       if (fate.add->failed) {
-        mark(fate, "failed", Tone::plain);
+        mark(fate, "failed", Severity::plain);
       } else if (!fate.add->completed) {
-        mark(fate, fate.known ? "unanswered, but read" : "unanswered, never read", Tone::open);
+        mark(fate, fate.known ? "unanswered, but read" : "unanswered, never read", Severity::open);
       } else {
         mark(fate, fate.final_with ? "kept" : "no final read",
-             fate.final_with ? Tone::good : Tone::plain);
+             fate.final_with ? Severity::good : Severity::plain);
       }
     }
     std::vector<std::uint64_t> sizes(picture.lanes.size());

@@ -133,11 +133,11 @@ class TransactionDecision {
     collect();
     if (!findings_.unknown.empty()) return std::move(analysis_);
     analysis_.picture.title = "Transactions";
-    analysis_.picture.legend = {{Tone::good, "committed"},
-                                {Tone::plain, "failed"},
-                                {Tone::open, "outcome unknown"},
-                                {Tone::documented, "as documented"},
-                                {Tone::wrong, "violation"}};
+    analysis_.picture.legend = {{Severity::good, "committed"},
+                                {Severity::plain, "failed"},
+                                {Severity::open, "outcome unknown"},
+                                {Severity::documented, "as documented"},
+                                {Severity::wrong, "violation"}};
     judge_losses();
     if (!model_.writes_once) set_repeated_aside();
     if (model_.keeps_writes) {
@@ -437,7 +437,7 @@ class TransactionDecision {
     findings_.measured.push_back({fmt::format("transactions in cycles that {} allows", level()),
                                   examined.found.involved.size(), calls_.size(),
                                   "such as " + examined.found.cycle_name});
-    if (reported_.empty()) draw_cycle(examined, Tone::documented, {});
+    if (reported_.empty()) draw_cycle(examined, Severity::documented, {});
   }
 
   // ---- The picture ----
@@ -461,17 +461,19 @@ class TransactionDecision {
     return text;
   }
 
-  void draw_in_own_lane(const Call& call, Tone tone, const std::vector<std::size_t>& violations) {
+  void draw_in_own_lane(const Call& call, Severity severity,
+                        const std::vector<std::size_t>& violations) {
     Picture& picture = analysis_.picture;
-    picture.shapes.push_back({picture.add_lane(call.name()), call.began.at, call.ended.at, tone,
+    picture.shapes.push_back({picture.add_lane(call.name()), call.began.at, call.ended.at, severity,
                               call.ended.line, steps_of(call), violations});
   }
 
   // Precondition: the picture is still empty.
-  void draw_cycle(const Examined& examined, Tone tone, const std::vector<std::size_t>& violations) {
+  void draw_cycle(const Examined& examined, Severity severity,
+                  const std::vector<std::size_t>& violations) {
     const auto& cycle = examined.found.cycle;
     for (std::size_t i = 0; i < cycle.size(); ++i) {
-      draw_in_own_lane(*examined.calls[cycle[i].transaction], tone, violations);
+      draw_in_own_lane(*examined.calls[cycle[i].transaction], severity, violations);
       analysis_.picture.arrows.push_back({i, (i + 1) % cycle.size(), words_for(cycle[i].to_next)});
     }
     analysis_.picture.title += ", with a cycle: " + examined.found.cycle_name;
@@ -481,10 +483,10 @@ class TransactionDecision {
   void draw_anomaly(const Examined& examined, const linearizability::Anomaly& anomaly,
                     const std::vector<const Call*>& involved) {
     if (!examined.found.cycle.empty())
-      return draw_cycle(examined, Tone::good, {analysis_.latest()});
+      return draw_cycle(examined, Severity::good, {analysis_.latest()});
     analysis_.picture.title += ", with an anomaly: " + anomaly.name;
     for (auto call = involved.rbegin(); call != involved.rend(); ++call)
-      draw_in_own_lane(**call, Tone::good, {analysis_.latest()});
+      draw_in_own_lane(**call, Severity::good, {analysis_.latest()});
   }
 
   void draw_clients() {
@@ -493,8 +495,11 @@ class TransactionDecision {
     for (const Call* call : calls_) {
       const auto [lane, is_new] = lanes.try_emplace(call->client, picture.lanes.size());
       if (is_new) picture.add_lane(call->client);
-      const Tone tone = call->ok() ? Tone::good : call->failed() ? Tone::plain : Tone::open;
-      Picture::Shape shape{lane->second, call->began.at, call->ended.at, tone, call->ended.line};
+      const Severity severity = call->ok()       ? Severity::good
+                                : call->failed() ? Severity::plain
+                                                 : Severity::open;
+      Picture::Shape shape{lane->second, call->began.at, call->ended.at, severity,
+                           call->ended.line};
       if (const auto marked = marks_.find(call); marked != marks_.end()) {
         shape.label = marked->second.label;
         shape.violations = marked->second.violations;

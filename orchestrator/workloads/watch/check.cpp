@@ -164,11 +164,11 @@ class WatchDecision {
     collect();
     if (!findings_.unknown.empty()) return std::move(analysis_);
     analysis_.picture.title = "Writes, and the events of each watcher with their revisions";
-    analysis_.picture.legend = {{Tone::good, "write or event"},
-                                {Tone::plain, "reconnection"},
-                                {Tone::open, "outcome unknown"},
-                                {Tone::documented, "as documented"},
-                                {Tone::wrong, "violation"}};
+    analysis_.picture.legend = {{Severity::good, "write or event"},
+                                {Severity::plain, "reconnection"},
+                                {Severity::open, "outcome unknown"},
+                                {Severity::documented, "as documented"},
+                                {Severity::wrong, "violation"}};
     for (auto& [name, key] : keys_) {
       if (!key.watchers.empty()) draw_writes(name, key);
       bool begins_client = true;
@@ -307,7 +307,7 @@ class WatchDecision {
       if (call.asked.stream == watcher.answers[i - 1]->asked.stream) continue;
       ++reconnections_;
       analysis_.picture.shapes.push_back(
-          {watcher.lane, call.began.at, call.began.at, Tone::plain, call.ended.line});
+          {watcher.lane, call.began.at, call.began.at, Severity::plain, call.ended.line});
     }
     Received received;
     for (const Arrival& arrival : watcher.arrivals) {
@@ -612,8 +612,9 @@ class WatchDecision {
 
   // `is_wrong`: the mark shows the latest violation.
   void draw(const OneWatcher& watcher, const Call& call, std::string label, bool is_wrong) {
-    auto& shape = analysis_.picture.shapes.emplace_back(Picture::Shape{
-        watcher.lane, call.ended.at, call.ended.at, Tone::good, call.ended.line, std::move(label)});
+    auto& shape = analysis_.picture.shapes.emplace_back(
+        Picture::Shape{watcher.lane, call.ended.at, call.ended.at, Severity::good, call.ended.line,
+                       std::move(label)});
     if (is_wrong) shape.violations = {analysis_.latest()};
   }
 
@@ -622,8 +623,8 @@ class WatchDecision {
     for (const auto& [value, write] : key.writes) {
       if (write->failed()) continue;
       analysis_.picture.shapes.push_back({lane, write->ended.at, write->ended.at,
-                                          write->ok() ? Tone::good : Tone::open, write->ended.line,
-                                          value});
+                                          write->ok() ? Severity::good : Severity::open,
+                                          write->ended.line, value});
     }
   }
 

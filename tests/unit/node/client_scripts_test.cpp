@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "node/client/attempt.h"
-#include "node/client/description.h"
+#include "node/client/request_templates.h"
 #include "node/client/scripts.h"
 #include "raft/random.h"
 
@@ -16,15 +16,15 @@ using ScriptCommand = std::vector<std::string>;
 
 const std::string kAwkward = "a'b\"c $((6*7)) `echo x` \\n\n@x #{1} ${y} {key} *; _x41 é \\ ";
 
-Description client_that_writes_with(const ScriptCommand& words, const std::string& more = "") {
+RequestTemplates client_that_writes_with(const ScriptCommand& words, const std::string& more = "") {
   Tree command{Tree::Kind::list};
   for (const std::string& word : words)
     command.add("", Tree::of_text(word));
-  return Description(
+  return RequestTemplates(
       {.keys = fmt::format(R"({{{}"write":{{"command":{}}}}})", more, json_of(command))});
 }
 
-std::string output_of(const Description& client) {
+std::string output_of(const RequestTemplates& client) {
   const Values values{{"value", Tree::of_text(client.encoded("value_encoding", kAwkward))}};
   const auto attempt = begin_command(client.request(*client.find("write"), values));
   for (;;) {
@@ -40,7 +40,7 @@ TEST(ClientScripts, a_value_comes_back_from_any_script) {
                                   {"sh", "-c", "cat <<END\n{value}\nEND"},
                                   {"env", "A=1", "sh", "-c", "eval printf %s '{value}'"},
                                   {"awk", R"(BEGIN { printf "%s", "{value}" })"}}) {
-    const Description client = client_that_writes_with(words);
+    const RequestTemplates client = client_that_writes_with(words);
     EXPECT_EQ(client.decoded_value(output_of(client)), kAwkward) << words.back();
   }
 }
@@ -83,10 +83,10 @@ TEST(ClientScripts, the_harmless_form_of_any_bytes_gives_them_back) {
 TEST(ClientBodies, a_fraction_stays_a_number_in_json_and_msgpack) {
   const std::string body = R"([0.5,1.0,-2e-3,18446744073709551615,"0.5"])";
   for (const std::string& written : {body, json_of(Tree::of_text(body))}) {
-    const Description client({.keys = R"({"write":{"line":)" + written + "}}"});
+    const RequestTemplates client({.keys = R"({"write":{"line":)" + written + "}}"});
     EXPECT_EQ(client.request(*client.find("write"), {}).bytes, body + '\n');
   }
-  const Description packed({.keys = R"({"encoding":"msgpack","write":{"line":[0.5]}})"});
+  const RequestTemplates packed({.keys = R"({"encoding":"msgpack","write":{"line":[0.5]}})"});
   EXPECT_EQ(packed.request(*packed.find("write"), {}).bytes,
             std::string("\x91\xcb\x3f\xe0\0\0\0\0\0\0", 10));
 }

@@ -16,7 +16,7 @@ namespace {
 using testing::EndsWith, testing::StartsWith;
 
 Request request_for(const std::string& write) {
-  const Description client({.keys = R"({"host":"h","port":1,"write":)" + write + "}"});
+  const RequestTemplates client({.keys = R"({"host":"h","port":1,"write":)" + write + "}"});
   return client.request(*client.find("write"), {{"key", Tree::of_text("../a b?{value}")},
                                                 {"value", Tree::of_text(R"x("$(x)"&\)x")}});
 }
@@ -37,7 +37,7 @@ TEST(DescribedClient, keys_and_values_stay_data) {
             "*2\r\n$3\r\nGET\r\n$14\r\n../a b?{value}\r\n");
   EXPECT_THAT(request_for(R"({"command":["put","{key}"]})").command,
               testing::ElementsAre("put", "../a b?{value}"));
-  const Description lines({.keys = R"({"write":{"line":"SET {value}"}})"});
+  const RequestTemplates lines({.keys = R"({"write":{"line":"SET {value}"}})"});
   EXPECT_THROW(lines.request(*lines.find("write"), {{"value", Tree::of_text("a\nDEL b")}}),
                rpc::Undecodable);
 }
@@ -45,7 +45,7 @@ TEST(DescribedClient, keys_and_values_stay_data) {
 TEST(DescribedClient, a_value_is_escaped_for_the_text_around_it) {
   const auto sent = [](const std::string& keys, const std::string& text, const char* value) {
     const std::string write = fmt::format(fmt::runtime(keys), json_of(Tree::of_text(text)));
-    const Description client({.keys = R"({"write":{)" + write + "}}"});
+    const RequestTemplates client({.keys = R"({"write":{)" + write + "}}"});
     const Request request = client.request(
         *client.find("write"), {{"key", Tree::of_text("k=")}, {"value", Tree::of_text(value)}});
     return request.command.empty() ? request.bytes : request.command.back();
@@ -85,7 +85,7 @@ std::string small_schema() {
 }
 
 TEST(DescribedClient, null_matches_an_enum_that_is_not_set) {
-  const Description client({.keys = "{}", .schema = small_schema()});
+  const RequestTemplates client({.keys = "{}", .schema = small_schema()});
   const auto holds = [&client](const char* json, const char* bytes) {
     Reply reply(true, {}, "");
     reply.fields = client.schema().decode(".M", bytes);
@@ -100,7 +100,7 @@ TEST(DescribedClient, null_matches_an_enum_that_is_not_set) {
 TEST(DescribedClient, a_map_of_protobuf_may_be_written_as_a_map) {
   for (const std::string map : {R"({"{key}":"{value}"})", R"({"key":"{key}","value":"{value}"})",
                                 R"([{"key":"{key}","value":"{value}"}])"}) {
-    const Description client(
+    const RequestTemplates client(
         {.keys = R"({"write":{"grpc":"Put","body":{"m":)" + map + "}}}", .schema = small_schema()});
     const Request request = client.request(
         *client.find("write"), {{"key", Tree::of_text("value")}, {"value", Tree::of_text("v")}});
@@ -109,7 +109,7 @@ TEST(DescribedClient, a_map_of_protobuf_may_be_written_as_a_map) {
 }
 
 TEST(DescribedClient, the_headers_of_grpc_are_its_metadata) {
-  const Description client(
+  const RequestTemplates client(
       {.keys =
            R"({"headers":{"X-Key":"{key}","Content-Type":"text/plain"},"write":{"grpc":"Put"}})",
        .schema = small_schema()});
@@ -133,7 +133,7 @@ TEST(DescribedClient, a_body_and_its_reply_may_be_msgpack) {
        {std::tuple(R"("http":"PUT /","body")", "\r\n\r\n" + packed, http_reply(packed)),
         {R"("frame")", framed, framed},
         {R"("line")", packed, packed}}) {
-    const Description client(
+    const RequestTemplates client(
         {.keys = fmt::format(
              R"({{"encoding":"msgpack","write":{{{}:{{"n":[1,true],"v":"{{value}}"}}}}}})", keys)});
     const Request request =
@@ -143,7 +143,7 @@ TEST(DescribedClient, a_body_and_its_reply_may_be_msgpack) {
     EXPECT_FALSE(exchange->on_bytes(received.substr(0, 5)));
     EXPECT_EQ(exchange->on_bytes(received.substr(5)).value().fields.text_at("v"), "x\n");
   }
-  const Description client({.keys = R"({"encoding":"msgpack"})"});
+  const RequestTemplates client({.keys = R"({"encoding":"msgpack"})"});
   for (const char* body : {"a",
                            "\xa1"
                            "a"})
@@ -241,7 +241,7 @@ class SurveyedClient {
   }
 
   Style style_;
-  Description client_;
+  RequestTemplates client_;
   ReplyShapes shapes_;
   std::map<std::string, std::string> store_;
   int requests_ = 0;

@@ -11,7 +11,7 @@ namespace {
 using testing::AllOf, testing::HasSubstr, testing::Not;
 
 std::string advice_on(std::initializer_list<Facility> facilities, const Surroundings& around) {
-  Lacks lacks;
+  MissingRequirements lacks;
   for (const Facility facility : facilities)
     lacks.push_back(lack_of(facility, "do thing " + std::to_string(lacks.size()), EPERM));
   return explain_lacks(lacks, around);

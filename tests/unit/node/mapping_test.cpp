@@ -88,9 +88,9 @@ std::vector<std::string> messages_of_n1(const RpcSpec& spec, const Traffic& traf
 }
 
 std::vector<std::string> guessed_messages(const Dialect& dialect, const RpcSpec& given = {}) {
-  const Trial trial = survey(given, quiet_traffic(dialect));
-  EXPECT_THAT(trial.questions, IsEmpty());
-  return messages_of_n1(trial.spec, quiet_traffic(dialect));
+  const Validation validation = survey(given, quiet_traffic(dialect));
+  EXPECT_THAT(validation.questions, IsEmpty());
+  return messages_of_n1(validation.spec, quiet_traffic(dialect));
 }
 
 std::vector<std::string> questions_on(const Dialect& dialect, const RpcSpec& given = {}) {
@@ -98,10 +98,10 @@ std::vector<std::string> questions_on(const Dialect& dialect, const RpcSpec& giv
 }
 
 TEST(Mapping, a_field_that_has_no_known_name_gets_a_note_with_the_line_to_paste) {
-  const Trial trial =
+  const Validation validation =
       survey({}, quiet_traffic({.vote = R"({"type":"vote","term":T,"tipAt":I,"tipFrom":L})"}));
-  EXPECT_THAT(trial.questions, IsEmpty());
-  EXPECT_THAT(trial.notes,
+  EXPECT_THAT(validation.questions, IsEmpty());
+  EXPECT_THAT(validation.notes,
               ElementsAre(AllOf(HasSubstr("tipAt"),
                                 HasSubstr("{request_vote: {log_index: FIELD, log_term: FIELD}}"))));
   EXPECT_THAT(survey({}, quiet_traffic({})).notes, IsEmpty());
@@ -126,9 +126,9 @@ TEST(Mapping, the_index_of_a_first_entry_does_not_shift_the_commit_index) {
       .append = R"({"type":"append","term":T,"at":I,"preLogTerm":L,"commit":C,"entries":[E]})",
       .first_index = 2,
       .commit_ahead = -1};
-  const Trial trial =
+  const Validation validation =
       survey({.mapping = {{"append_entries", {{"log_index", "at - 1"}}}}}, quiet_traffic(first));
-  EXPECT_EQ(trial.spec.mapping.at("append_entries").at("commit_index"), "commit");
+  EXPECT_EQ(validation.spec.mapping.at("append_entries").at("commit_index"), "commit");
 }
 
 TEST(Mapping, a_mapped_reply_alone_is_no_mapping) {
@@ -257,7 +257,7 @@ TEST(Mapping, success_may_have_two_names) {
   for (int i = 0; i < 5; ++i)
     traffic.insert(traffic.end() - 4, beat.end() - 8, beat.end() - 4);
   EXPECT_THAT(survey({}, traffic).questions, ElementsAre(HasSubstr("status == OK")));
-  const Trial answered = survey(
+  const Validation answered = survey(
       {.mapping = {{"append_entries_reply", {{"success", "status == OK|APPENDED"}}}}}, traffic);
   EXPECT_EQ(messages_of_n1(answered.spec, traffic).at(5),
             "append_entries_reply (term 1, up to index 2)");
@@ -398,8 +398,8 @@ TEST(Mapping, a_later_call_is_read_only_if_it_is_plain) {
 }
 
 TEST(Mapping, unknown_bytes_are_shown) {
-  const Trial trial = survey({}, {{{1}, 0, {}, kClient, "\xfe\xed\xc1 own format"}});
-  EXPECT_THAT(trial.questions, ElementsAre(HasSubstr("own format")));
+  const Validation validation = survey({}, {{{1}, 0, {}, kClient, "\xfe\xed\xc1 own format"}});
+  EXPECT_THAT(validation.questions, ElementsAre(HasSubstr("own format")));
 }
 
 }  // namespace

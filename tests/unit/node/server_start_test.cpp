@@ -121,13 +121,13 @@ TEST(OutputLimit, KeepsTheBeginningAndTheEndAndMarksTheCutOnce) {
 TEST(ServerFolder, RemembersTheStandingOutsideWork) {
   const TemporaryFolder state;
   const ServerFolder folder(state.path() + "/work");
-  EXPECT_EQ(folder.standing(), Standing{});
-  const Standing joined{Standing::Stage::joined, {{1}, {4}}};
+  EXPECT_EQ(folder.membership(), MembershipState{});
+  const MembershipState joined{MembershipState::Stage::joined, {{1}, {4}}};
   folder.store(joined);
   std::filesystem::create_directories(folder.work() / "a" / "b");
   folder.empty_work();
   EXPECT_TRUE(std::filesystem::is_empty(folder.work()));
-  EXPECT_EQ(ServerFolder(state.path() + "/work").standing(), joined);
+  EXPECT_EQ(ServerFolder(state.path() + "/work").membership(), joined);
 }
 
 TEST(FindProgram, TakesTheFirstExecutableFile) {

@@ -67,18 +67,18 @@ void ServerLifecycle::begin() {
     owner_.on_notice(Notice::awaits_assertions);
   const StartAs& as = spec_.start_as;
   if (!as.recovery.empty()) return recover(spec_.recoveries.at(as.recovery));
-  if (as.is_outsider) folder_.store({Standing::Stage::left});
-  const Standing standing = folder_.standing();
-  resumes_join_ = standing.stage == Standing::Stage::joining;
-  begin_as(standing);
+  if (as.is_outsider) folder_.store({MembershipState::Stage::left});
+  const MembershipState membership = folder_.membership();
+  resumes_join_ = membership.stage == MembershipState::Stage::joining;
+  begin_as(membership);
 }
 
 void ServerLifecycle::join(const std::vector<raft::NodeId>& members) {
   if (phase_ != Phase::idle) members_to_join_ = members;
   // A server may refuse to join with an outdated list, so its next attempt gets the new one.
   if (phase_ != Phase::idle && is_joining_ && !members.empty() && members != commands_.members() &&
-      folder_.standing().stage == Standing::Stage::joining) {
-    folder_.store({Standing::Stage::joining, members});
+      folder_.membership().stage == MembershipState::Stage::joining) {
+    folder_.store({MembershipState::Stage::joining, members});
     commands_.configure(members);
   }
   if (phase_ != Phase::idle || members.empty()) return;
@@ -86,10 +86,11 @@ void ServerLifecycle::join(const std::vector<raft::NodeId>& members) {
   folder_.empty_work();
   owner_.on_notice(Notice::emptied_disk);
   commands_.site().sync(folder_.work());
-  const Standing standing{
-      spec_.setup_to_join.empty() ? Standing::Stage::joining : Standing::Stage::invited, members};
-  folder_.store(standing);
-  begin_as(standing);
+  const MembershipState membership{spec_.setup_to_join.empty() ? MembershipState::Stage::joining
+                                                               : MembershipState::Stage::invited,
+                                   members};
+  folder_.store(membership);
+  begin_as(membership);
 }
 
 void ServerLifecycle::on_pulse(raft::Duration elapsed) {
@@ -167,7 +168,7 @@ void ServerLifecycle::finish_output() {
 
 void ServerLifecycle::on_leader_known() {
   if (std::exchange(is_joining_, false))
-    folder_.store({Standing::Stage::joined, commands_.members()});
+    folder_.store({MembershipState::Stage::joined, commands_.members()});
 }
 
 void ServerLifecycle::enter(Phase phase) {
@@ -181,39 +182,39 @@ void ServerLifecycle::become_ready(Phase phase) {
   if (!std::exchange(is_ready_, true)) owner_.on_node_ready();
 }
 
-void ServerLifecycle::begin_as(const Standing& standing) {
-  using Stage = Standing::Stage;
+void ServerLifecycle::begin_as(const MembershipState& membership) {
+  using Stage = MembershipState::Stage;
   const raft::NodeId self = settings_.raft.self;
   const raft::Configuration& first = settings_.raft.first_configuration;
-  is_joining_ = standing.stage == Stage::invited || standing.stage == Stage::joining;
-  has_joined_ = is_joining_ || standing.stage == Stage::joined;
-  if (standing.stage == Stage::left || (!has_joined_ && !first.contains(self)))
+  is_joining_ = membership.stage == Stage::invited || membership.stage == Stage::joining;
+  has_joined_ = is_joining_ || membership.stage == Stage::joined;
+  if (membership.stage == Stage::left || (!has_joined_ && !first.contains(self)))
     return become_ready(Phase::idle);
-  commands_.configure(has_joined_ ? standing.members : first.members());
+  commands_.configure(has_joined_ ? membership.members : first.members());
   const bool is_first = self.value == 1 && !spec_.setup_of_first.empty();
   const auto& setup = is_first ? spec_.setup_of_first : spec_.setup;
-  const bool is_invited = standing.stage == Stage::invited;
-  if (!is_invited && (standing.stage != Stage::fresh || setup.empty())) return start_server();
+  const bool is_invited = membership.stage == Stage::invited;
+  if (!is_invited && (membership.stage != Stage::fresh || setup.empty())) return start_server();
   folder_.empty_work();  // a kill may have interrupted the setup
-  if (is_invited) return begin_setup(spec_.setup_to_join, {Stage::joining, standing.members});
+  if (is_invited) return begin_setup(spec_.setup_to_join, {Stage::joining, membership.members});
   begin_setup(setup, {Stage::set_up});
 }
 
 void ServerLifecycle::recover(const ServerRecovery& recovery) {
-  Standing standing{Standing::Stage::joined};
+  MembershipState membership{MembershipState::Stage::joined};
   for (const std::uint64_t member : spec_.start_as.members)
-    standing.members.push_back({member});
+    membership.members.push_back({member});
   has_joined_ = true;
-  commands_.configure(standing.members);
+  commands_.configure(membership.members);
   flags_once_ = commands_.with_folders(recovery.flags);
   std::vector<ServerSpec::Command> setup = recovery.setup;
   for (ServerSpec::Command& command : setup)
     command = commands_.with_folders(command);
-  begin_setup(setup, std::move(standing));
+  begin_setup(setup, std::move(membership));
 }
 
 void ServerLifecycle::begin_setup(const std::vector<ServerSpec::Command>& commands,
-                                  Standing after) {
+                                  MembershipState after) {
   setup_.assign(commands.begin(), commands.end());
   after_setup_ = std::move(after);
   continue_setup();
@@ -343,7 +344,7 @@ void ServerLifecycle::read_setup() {
 
 void ServerLifecycle::on_process_end(NodeProcess& process, const NodeProcess::End& end) {
   const bool has_left = end.tail.has_shown(spec_.left_text);
-  if (has_left) folder_.store({Standing::Stage::left});
+  if (has_left) folder_.store({MembershipState::Stage::left});
   if (phase_ == Phase::stopping) return on_end_while_stopping(process, end);
   if (!has_left) {
     if (end.was_ordered && !own_exit_of(process, end).is_crash()) {

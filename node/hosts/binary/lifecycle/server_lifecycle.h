@@ -79,10 +79,10 @@ class ServerLifecycle {
 
   void enter(Phase phase);
   void become_ready(Phase phase);
-  void begin_as(const Standing& standing);
+  void begin_as(const MembershipState& membership);
   void recover(const ServerRecovery& recovery);
   // Then the node stores `after`, and starts its server.
-  void begin_setup(const std::vector<ServerSpec::Command>& commands, Standing after);
+  void begin_setup(const std::vector<ServerSpec::Command>& commands, MembershipState after);
   void continue_setup();
   void start_server();
   // Starts, stops and confirms whatever is due.
@@ -115,7 +115,7 @@ class ServerLifecycle {
 
   std::deque<ServerSpec::Command> setup_;  // the commands that have not ended
   std::optional<WatchedProcess> running_setup_;
-  Standing after_setup_;
+  MembershipState after_setup_;
   ServerSpec::Command flags_once_;  // for the next start of the main process
   std::deque<NodeProcess> processes_;
   std::vector<std::uint64_t> draining_;  // the ids of signal() that await a restart

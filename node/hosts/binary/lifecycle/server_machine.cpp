@@ -61,7 +61,7 @@ std::vector<std::string> paths_needed_by(const ServerSpec& spec, const std::stri
 ServerFolder::ServerFolder(const std::string& work, std::vector<std::string> private_dirs)
     : work_(std::filesystem::absolute(work)),
       config_(work_.parent_path() / "config"),
-      standing_(work_.parent_path() / "standing"),
+      membership_(work_.parent_path() / "standing"),
       private_dirs_(std::move(private_dirs)) {
   std::filesystem::create_directories(work_);
   std::filesystem::create_directories(config_);
@@ -80,23 +80,23 @@ std::filesystem::path ServerFolder::work_of(raft::NodeId node) const {
 }
 
 // "joined n1 n2 n4"
-Standing ServerFolder::standing() const {
-  Standing standing;
-  std::ifstream file(standing_);
+MembershipState ServerFolder::membership() const {
+  MembershipState membership;
+  std::ifstream file(membership_);
   for (std::string word; file >> word;) {
-    if (const auto member = node_from_name(word)) standing.members.push_back(*member);
+    if (const auto member = node_from_name(word)) membership.members.push_back(*member);
     for (std::size_t stage = 0; stage < kStageNames.size(); ++stage) {
-      if (word == kStageNames[stage]) standing.stage = static_cast<Standing::Stage>(stage);
+      if (word == kStageNames[stage]) membership.stage = static_cast<MembershipState::Stage>(stage);
     }
   }
-  return standing;
+  return membership;
 }
 
-void ServerFolder::store(const Standing& standing) const {
-  std::string text(kStageNames.at(static_cast<std::size_t>(standing.stage)));
-  for (const raft::NodeId member : standing.members)
+void ServerFolder::store(const MembershipState& membership) const {
+  std::string text(kStageNames.at(static_cast<std::size_t>(membership.stage)));
+  for (const raft::NodeId member : membership.members)
     text += ' ' + node_name(member);
-  replace_file(standing_, text + '\n');
+  replace_file(membership_, text + '\n');
 }
 
 void ServerFolder::write_config(const std::string& name, std::string_view text) const {

@@ -18,13 +18,13 @@
 namespace node {
 
 // What a node remembers across restarts. A wipe removes it.
-struct Standing {
+struct MembershipState {
   // An added node is `invited` until its setup is over, and `joining` until its server first knows
   // a leader.
   enum class Stage : std::uint8_t { fresh, set_up, invited, joining, joined, left };
   Stage stage = Stage::fresh;
   std::vector<raft::NodeId> members{};  // when it joined
-  friend bool operator==(const Standing&, const Standing&) = default;
+  friend bool operator==(const MembershipState&, const MembershipState&) = default;
 };
 
 // The state folder of the node. Disk faults reach only `work`. The functions throw
@@ -40,8 +40,8 @@ class ServerFolder {
   std::filesystem::path shared() const;
   std::filesystem::path work_of(raft::NodeId node) const;
 
-  Standing standing() const;
-  void store(const Standing& standing) const;
+  MembershipState membership() const;
+  void store(const MembershipState& membership) const;
   void write_config(const std::string& name, std::string_view text) const;
   // Of both folders and the kind's files. A server may insist on owning them.
   void give_to(uid_t user, gid_t group) const;
@@ -52,7 +52,7 @@ class ServerFolder {
  private:
   std::filesystem::path work_;
   std::filesystem::path config_;
-  std::filesystem::path standing_;
+  std::filesystem::path membership_;
   std::vector<std::string> private_dirs_;
 };
 

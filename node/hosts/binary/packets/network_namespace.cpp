@@ -166,7 +166,7 @@ Facility facility_of(const SetupResult& result) {
   return result.error == ENOSPC ? Facility::spare_namespaces : Facility::namespaces;
 }
 
-Lacks probe_namespaces() {
+MissingRequirements probe_namespaces() {
   std::array<int, 2> ends{-1, -1};
   const proxy::Descriptor reader(::pipe2(ends.data(), O_CLOEXEC) == 0 ? ends[0] : -1, "pipe");
   proxy::Descriptor writer(ends[1], "pipe");
@@ -197,7 +197,7 @@ NamespaceSetup::NamespaceSetup(NetworkPlan plan)
       user_map_(fmt::format("{0} {0} 1", ::geteuid())),
       group_map_(fmt::format("{0} {0} 1", ::getegid())) {}
 
-Lacks NamespaceSetup::Result::lacks() const {
+MissingRequirements NamespaceSetup::Result::lacks() const {
   if (failed == Step::done) return {};
   return {lack_of(facility_of(*this), kSetupSteps.at(static_cast<std::size_t>(failed)), error)};
 }
@@ -250,8 +250,8 @@ proxy::Descriptor enter_network_namespace(raft::NodeId self, const NetworkPlan& 
   return {result.socket, "packet socket"};
 }
 
-const Lacks& namespace_lacks() {
-  static const Lacks kLacks = probe_namespaces();
+const MissingRequirements& namespace_lacks() {
+  static const MissingRequirements kLacks = probe_namespaces();
   return kLacks;
 }
 

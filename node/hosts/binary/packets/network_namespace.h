@@ -40,7 +40,7 @@ class NamespaceSetup {
 
   struct Result {
     // Empty after a success.
-    Lacks lacks() const;
+    MissingRequirements lacks() const;
 
     enum class Step : std::uint8_t {
       unshare,
@@ -69,6 +69,6 @@ class NamespaceSetup {
 
 // Empty if this process can make such a namespace. The first call tries it in a child process. Safe
 // in a process with threads.
-const Lacks& namespace_lacks();
+const MissingRequirements& namespace_lacks();
 
 }  // namespace node

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/client/description.h"
+#include "node/client/request_templates.h"
 
 #include <algorithm>
 #include <cctype>
@@ -62,7 +62,7 @@ std::string text_of_body(const Tree& body, const Values& values, Escape escape) 
   const Tree tree = structured(body);
   if (!tree.is_scalar()) return json_of(filled_tree(tree, values));
   if (!is_json_string(body.text)) return escaped(tree.shown(), values, escape);
-  return spelled(body.text, values, [](std::string_view, const auto& named) {
+  return substitute(body.text, values, [](std::string_view, const auto& named) {
     return within_quotes(named.second.shown());
   });
 }
@@ -70,10 +70,10 @@ std::string text_of_body(const Tree& body, const Values& values, Escape escape) 
 // A body such as {key}={value} may also be meant for a server that splits it at the sign, and
 // decodes nothing. So it is changed as little as possible, unless its type says that it is a form.
 Escape escape_of_body(const Tree& body, std::string_view type) {
-  if (is_json(body)) return as_it_is;
+  if (is_json(body)) return identity;
   const bool may_be_form = body.text.find('=') < body.text.find_first_of(" <");
   if (is_form(body) || (may_be_form && type.starts_with(kFormType))) return percent_encoded;
-  return may_be_form && type.empty() ? within_form : as_it_is;
+  return may_be_form && type.empty() ? within_form : identity;
 }
 
 std::vector<std::string> words_in(const Tree& list) {
@@ -105,7 +105,7 @@ std::string content_type_in(const Tree* headers) {
 
 }  // namespace
 
-Description::Description(const Config& config)
+RequestTemplates::RequestTemplates(const Config& config)
     : keys_(rpc::parse_json_as_written(config.keys)),
       schema_(squall::from_base64(config.schema).value_or("")),
       layout_(config.layout.empty() ? NodeLayout() : decode_layout(config.layout)),
@@ -115,7 +115,7 @@ Description::Description(const Config& config)
     keys_.add("port", rpc::parse_json(config.default_port));
 }
 
-bool Description::embeds_any(std::initializer_list<std::string_view> placeholders) const {
+bool RequestTemplates::embeds_any(std::initializer_list<std::string_view> placeholders) const {
   for (const Tree& described : keys_.children) {
     const Tree* words = described.find("command");
     for (const Tree& word : words != nullptr ? words->children : std::vector<Tree>()) {
@@ -127,30 +127,30 @@ bool Description::embeds_any(std::initializer_list<std::string_view> placeholder
 }
 
 // The host has filled in {number}, in a pattern.
-std::uint16_t Description::port_of(const Tree& described) const {
+std::uint16_t RequestTemplates::port_of(const Tree& described) const {
   const Tree* port = setting(described, "port");
   if (port != nullptr && !port->children.empty())
     port = &port->children[std::min(self_ - layout_.first_number, port->children.size() - 1)];
   return port != nullptr ? static_cast<std::uint16_t>(std::atoi(port->shown().c_str())) : 0;
 }
 
-const Tree* Description::setting(const Tree& request, std::string_view key) const {
+const Tree* RequestTemplates::setting(const Tree& request, std::string_view key) const {
   const Tree* own = request.find(key);
   return own != nullptr ? own : keys_.find(key);
 }
 
-std::chrono::microseconds Description::timeout() const {
+std::chrono::microseconds RequestTemplates::timeout() const {
   const Tree* stated = keys_.find("timeout_us");
   return std::chrono::microseconds(stated != nullptr ? stated->number : 0);
 }
 
-std::optional<std::string> Description::packed(const Tree& body, const Values& values) const {
+std::optional<std::string> RequestTemplates::packed(const Tree& body, const Values& values) const {
   if (!uses_msgpack() || structured(body).is_scalar()) return std::nullopt;
   return rpc::msgpack_of(filled_tree(structured(body), values));
 }
 
-std::string Description::http_request(const Tree& described, const Values& values,
-                                      std::uint16_t port) const {
+std::string RequestTemplates::http_request(const Tree& described, const Values& values,
+                                           std::uint16_t port) const {
   std::string head = escaped(described.text_at("http"), values, percent_encoded) + " HTTP/1.1\r\n";
   // A server with one thread would serve nobody else while a connection stays open.
   std::map<std::string, std::string> headers{{"Host", fmt::format("{}:{}", host(), port)},
@@ -181,7 +181,7 @@ std::string Description::http_request(const Tree& described, const Values& value
   return head + "\r\n" + content;
 }
 
-Request Description::request(const Tree& described, const Values& values) const {
+Request RequestTemplates::request(const Tree& described, const Values& values) const {
   using enum Request::Protocol;
   const std::uint16_t port = port_of(described);
   if (described.find("http") != nullptr) return {http, port, http_request(described, values, port)};
@@ -192,7 +192,7 @@ Request Description::request(const Tree& described, const Values& values) const 
   if (const Tree* text = described.find("frame")) {
     const auto bytes = packed(*text, values);
     return {frame, port,
-            rpc::with_length32(bytes ? *bytes : text_of_body(*text, values, as_it_is))};
+            rpc::with_length32(bytes ? *bytes : text_of_body(*text, values, identity))};
   }
   if (const Tree* words = described.find("command")) {
     std::vector<std::string> filled_words = words_in(*words);
@@ -218,7 +218,7 @@ Request Description::request(const Tree& described, const Values& values) const 
           &method, {},   metadata_of(setting(described, "headers"), values)};
 }
 
-void Description::try_all() const {
+void RequestTemplates::try_all() const {
   Values values;
   for (const char* name : {"key", "value", "from", "to", "member", "member_address"})
     values[name] = Tree::of_text("x");
@@ -243,7 +243,7 @@ void Description::try_all() const {
   }
 }
 
-std::string Description::encoded(std::string_view key, const std::string& text) const {
+std::string RequestTemplates::encoded(std::string_view key, const std::string& text) const {
   const std::string encoding = keys_.text_at(key);
   if (encoding == "base64") return squall::base64_of(text);
   const bool is_embedded = key == "key_encoding" ? embeds_keys_ : embeds_values_;
@@ -255,7 +255,7 @@ std::string Description::encoded(std::string_view key, const std::string& text) 
 }
 
 // What cannot be decoded is a value that nobody wrote, and the checks must see it.
-std::string Description::decoded_value(const std::string& text) const {
+std::string RequestTemplates::decoded_value(const std::string& text) const {
   const std::string encoding = keys_.text_at("value_encoding");
   if (encoding == "base64") return squall::from_base64(text).value_or(text);
   if (encoding != "hex") return embeds_values_ ? from_harmless_form(text) : text;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/rpc/mapping/trial.h"
+#include "node/rpc/mapping/validation.h"
 
 #include <algorithm>
 #include <set>
@@ -26,7 +26,7 @@ class Examiner {
     trial_.spec.confirmed.denials = shown.denials;
   }
 
-  Trial run() {
+  Validation run() {
     const CallTypes types = assign_types(trial_.spec, calls_);
     trial_.questions = types.questions;
     trial_.spec.ignore.insert(trial_.spec.ignore.end(), types.receipts.begin(),
@@ -477,7 +477,7 @@ class Examiner {
     if (!fits) leave_out(append_entries_reply, {Role::log_index});
   }
 
-  Trial trial_;
+  Validation trial_;
   RpcSpec::Mapping given_;
   const std::vector<ObservedCall>& calls_;
   std::map<WireType, CallRule> rules_;
@@ -488,8 +488,8 @@ class Examiner {
 
 }  // namespace
 
-Trial try_mapping(RpcSpec given, const std::vector<ObservedCall>& calls,
-                  const ShownByValues& shown) {
+Validation validate_mapping(RpcSpec given, const std::vector<ObservedCall>& calls,
+                            const ShownByValues& shown) {
   return Examiner(std::move(given), calls, shown).run();
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/verify/witness.h"
+#include "orchestrator/engine/verify/recorder.h"
 
 #include <algorithm>
 
@@ -22,12 +22,12 @@ void keep_among_last(std::vector<std::string>& lines, const std::string& line) {
 
 }  // namespace
 
-void Witness::on_operation(const evidence::Operation& event) {
+void Recorder::on_operation(const evidence::Operation& event) {
   if (event.phase != evidence::Operation::Phase::invoke)
     keep_among_last(answers_, report::sentence(event));
 }
 
-void Witness::on_node(const evidence::NodeEvent& event) {
+void Recorder::on_node(const evidence::NodeEvent& event) {
   const std::string name = node::node_name(event.node);
   const auto* printed = std::get_if<evidence::Printed>(&event.detail);
   if (printed != nullptr && printed->facts.is_of_driver())
@@ -36,7 +36,7 @@ void Witness::on_node(const evidence::NodeEvent& event) {
     keep_among_last(of_drivers_, name + " " + report::sentence(event));
 }
 
-void Witness::on_fault(const evidence::FaultEvent& event) {
+void Recorder::on_fault(const evidence::FaultEvent& event) {
   if (std::holds_alternative<evidence::NodeReady>(event.detail)) ++ready_;
   if (std::holds_alternative<evidence::StepFired>(event.detail)) has_begun_steps_ = true;
   const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail);
@@ -48,7 +48,7 @@ void Witness::on_fault(const evidence::FaultEvent& event) {
 }
 
 // Python's cache of compiled modules is the same on all nodes.
-void Witness::on_write_outside(const std::filesystem::path& file) {
+void Recorder::on_write_outside(const std::filesystem::path& file) {
   const auto is_harmless = [this](const std::filesystem::path& name) {
     return name == out_ || name == "__pycache__";
   };
@@ -67,7 +67,7 @@ void Witness::on_write_outside(const std::filesystem::path& file) {
   if (std::ranges::none_of(shared_, holds_it)) shared_.emplace(folder, file);
 }
 
-std::string Witness::quotes(std::size_t indent) const {
+std::string Recorder::quotes(std::size_t indent) const {
   std::string text;
   if (!answers_.empty()) text += report::indented("The last answers:", indent);
   for (const std::string& answer : answers_)
@@ -78,7 +78,7 @@ std::string Witness::quotes(std::size_t indent) const {
   return text;
 }
 
-std::string Witness::advice_on_shared_files() const {
+std::string Recorder::advice_on_shared_files() const {
   if (shared_.empty() && !linked_.empty()) {
     return fmt::format(
         "The nodes write {} on this machine. It is not private, since it lies with the kind or "

@@ -19,7 +19,7 @@ struct ObservedCall {
   Call call;
 };
 
-struct Trial {
+struct Validation {
   RpcSpec spec;
   std::vector<std::string> questions{};  // if there is one, the spec must not be used
   std::vector<std::string> notes{};      // what could not be tested, and is not mapped for that
@@ -37,7 +37,7 @@ struct ShownByValues {
 
 // The calls of each node are in order. What `given` maps is kept, and is not doubted. What is
 // `shown` takes the place of a guess.
-Trial try_mapping(RpcSpec given, const std::vector<ObservedCall>& calls,
-                  const ShownByValues& shown = {});
+Validation validate_mapping(RpcSpec given, const std::vector<ObservedCall>& calls,
+                            const ShownByValues& shown = {});
 
 }  // namespace node::rpc

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/kinds/quiet_run.h"
+#include "orchestrator/engine/kinds/baseline_run.h"
 
 #include <cstdlib>
 #include <set>
@@ -98,9 +98,9 @@ unsigned threshold_in_survey(const scenario::NodeKind& kind) {
   return fixed > 0 ? fixed : kThresholdOfSurvey;
 }
 
-class Recorder final : public decoders::Decoder {
+class TrafficRecorder final : public decoders::Decoder {
  public:
-  Recorder(node::rpc::Traffic& traffic, node::rpc::Piece piece)
+  TrafficRecorder(node::rpc::Traffic& traffic, node::rpc::Piece piece)
       : traffic_(traffic), piece_(std::move(piece)) {}
 
   void feed(decoders::Side from, std::string_view bytes, decoders::Decoded& /*out*/) override {
@@ -143,7 +143,7 @@ node::Port port_called_by(const node::Packet& syn, const std::vector<node::Port>
 }
 
 void read_traffic(const evidence::RunFolder& folder, unsigned nodes, int first_byte,
-                  std::vector<node::Port> ports, QuietRun& run) {
+                  std::vector<node::Port> ports, BaselineRun& run) {
   constexpr std::size_t kMaxBytesOfNode = 32 << 20;
   const auto capture_of = [&folder](raft::NodeId node) {
     return node::read_capture(folder.node_log(node).replace_extension("pcap"), kMaxBytesOfNode);
@@ -167,8 +167,8 @@ void read_traffic(const evidence::RunFolder& folder, unsigned nodes, int first_b
         const node::Port port = port_called_by(*packet, ports);
         taps.try_emplace(port, self, port, [&, port, self](decoders::Link link) {
           return decoders::behind_preamble(
-              first_byte, std::make_unique<Recorder>(run.traffic[port],
-                                                     node::rpc::Piece{self, ++connections, link}));
+              first_byte, std::make_unique<TrafficRecorder>(
+                              run.traffic[port], node::rpc::Piece{self, ++connections, link}));
         });
       }
       for (auto& [port, tap] : taps) {
@@ -181,7 +181,7 @@ void read_traffic(const evidence::RunFolder& folder, unsigned nodes, int first_b
   std::erase_if(run.traffic, [](const auto& entry) { return entry.second.empty(); });
 }
 
-void read_samples(const evidence::RunFolder& folder, QuietRun& run) {
+void read_samples(const evidence::RunFolder& folder, BaselineRun& run) {
   using Sample = node::client::ReplyShapes::Sample;
   constexpr std::size_t kMaxSamplesOfNode = 100;
   const std::string mark = "driver: " + std::string(node::client::kSampleMark);
@@ -224,8 +224,8 @@ NetworkUses read_network_uses(const evidence::RunFolder& folder) {
   return uses;
 }
 
-QuietRun record(scenario::NodeKind kind, const std::string& steps, unsigned nodes,
-                unsigned time_scale, bool simulate, unsigned snapshot_threshold = 0) {
+BaselineRun record(scenario::NodeKind kind, const std::string& steps, unsigned nodes,
+                   unsigned time_scale, bool simulate, unsigned snapshot_threshold = 0) {
   const int first_byte = std::exchange(kind.as_server().spec.wire, {}).first_byte;
   const std::vector<node::Port> ports = kind.server().spec.layout.ports;
   // Without the wire, a follower that refuses clients is awaited for a third of this.
@@ -243,7 +243,7 @@ QuietRun record(scenario::NodeKind kind, const std::string& steps, unsigned node
   if (snapshot_threshold > 0) scenario.cluster.settings.snapshot_threshold = snapshot_threshold;
   scenario.log_network = scenario::Scenario::LogNetwork::pcap;
 
-  QuietRun run;
+  BaselineRun run;
   const auto read = [&](const evidence::RunFolder& folder) {
     read_traffic(folder, nodes, first_byte, ports, run);
     read_samples(folder, run);
@@ -275,7 +275,8 @@ FinishedRun run_for_survey(const scenario::Scenario& scenario, ScenarioRunOption
   return finished;
 }
 
-DeadEnds find_dead_ends(const scenario::NodeKind& kind, unsigned nodes, int& exit_code) {
+ConnectivityDiagnosis diagnose_connectivity(const scenario::NodeKind& kind, unsigned nodes,
+                                            int& exit_code) {
   auto scenario = std::get<scenario::Scenario>(
       scenario::read_scenario(std::string(kQuietHead) + "  - sleep: 300ms\n", "dials"));
   scenario = scenario::fitted_to_time_scale(scenario, kind.time_scale.value_or(5));
@@ -295,10 +296,11 @@ DeadEnds find_dead_ends(const scenario::NodeKind& kind, unsigned nodes, int& exi
   exit_code = run_for_survey(scenario, {.run_again = ""}, [&](const auto& folder) {
                 uses = read_network_uses(folder);
               }).exit_code;
-  return dead_ends_in(uses, kind, nodes);
+  return connectivity_in(uses, kind, nodes);
 }
 
-QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate) {
+BaselineRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale,
+                        bool simulate) {
   std::string steps(kind.takes_requests() ? kQuietWrites : "");
   if (kind.server().has_client) {
     for (const unsigned node : {1U, 2U})
@@ -317,8 +319,8 @@ QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scal
   return record(std::move(kind), steps, nodes, time_scale, simulate);
 }
 
-QuietRun run_controls(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate,
-                      unsigned more_writes) {
+BaselineRun run_controls(scenario::NodeKind kind, unsigned nodes, unsigned time_scale,
+                         bool simulate, unsigned more_writes) {
   std::string steps(kQuietWrites);
   if (more_writes > 0)
     steps += fmt::format("  - put: {{key: k2, times: {}, timeout: 2s}}\n", more_writes);
@@ -331,8 +333,8 @@ bool can_provoke_snapshot(const scenario::NodeKind& kind) {
          threshold_in_survey(kind) <= kLargestThreshold;
 }
 
-QuietRun run_past_snapshot(scenario::NodeKind kind, unsigned nodes, unsigned time_scale,
-                           bool simulate, bool after_failover) {
+BaselineRun run_past_snapshot(scenario::NodeKind kind, unsigned nodes, unsigned time_scale,
+                              bool simulate, bool after_failover) {
   RAFT_ASSERT(can_provoke_snapshot(kind));
   const unsigned threshold = threshold_in_survey(kind);
   const auto to_catch_up = std::chrono::ceil<std::chrono::milliseconds>(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/kinds/dead_ends.h"
+#include "orchestrator/engine/kinds/connectivity.h"
 
 #include <gmock/gmock.h>
 
@@ -24,7 +24,7 @@ class DeadEndsTest : public testing::Test {
       use(node, listens, address, port + node);
   }
   node::ServerSpec& spec() { return kind_.as_server().spec; }
-  DeadEnds found() const { return dead_ends_in(uses_, kind_, 3); }
+  ConnectivityDiagnosis found() const { return connectivity_in(uses_, kind_, 3); }
 
  private:
   scenario::NodeKind kind_;

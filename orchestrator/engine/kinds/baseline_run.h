@@ -7,14 +7,14 @@
 #include <map>
 
 #include "node/rpc/survey.h"
-#include "orchestrator/engine/kinds/dead_ends.h"
+#include "orchestrator/engine/kinds/connectivity.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/scenario/kinds/kind.h"
 
 namespace engine {
 
-struct QuietRun {
+struct BaselineRun {
   int exit_code = 0;
   bool was_too_slow = false;
   std::map<node::Port, node::rpc::Traffic> traffic{};  // by port; none is empty
@@ -23,21 +23,23 @@ struct QuietRun {
 };
 
 // It is stretched by `time_scale`.
-QuietRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate);
+BaselineRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale,
+                        bool simulate);
 // The control run of node/rpc/mapping/by_values.h. Precondition: the kind takes requests.
-QuietRun run_controls(scenario::NodeKind kind, unsigned nodes, unsigned time_scale, bool simulate,
-                      unsigned more_writes);
+BaselineRun run_controls(scenario::NodeKind kind, unsigned nodes, unsigned time_scale,
+                         bool simulate, unsigned more_writes);
 // A follower is killed, misses a snapshot, and restarts; one without a disk is only cut off. With
 // `after_failover` it is the leader, and the snapshot has a later index and term. Precondition:
 // can_provoke_snapshot(kind).
-QuietRun run_past_snapshot(scenario::NodeKind kind, unsigned nodes, unsigned time_scale,
-                           bool simulate, bool after_failover);
+BaselineRun run_past_snapshot(scenario::NodeKind kind, unsigned nodes, unsigned time_scale,
+                              bool simulate, bool after_failover);
 // With few enough writes for a survey.
 bool can_provoke_snapshot(const scenario::NodeKind& kind);
 
 // Starts the nodes without a client, in real time, and watches what they dial and look up.
 // `exit_code` is that of this run.
-DeadEnds find_dead_ends(const scenario::NodeKind& kind, unsigned nodes, int& exit_code);
+ConnectivityDiagnosis diagnose_connectivity(const scenario::NodeKind& kind, unsigned nodes,
+                                            int& exit_code);
 
 // Runs it without output, in a folder that is gone after `read`.
 FinishedRun run_for_survey(const scenario::Scenario& scenario, ScenarioRunOptions options,

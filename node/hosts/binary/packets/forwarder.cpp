@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/hosts/binary/packets/pump.h"
+#include "node/hosts/binary/packets/forwarder.h"
 
 #include <algorithm>
 #include <utility>
@@ -31,8 +31,8 @@ bool is_needless_ack(const Packet& packet, std::span<const std::string_view> lat
 
 }  // namespace
 
-Pump::Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const ServerSpec& spec,
-           ToPeer to_peer)
+PacketForwarder::PacketForwarder(Site& site, raft::NodeId self, std::uint64_t nodes,
+                                 const ServerSpec& spec, ToPeer to_peer)
     : self_(self),
       nodes_(nodes),
       to_peer_(std::move(to_peer)),
@@ -49,7 +49,7 @@ Pump::Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const ServerSpec&
 }
 
 // The next owner of an address would answer each retransmit with a reset.
-void Pump::follow_moves(Instant now) {
+void PacketForwarder::follow_moves(Instant now) {
   if (!book_.is_dynamic) return;
   const AddressBook next = address_file_.read();
   for (raft::NodeId peer{1}; peer.value <= nodes_; ++peer) {
@@ -62,7 +62,7 @@ void Pump::follow_moves(Instant now) {
   book_ = next;
 }
 
-std::string Pump::with_first_addresses(std::string_view bytes) {
+std::string PacketForwarder::with_first_addresses(std::string_view bytes) {
   if (loopback_) return loopback_->outgoing(bytes);
   if (!parse_packet(bytes)) return {};
   if (is_in_virtual_time_ && !attempts_.on_sent(bytes)) return {};
@@ -71,12 +71,12 @@ std::string Pump::with_first_addresses(std::string_view bytes) {
   return owner == raft::NodeId{} ? "" : readdressed(bytes, ip_of(self_), ip_of(owner));
 }
 
-std::string Pump::for_kernel(const Packet& packet, std::string_view bytes) const {
+std::string PacketForwarder::for_kernel(const Packet& packet, std::string_view bytes) const {
   if (loopback_) return loopback_->incoming(packet, bytes);
   return book_.is_dynamic ? readdressed(bytes, book_.of(packet.src).ip, own_ip_) : "";
 }
 
-void Pump::answer_lookup(std::string_view bytes) {
+void PacketForwarder::answer_lookup(std::string_view bytes) {
   const auto answer = [this](std::string_view query) {
     NameServer::Reply reply = name_server_.answer(query, book_);
     if (reply.met_broken_resolver) notices_.insert(Notice::met_broken_resolver);
@@ -91,13 +91,13 @@ void Pump::answer_lookup(std::string_view bytes) {
   }
 }
 
-bool Pump::forward(Instant now) {
+bool PacketForwarder::forward(Instant now) {
   for (const std::string& bytes : std::exchange(deferred_, {}))
     pass(parse_packet(bytes).value(), bytes, now);
   return read_socket(now);
 }
 
-bool Pump::read_socket(Instant now) {
+bool PacketForwarder::read_socket(Instant now) {
   deliveries_since_read_ = 0;
   std::span<const std::string_view> packets = socket_.receive();
   follow_moves(now);
@@ -122,12 +122,12 @@ bool Pump::read_socket(Instant now) {
   return !packets.empty();
 }
 
-void Pump::forward_all(Instant now) {
+void PacketForwarder::forward_all(Instant now) {
   for (int calls = 0; calls < kMaxForwardCalls && forward(now); ++calls) {
   }
 }
 
-void Pump::deliver(std::string_view bytes, std::uint32_t incarnation, Instant now) {
+void PacketForwarder::deliver(std::string_view bytes, std::uint32_t incarnation, Instant now) {
   const auto packet = parse_packet(bytes);
   if (packet && packet->dst == kMirror && book_.has_remote_drivers)
     return deliver(readdressed(bytes, ip_of(kMirror), ip_of(self_)), incarnation, now);
@@ -147,30 +147,30 @@ void Pump::deliver(std::string_view bytes, std::uint32_t incarnation, Instant no
   is_deferring_ = false;
 }
 
-void Pump::retransmit(Instant now) {
+void PacketForwarder::retransmit(Instant now) {
   flows_.retransmit(true_time(now), added_);
   pass_added(now);
 }
 
-std::size_t Pump::reset(std::uint16_t port, Instant now) {
+std::size_t PacketForwarder::reset(std::uint16_t port, Instant now) {
   forward_all(now);  // a reset needs the newest sequence numbers
   const std::size_t count = flows_.reset(port, true_time(now), added_);
   pass_added(now);
   return count;
 }
 
-void Pump::on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
-                         Instant now) {
+void PacketForwarder::on_peer_reset(raft::NodeId peer, std::uint16_t peer_port,
+                                    std::uint16_t own_port, Instant now) {
   forward_all(now);  // a reset needs the newest sequence numbers
   flows_.on_peer_reset(peer, peer_port, own_port, true_time(now), added_);
   pass_added(now);
 }
 
-void Pump::flush() {
+void PacketForwarder::flush() {
   if (capture_) capture_->flush();
 }
 
-void Pump::pass(const Packet& packet, std::string_view bytes, Instant now) {
+void PacketForwarder::pass(const Packet& packet, std::string_view bytes, Instant now) {
   if (is_deferring_ && packet.dst != self_) {
     deferred_.emplace_back(bytes);
     return;
@@ -184,13 +184,13 @@ void Pump::pass(const Packet& packet, std::string_view bytes, Instant now) {
   unreleased_.emplace_back(bytes);
 }
 
-void Pump::release() {
+void PacketForwarder::release() {
   for (const std::string& bytes : unreleased_)
     socket_.send(bytes);
   unreleased_.clear();
 }
 
-void Pump::pass_added(Instant now) {
+void PacketForwarder::pass_added(Instant now) {
   for (const std::string& bytes : added_)
     pass(parse_packet(bytes).value(), bytes, now);
   added_.clear();

@@ -25,9 +25,9 @@ struct Request {
 };
 
 // The functions throw rpc::Undecodable.
-class Description {
+class RequestTemplates {
  public:
-  explicit Description(const Config& config);
+  explicit RequestTemplates(const Config& config);
 
   // The map of a request, such as "read". Null if the kind lacks it.
   const Tree* find(std::string_view name) const { return keys_.find(name); }

@@ -25,12 +25,13 @@
 
 namespace node {
 
-class Pump {
+class PacketForwarder {
  public:
   using ToPeer = std::function<void(const Packet& packet, std::string_view bytes)>;
 
   // Enters the network of the site.
-  Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const ServerSpec& spec, ToPeer to_peer);
+  PacketForwarder(Site& site, raft::NodeId self, std::uint64_t nodes, const ServerSpec& spec,
+                  ToPeer to_peer);
 
   const AddressBook& addresses() const { return book_; }
   const HostNames& names() const { return name_server_.names; }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/kinds/dead_ends.h"
+#include "orchestrator/engine/kinds/connectivity.h"
 
 #include <algorithm>
 #include <set>
@@ -16,7 +16,7 @@ using node::LineFacts;
 using node::LineType;
 using Ports = std::vector<std::uint16_t>;
 
-constexpr std::size_t kMaxDeadEndsShown = 6;
+constexpr std::size_t kMaxFindingsShown = 6;
 
 bool is_local_address(const std::string& address) {
   return address.starts_with("127.");
@@ -96,12 +96,12 @@ class Diagnosis {
     }
   }
 
-  DeadEnds result() {
+  ConnectivityDiagnosis result() {
     advise_on_ports();
     advise_on_loopback();
     advise_on_names();
     std::vector<std::string> parts;
-    if (seen_.size() > kMaxDeadEndsShown) seen_.resize(kMaxDeadEndsShown);
+    if (seen_.size() > kMaxFindingsShown) seen_.resize(kMaxFindingsShown);
     if (!seen_.empty()) parts.push_back(fmt::format("In vain, {}.", fmt::join(seen_, "; ")));
     parts.insert(parts.end(), remarks_.begin(), remarks_.end());
     if (!lines_.empty())
@@ -221,7 +221,8 @@ class Diagnosis {
 
 }  // namespace
 
-DeadEnds dead_ends_in(const NetworkUses& uses, const scenario::NodeKind& kind, unsigned nodes) {
+ConnectivityDiagnosis connectivity_in(const NetworkUses& uses, const scenario::NodeKind& kind,
+                                      unsigned nodes) {
   return Diagnosis(uses, kind, nodes).result();
 }
 

@@ -12,10 +12,10 @@
 
 namespace engine {
 
-class Witness final : public evidence::Observer {
+class Recorder final : public evidence::Observer {
  public:
   // All runs have their folders in `out`.
-  explicit Witness(const std::filesystem::path& out) : out_(out.filename()) {}
+  explicit Recorder(const std::filesystem::path& out) : out_(out.filename()) {}
 
   void on_operation(const evidence::Operation& event) override;
   void on_node(const evidence::NodeEvent& event) override;

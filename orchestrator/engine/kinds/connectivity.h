@@ -12,13 +12,14 @@
 
 namespace engine {
 
-struct DeadEnds {
+struct ConnectivityDiagnosis {
   std::string text{};                // empty if there are none
   std::vector<std::string> lines{};  // for the kind file, which `text` ends with
 };
 
 // By node: where it listens, what it dials, and what it looks up.
 using NetworkUses = std::map<raft::NodeId, std::vector<node::LineFacts>>;
-DeadEnds dead_ends_in(const NetworkUses& uses, const scenario::NodeKind& kind, unsigned nodes);
+ConnectivityDiagnosis connectivity_in(const NetworkUses& uses, const scenario::NodeKind& kind,
+                                      unsigned nodes);
 
 }  // namespace engine
