@@ -18,7 +18,7 @@ bool has_value(const Tree* field, const Tree& wanted) {
   const bool is_unset = field == nullptr || (field->is_scalar() && field->is_zero());
   if (wanted.is_zero()) return is_unset || field->is_enumerator_zero;
   if (is_unset) return false;
-  // A kind may substitution the message of a gRPC status as it is on the wire.
+  // A kind may spell the message of a gRPC status as it is on the wire.
   return rpc::matches(wanted.shown(), field->shown()) ||
          (field->key == kTextKey && rpc::matches(rpc::percent_decoded(wanted.text), field->text));
 }

@@ -18,7 +18,6 @@ namespace {
 
 constexpr std::size_t kMaxParent =
     64;  // bytes; the names of the folder and of a socket need the rest
-// Earlier releases hold no lock, so their folders must have other names.
 constexpr std::string_view kSocketFolderPrefix = "squall-ipc-";
 
 // Not open if the path is no folder, or a link.

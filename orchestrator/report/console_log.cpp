@@ -140,15 +140,11 @@ void ConsoleLog::add_steps(const std::vector<scenario::Step>& steps) {
 }
 
 void ConsoleLog::event(const run::RunEvent& event, raft::Duration since_start,
-                       raft::Duration wall_offset, raft::Time at, std::uint64_t history_lines) {
+                       raft::Duration wall_offset, raft::Time at) {
   const auto* recorded = std::get_if<run::Recorded>(&event);
   if (style_.json && recorded) {
     std::string line;
     evidence::append_line(line, *recorded, at, wall_offset);
-    // Programs read this field here. In the folder it is part of logs_closed.
-    if (std::holds_alternative<run::RunEnded>(*recorded)) {
-      line.insert(line.rfind('}'), fmt::format(",\"history_lines\":{}", history_lines));
-    }
     json(line);
   }
   if (!style_.prose) return;

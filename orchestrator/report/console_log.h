@@ -36,9 +36,9 @@ class ConsoleLog {
 
   // The heading: the scenario's name, its size and its description. Call it before event().
   void begin(const scenario::Scenario& scenario, std::string_view cluster);
-  // `since_start` is the time on the run's own clock, `history_lines` the length of its history.
+  // `since_start` is the time on the run's own clock.
   void event(const run::RunEvent& event, raft::Duration since_start, raft::Duration wall_offset,
-             raft::Time at, std::uint64_t history_lines = 0);
+             raft::Time at);
   // Shows the clients' totals and their rate on stderr, at most every five seconds. Without a
   // terminal the intervals grow, so that a run of an hour prints ten lines.
   void clients(const run::Counts& counts, raft::Duration since_start);

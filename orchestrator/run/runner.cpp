@@ -176,7 +176,7 @@ void Runner::perform(Output output, raft::Time now) {
       events.push_back(record->event);
     }
   }
-  if (!output.history.empty()) observer_.on_history(output.history.size());
+
   record(events, now);
   journal_.record(output.history, now);
   interpreter_.resources().on_history(output.history);

@@ -33,8 +33,6 @@ class RunObserver {
   // `since_start` is the time since the run began.
   virtual void on_event(const RunEvent& event, raft::Duration since_start,
                         raft::Duration wall_offset, raft::Time at) = 0;
-  // The history gets so many further lines. Called before the events of the same moment.
-  virtual void on_history(std::size_t /*lines*/) {}
   virtual void on_progress(const Counts& counts, raft::Duration since_start) = 0;
   // Called in a busy run between two calls of violation_found(): the files now hold the evidence
   // from before this time.

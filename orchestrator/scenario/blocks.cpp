@@ -47,8 +47,7 @@ void repeat_fields(Form& f, RepeatStep& step) {
         inside.optional("until", maybe<Condition>(step.until, [](Condition& c) {
                           return condition_value("until", c);
                         }));
-        // Earlier releases can still read the scenario of a run that does without this key.
-        if (!inside.writing() || step.required) inside.optional("required", flag(step.required));
+        inside.optional("required", flag(step.required));
         inside.check(step.until || !step.required, {"required"}, "'required' needs 'until'");
         inside.check(step.times > 0 || step.duration || step.until, {"times", "duration", "until"},
                      "repeat needs 'times', 'duration' or 'until'");

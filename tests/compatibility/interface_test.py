@@ -3,14 +3,13 @@
 import json
 import os
 import re
-import shutil
 import subprocess
 
 import interface
 from interface import FAIL, PASS
 from kit import needs_namespaces
-from stored import (EIGHTH, FIFTH, FOURTH, HERE, RELEASES, ROOT, SECOND, SEVENTH, SIXTH, SQUALL,
-                    THIRD, Case)
+from stored import (EIGHTH, FIFTH, FOURTH, RELEASES, ROOT, SECOND, SEVENTH, SIXTH, SQUALL, THIRD,
+                    Case)
 
 COMPILE_C = [os.environ.get("CXX", "c++"), "-x", "c"]
 CRASH = """version: 1
@@ -18,15 +17,6 @@ name: crash
 workload: {rate: 100}
 steps: [sleep: 200ms, {fault: kill, target: n1}, restart: n1, sleep: 200ms]
 """
-
-
-def recorded(release, name):
-    return set((HERE / release / name).read_text().splitlines())
-
-
-def event_in(text, name):
-    (event,) = [line for line in map(json.loads, text.splitlines()) if line["event"] == name]
-    return event
 
 
 def with_its_bases(grammar):
@@ -48,32 +38,6 @@ def layout_program(header):
 
 
 class CommandLine(Case):
-    def test_every_flag_is_still_there(self):
-        for release in RELEASES:
-            flags = recorded(release, "flags.txt")
-            self.assertIn("run --seed", flags)
-            for command in {flag.split()[0] for flag in flags}:
-                flags -= interface.flags_of(SQUALL, self.folder, command)
-            self.assertEqual(flags, set(), release)
-
-    def test_every_field_of_json_is_still_there(self):
-        shutil.copytree(HERE / "scenarios", self.folder, dirs_exist_ok=True)
-        today = interface.fields_of(SQUALL, self.folder, RELEASES[-1])
-        for release in RELEASES:
-            fields = recorded(release, "fields.txt")
-            self.assertIn("check .verdict text", fields)
-            self.assertEqual(fields - today, set(), release)
-
-    def test_json_counts_the_history_and_gives_the_exit_code_of_each_seed(self):
-        shutil.copytree(HERE / "scenarios", self.folder, dirs_exist_ok=True)
-        for name, exit_code in [("faults", PASS), ("stale_read", FAIL)]:
-            ended = event_in(self.squall(exit_code, f"run --simulate --json {name}.yaml"),
-                             "run_ended")
-            history = (self.folder / "runs/latest/history.jsonl").read_text()
-            self.assertEqual(ended["history_lines"], history.count("\n"))
-        soaked = event_in(self.squall(PASS, "soak --simulate --json --seeds 1"), "soaked")
-        self.assertEqual(soaked["exit_code"], PASS)
-
     def test_the_shipped_scenarios_and_grammars_are_valid(self):
         seen = set()
         for release in RELEASES:

@@ -126,7 +126,8 @@ def record_operations(work: pathlib.Path, checkout: pathlib.Path, stored: pathli
                     [(name, f"--simulate toy/maintenance.yaml --kind '{kind}'", exit_code)])
     rules = re.findall(r"^\| `(\w+\.\w+)`", (checkout / "docs/reference/rules.md").read_text(),
                        re.MULTILINE)
-    write_lines(stored / "known.txt", {"# every rule", "panic: log not found", *rules})
+    lines = sorted({"# every rule", "panic: log not found", *rules})
+    (stored / "known.txt").write_text("".join(f"{line}\n" for line in lines))
 
 
 def record_wire_and_tests(work: pathlib.Path, checkout: pathlib.Path, stored: pathlib.Path) -> None:
@@ -186,10 +187,6 @@ def pack(stored: pathlib.Path, archive: pathlib.Path, local_paths: list[pathlib.
                 tar.add(entry, entry.name, filter=without_owner)
 
 
-def write_lines(file: pathlib.Path, lines: set[str]) -> None:
-    file.write_text("".join(f"{line}\n" for line in sorted(lines)))
-
-
 def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
     shutil.copytree(HERE / "scenarios", work, dirs_exist_ok=True)
     # A copy, because a run stores the folders beside the program in which it looked for servers.
@@ -221,15 +218,6 @@ def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
         record_runs(work, stored, [(name, f"--simulate {words}", exit_code)
                                    for name, (words, exit_code) in interface.NINTH_RUNS.items()])
     pack(stored, out / "stored.tar.xz", [checkout, HERE, pathlib.Path.home() / ".cache"])
-
-    for earlier in set(interface.COMMANDS) - {release}:  # some commands read their runs
-        with tarfile.open(HERE / earlier / "stored.tar.xz") as archive:
-            archive.extractall(work / earlier)
-    commands = re.findall(r"^  ([a-z][a-z-]*)  ", interface.output_of(SQUALL, work, "--help"),
-                          re.MULTILINE)
-    write_lines(out / "flags.txt", {flag for command in commands
-                                    for flag in interface.flags_of(SQUALL, work, command)})
-    write_lines(out / "fields.txt", interface.fields_of(SQUALL, work, release))
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ import interface
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 SQUALL = os.path.abspath(os.environ.get("SQUALL", ROOT / "build/bin/squall"))
-RELEASES = list(interface.COMMANDS)
+RELEASES = interface.RELEASES
 FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH = RELEASES[:9]
 
 

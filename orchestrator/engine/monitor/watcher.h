@@ -23,7 +23,7 @@ class Watcher final : public run::RunObserver {
 
   void on_event(const run::RunEvent& event, raft::Duration since_start, raft::Duration wall_offset,
                 raft::Time at) override {
-    console_.event(event, since_start, wall_offset, at, history_lines_);
+    console_.event(event, since_start, wall_offset, at);
     const auto* expectation = run::get_event<run::Expectation>(event);
     if (expectation && !expectation->met) unmet_line_ = expectation->line;
     if (expectation && expectation->is_beyond_kind) is_beyond_kind_ = true;
@@ -34,7 +34,6 @@ class Watcher final : public run::RunObserver {
     if (progress_) show(event);
     if (stacks_) stacks_->on_event(event, since_start);
   }
-  void on_history(std::size_t lines) override { history_lines_ += lines; }
   void on_progress(const run::Counts& counts, raft::Duration since_start) override {
     if (stacks_) stacks_->on_progress(since_start);
     if (!progress_) return console_.clients(counts, since_start);
@@ -150,7 +149,6 @@ class Watcher final : public run::RunObserver {
   int unmet_line_ = 0;
   bool is_beyond_kind_ = false;
   bool was_too_slow_ = false;
-  std::uint64_t history_lines_ = 0;
   std::optional<ReadAhead> judge_;
   std::optional<std::clock_t> cpu_deadline_;
   std::optional<raft::Time> real_deadline_;

@@ -58,7 +58,6 @@ Tree with_base(const Tree& root) {
   return base;
 }
 
-// The working directory comes first, because the releases looked only there.
 void find_files_beside(Tree& tree, const std::filesystem::path& folder, bool is_kind = false) {
   is_kind = is_kind || tree.key == "kind";
   for (Tree& child : tree.children)
@@ -68,9 +67,7 @@ void find_files_beside(Tree& tree, const std::filesystem::path& folder, bool is_
       if (!test.text.empty()) test.text = scenario::test_with_paths_beside(test.text, folder);
     }
   }
-  if (!is_kind || tree.text.empty() ||
-      std::holds_alternative<scenario::NodeKind>(scenario::find_kind(tree.text)))
-    return;
+  if (!is_kind || tree.text.empty()) return;
   const auto beside = scenario::find_kind(tree.text, folder);
   if (const auto* kind = std::get_if<scenario::NodeKind>(&beside)) tree.text = kind->source;
 }

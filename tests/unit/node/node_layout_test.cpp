@@ -50,10 +50,10 @@ TEST(OwnLayout, an_address_names_its_node) {
   EXPECT_EQ(NodeLayout{}.node_at("n0"), std::nullopt);
 }
 
-TEST(OwnLayout, port_is_a_placeholder_only_if_ports_depend_on_the_node) {
+TEST(OwnLayout, port_is_filled_unless_a_shell_names_it) {
   Placeholders values{.members = {kFirst, kSecond}, .layout = {.ports = {7000}, .peer_port = 7000}};
   values.settings.raft.self = kFirst;
-  EXPECT_EQ(values.fill("f'{port}'"), "f'{port}'");
+  EXPECT_EQ(values.fill("f'{port}' {client_port} ${name}"), "f'7000' {client_port} ${name}");
   values.layout = on_loopback();
   EXPECT_EQ(values.fill("{port} {peers:{address}:{port}} ${port}"), "8001 127.0.0.1:8002 ${port}");
 }

@@ -284,9 +284,7 @@ DriverStatus DriverProtocol::read_status(const DriverJson& body) const {
     nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
     return nodes;
   };
-  // A released driver may have a field of this name for its own purposes.
-  const DriverJson leads = optional_field(body, "leads");
-  if (leads.is_array() && std::ranges::all_of(leads, &DriverJson::is_string))
+  if (const DriverJson leads = body.value("leads", DriverJson()); !leads.is_null())
     status.leads = leads.get<std::vector<std::string>>();
   raft::Configuration members{nodes_in("voters"), {}, nodes_in("learners")};
   if (!members.voters.empty()) status.configuration = std::move(members);

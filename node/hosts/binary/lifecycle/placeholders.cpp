@@ -28,10 +28,9 @@ std::optional<std::string> single_value(const Placeholders& values, raft::NodeId
     return layout.host_of(name == "host" ? node : raft::NodeId{1});
   }
   if (name == "number") return std::to_string(layout.number_of(node));
-  // Other kinds may have these in a script of their own, since releases left them alone.
-  if (const Port& port = name == "port" ? layout.peer_port : layout.client_port;
-      (name == "port" || name == "client_port") && layout.has_per_node_ports() && port.is_set())
-    return std::to_string(port.of(node));
+  if (name == "port" && layout.peer_port.is_set()) return std::to_string(layout.peer_port.of(node));
+  if (name == "client_port" && layout.client_port.is_set())
+    return std::to_string(layout.client_port.of(node));
   if (name == "address" || name == "first_address") {
     if (layout.is_on_loopback) return ip_text(kLoopbackIp);
     const raft::NodeId whose = name == "address" ? node : raft::NodeId{1};
@@ -75,18 +74,13 @@ std::optional<std::string_view> within_braces(std::string_view text) {
   return std::nullopt;
 }
 
-// Scripts in kind files had `${host}` and `${shared}` before these were placeholders.
-bool is_shell_variable(std::string_view before, std::string_view name) {
-  return before.ends_with('$') && (name == "host" || name == "first_host" || name == "shared" ||
-                                   name == "port" || name == "client_port");
-}
-
 std::string fill_for(const Placeholders& values, raft::NodeId node, std::string_view text) {
   std::string filled;
   while (!text.empty()) {
     const auto inner = text[0] == '{' ? within_braces(text) : std::nullopt;
     std::optional<std::string> value;
-    if (inner && !is_shell_variable(filled, *inner)) {
+    const bool is_shell_variable = filled.ends_with('$');
+    if (inner && !is_shell_variable) {
       const std::size_t colon = inner->find(':');
       value = colon == std::string_view::npos
                   ? single_value(values, node, *inner)

@@ -30,16 +30,6 @@ std::string with_replaced(std::string text, std::string_view from, const std::st
   return text;
 }
 
-// Releases left {shared} alone in `files`, so an f-string of Python may mean its own variable.
-bool has_shared_variable(const std::string& file) {
-  std::istringstream lines(file);
-  for (std::string line; std::getline(lines, line);) {
-    const std::size_t at = line.find("{shared}");
-    if (at != line.npos && std::min(line.find("f\""), line.find("f'")) < at) return true;
-  }
-  return false;
-}
-
 // The script of `sh -c` may name programs that only the user's PATH has. Only their folders are
 // added to `path`, because any change of the environment can change a simulated run.
 std::string path_for_script(const ServerSpec::Command& command, std::string path,
@@ -87,8 +77,7 @@ ServerCommands::ServerCommands(Site& site, const ServerSpec& spec, const ServerF
 void ServerCommands::configure(std::vector<raft::NodeId> members) {
   placeholders_.members = std::move(members);
   for (const auto& [name, text] : spec_.files)
-    folder_.write_config(
-        name, has_shared_variable(text) ? site_.as_seen(placeholders_.fill(text)) : fill(text));
+    folder_.write_config(name, fill(text));
   if (user_ && !user_->is_mapped) folder_.give_to(user_->uid, user_->gid);
 }
 
