@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 file(GLOB sources CONFIGURE_DEPENDS wire/*.cpp)
 squall_library(proxy_wire FOLDERS proxy/wire SOURCES ${sources}
-  PRIVATE nlohmann_json::nlohmann_json)
+  PRIVATE nlohmann_json::nlohmann_json PkgConfig::ISAL PkgConfig::UTF8PROC)
 
 file(GLOB sources CONFIGURE_DEPENDS edge/*.cpp)
 squall_library(proxy_edge FOLDERS proxy/edge SOURCES ${sources} PUBLIC proxy_wire cppzmq

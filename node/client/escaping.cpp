@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "proxy/wire/numbers.h"
+#include "proxy/wire/utf8.h"
 
 namespace node::client {
 namespace {
@@ -67,15 +68,6 @@ std::string within_xml(std::string text) {
   return text;
 }
 
-std::string utf8_of(std::uint32_t code) {
-  if (code < 0x80) return {static_cast<char>(code)};
-  std::string bytes;
-  std::uint32_t room = 0x3F;  // in the first byte
-  for (; code > room; code >>= 6U, room >>= 1U)
-    bytes.insert(0, 1, static_cast<char>(0x80U | (code & 0x3FU)));
-  return static_cast<char>(~room << 1U | code) + bytes;
-}
-
 // What is no entity stays as it is.
 std::string meaning_of_entity(std::string_view entity) {
   constexpr std::uint32_t kLastCode = 0x10FFFF;
@@ -86,7 +78,7 @@ std::string meaning_of_entity(std::string_view entity) {
   std::string_view digits = entity.substr(is_hex ? 3 : 2);
   const auto code = squall::take_number<std::uint32_t>(digits, is_hex ? squall::kHexadecimal : 10);
   const bool is_code = code && digits.size() == 1 && *code <= kLastCode;
-  return is_code ? utf8_of(*code) : std::string(entity);
+  return is_code ? squall::utf8_of(*code) : std::string(entity);
 }
 
 std::string from_xml(std::string_view text) {

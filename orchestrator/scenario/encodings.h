@@ -4,10 +4,12 @@
 
 #include <string>
 
+#include "proxy/wire/result.h"
+
 namespace scenario {
 
-// The content of a file in UTF-8, with a newline at the end of each line. UTF-16 needs its byte
-// order mark. Bytes that cannot be converted stay, for the parser to refuse.
-std::string as_utf8_lines(std::string bytes);
+// The content of a file in UTF-8, with a newline at the end of each line. It is UTF-16 if its byte
+// order mark says so.
+squall::Result<std::string> as_utf8_lines(std::string bytes);
 
 }  // namespace scenario

@@ -378,7 +378,9 @@ Document parse_yaml_file(const std::string& path) {
   if (std::ferror(file.get()) != 0) {
     return failed(path, fmt::format("cannot read the file: {}", std::strerror(errno)));
   }
-  return parse_within(growth, text.size() > most ? text : as_utf8_lines(text), path);
+  if (text.size() > most) return parse_within(growth, text, path);
+  const squall::Result<std::string> lines = as_utf8_lines(std::move(text));
+  return lines ? parse_within(growth, *lines, path) : failed(path, lines.error());
 }
 
 }  // namespace scenario

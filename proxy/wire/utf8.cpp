@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include <utf8proc.h>
+
 namespace squall {
 namespace {
 
@@ -25,20 +27,22 @@ bool is_in(std::uint32_t code, const Range (&ranges)[N]) {
 
 // Overlong forms, surrogates and codes above 10FFFF are not valid.
 Character first_character(std::string_view text) {
-  if (text.empty()) return {};
-  const auto lead = static_cast<unsigned char>(text.front());
-  if (lead < 0x80U) return {1, lead};
-  const std::size_t bytes = lead >= 0xF0U ? 4 : lead >= 0xE0U ? 3 : 2;
-  if (lead < 0xC2U || lead > 0xF4U || text.size() < bytes) return {};
-  std::uint32_t code = lead & (0xFFU >> (bytes + 1));
-  for (const char c : text.substr(1, bytes - 1)) {
-    if (!continues(c)) return {};
-    code = code << 6U | (static_cast<unsigned char>(c) & 0x3FU);
-  }
-  constexpr std::uint32_t kSmallest[] = {0, 0, 0x80, 0x800, 0x10000};
-  const bool surrogate = code >= 0xD800U && code <= 0xDFFFU;
-  if (code < kSmallest[bytes] || surrogate || code > 0x10FFFFU) return {};
-  return {bytes, code};
+  utf8proc_int32_t code = 0;
+  const utf8proc_ssize_t bytes = utf8proc_iterate(
+      reinterpret_cast<const utf8proc_uint8_t*>(text.data()), std::ssize(text), &code);
+  if (bytes <= 0) return {};
+  return {static_cast<std::size_t>(bytes), static_cast<std::uint32_t>(code)};
+}
+
+std::string utf8_of(std::uint32_t code) {
+  utf8proc_uint8_t bytes[4];
+  return {bytes, bytes + utf8proc_encode_char(static_cast<utf8proc_int32_t>(code), bytes)};
+}
+
+// A control or an invalid byte counts too, so that each cut of a text makes progress.
+std::size_t width_of(std::uint32_t code) {
+  if (is_control(code)) return 1;
+  return static_cast<std::size_t>(utf8proc_charwidth(static_cast<utf8proc_int32_t>(code)));
 }
 
 std::size_t count_characters(std::string_view text) {

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace squall {
@@ -14,6 +15,10 @@ struct Character {
   std::uint32_t code = 0;
 };
 Character first_character(std::string_view text);
+// Empty for a code above 10FFFF.
+std::string utf8_of(std::uint32_t code);
+// In columns of a terminal.
+std::size_t width_of(std::uint32_t code);
 
 // Each byte that is not part of valid UTF-8 counts as a character.
 std::size_t count_characters(std::string_view text);

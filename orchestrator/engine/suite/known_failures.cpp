@@ -132,7 +132,9 @@ squall::Result<void> KnownFailures::add_lines(std::string_view text) {
     return squall::Error{
         fmt::format("the file is larger than {} MiB", scenario::kMaxFileBytes >> 20)};
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);  // a byte order mark
-  std::istringstream lines{scenario::as_utf8_lines(std::string(text))};
+  const squall::Result<std::string> decoded = scenario::as_utf8_lines(std::string(text));
+  if (!decoded) return squall::Error{decoded.error()};
+  std::istringstream lines(*decoded);
   int number = 0;
   for (std::string line; std::getline(lines, line);) {
     ++number;

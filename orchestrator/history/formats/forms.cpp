@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "proxy/wire/numbers.h"
+#include "proxy/wire/utf8.h"
 
 namespace linearizability {
 namespace {
@@ -50,26 +51,6 @@ std::string_view normalize_number(std::string_view atom) {
 
 char closing(char open) {
   return open == '(' ? ')' : open == '[' ? ']' : '}';
-}
-
-void append_utf8(std::string& text, unsigned code) {
-  const auto put = [&](unsigned byte) { text.push_back(static_cast<char>(byte)); };
-  const auto put_rest = [&](unsigned shift) { put(0x80 | (code >> shift & 0x3F)); };
-  if (code < 0x80) {
-    put(code);
-  } else if (code < 0x800) {
-    put(0xC0 | code >> 6);
-    put_rest(0);
-  } else if (code < 0x10000) {
-    put(0xE0 | code >> 12);
-    put_rest(6);
-    put_rest(0);
-  } else {
-    put(0xF0 | code >> 18);
-    put_rest(12);
-    put_rest(6);
-    put_rest(0);
-  }
 }
 
 // Decodes the four hexadecimal digits of \uXXXX.
@@ -341,7 +322,7 @@ bool FormReader::unescape(std::string_view raw, std::string& text) {
       code = 0x10000 + ((code & 0x3FF) << 10) + (low & 0x3FF);
       i += 6;
     }
-    append_utf8(text, code);
+    text += squall::utf8_of(code);
   }
   return true;
 }

@@ -5,16 +5,14 @@
 
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
+#include "proxy/wire/utf8.h"
 
 namespace run {
 
 std::string value_text(const std::string& value) {
   constexpr std::size_t kShown = 60;
   if (value.size() <= kShown) return fmt::format("'{}'", value);
-  std::size_t end = kShown;
-  while (end > 0 && (static_cast<unsigned char>(value[end]) & 0xC0U) == 0x80U)
-    --end;  // not inside a character
-  return fmt::format("'{}...' ({} bytes)", value.substr(0, end), value.size());
+  return fmt::format("'{}...' ({} bytes)", squall::first_bytes(value, kShown), value.size());
 }
 
 std::string Clerk::state() const {
