@@ -9,7 +9,7 @@
 #include "proxy/edge/arguments.h"
 
 int main(int argc, char** argv) try {
-  const std::vector<std::string> words(argv + 1, argv + argc);
+  const std::vector<std::string> words = proxy::joined_arguments({argv + 1, argv + argc});
   proxy::erase_arguments({argv + 1, argv + argc});  // they have the headers
   node::client::serve(node::client::Config::of_words(words));
   return EXIT_SUCCESS;

@@ -110,7 +110,7 @@ int main(int argc, char** argv) {
   const std::vector<proxy::Option> options = options_for(settings, settings_json);
   char** const dashes = std::find(argv + 1, argv + argc, std::string_view("--"));
   if (dashes != argv + argc) {
-    settings.kind.words.assign(dashes + 1, argv + argc);
+    settings.kind.words = proxy::joined_arguments({dashes + 1, argv + argc});
     node::set_orchestrator(::getppid());
   }
   const std::vector<std::string> arguments(argv + 1, dashes);

@@ -81,10 +81,10 @@ set_source_files_properties(report/html/page.cpp TARGET_DIRECTORY report PROPERT
   COMPILE_DEFINITIONS SQUALL_PAGE="${page}" ${small_source})
 
 squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster inspect supervisor
-  node_client cereal::cereal Threads::Threads)
+  node_client cereal::cereal PkgConfig::PROTOBUF Threads::Threads)
 squall_part(debugging PCH model_pch PUBLIC engine inspect PRIVATE cluster)
 
-squall_part(search PCH model_pch PUBLIC engine)
+squall_part(search PCH model_pch PUBLIC engine PRIVATE nlohmann_json::nlohmann_json)
 foreach(name default gentle brutal programs services blackbox servers)
   set(grammar ${CMAKE_SOURCE_DIR}/scenarios/soak/${name}.yaml)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${grammar})

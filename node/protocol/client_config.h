@@ -14,7 +14,7 @@ struct Config {
   std::string default_port{};          // in JSON; empty: none
   std::string layout{};                // see encode_layout(); empty: the usual one
   std::string self{};                  // the node's number, with a layout
-  std::string schema{};                // what protoc makes of the key `proto`, in base64
+  std::string schema{};                // the compiled files of the key `proto`, in base64
   std::int64_t survey_time_scale = 0;  // 0: this is no survey
   std::vector<std::string> samples{};  // of replies, from the survey
 

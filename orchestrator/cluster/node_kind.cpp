@@ -11,6 +11,7 @@
 #include "node/server/settings_text.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "proxy/edge/arguments.h"
 #include "proxy/network_log.h"
 #include "raft/random.h"
 
@@ -219,6 +220,7 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
   // The host fills in the placeholders of a server.
   if (kind.speaks.is_binary()) {
     argv.push_back(node::encode_server_spec(spec_of(cluster, folder, self, keeps_packets, paths)));
+    return proxy::split_long_arguments(argv);
   }
   return argv;
 }

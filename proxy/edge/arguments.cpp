@@ -66,6 +66,26 @@ std::string usage(std::string_view program, std::string_view purpose,
   return text;
 }
 
+constexpr std::size_t kArgumentPiece = 100'000;  // each piece but the last has exactly this size
+
+std::vector<std::string> split_long_arguments(const std::vector<std::string>& arguments) {
+  std::vector<std::string> pieces;
+  for (const std::string& argument : arguments)
+    for (std::size_t at = 0; at <= argument.size(); at += kArgumentPiece)
+      pieces.push_back(argument.substr(at, kArgumentPiece));
+  return pieces;
+}
+
+std::vector<std::string> joined_arguments(std::span<char*> arguments) {
+  std::vector<std::string> joined;
+  bool continues = false;
+  for (const std::string_view piece : arguments) {
+    (continues ? joined.back() : joined.emplace_back()) += piece;
+    continues = piece.size() == kArgumentPiece;
+  }
+  return joined;
+}
+
 void erase_arguments(std::span<char*> arguments) {
   for (char* argument : arguments)
     std::memset(argument, 0, std::strlen(argument));

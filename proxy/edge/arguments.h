@@ -54,6 +54,11 @@ squall::Result<void> read_arguments(const std::vector<std::string>& arguments,
 std::string usage(std::string_view program, std::string_view purpose,
                   const std::vector<Option>& options);
 
+// Linux limits one argument to 128 KiB. This cuts a longer one into several, which
+// joined_arguments() puts together again.
+std::vector<std::string> split_long_arguments(const std::vector<std::string>& arguments);
+std::vector<std::string> joined_arguments(std::span<char*> arguments);
+
 // Overwrites these arguments of main(), which `ps` shows to every user.
 void erase_arguments(std::span<char*> arguments);
 

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// protobuf by the user's .proto files, which protoc has compiled to a FileDescriptorSet. The
-// functions throw Undecodable.
+// protobuf by the user's .proto files, compiled to a FileDescriptorSet. The functions throw
+// Undecodable.
 #pragma once
 
 #include <map>
-#include <set>
+#include <memory>
 
 #include "node/rpc/encodings/encoding.h"
+
+namespace google::protobuf {
+class Descriptor;
+class Message;
+}  // namespace google::protobuf
 
 namespace node::rpc {
 
@@ -14,11 +19,7 @@ class Schema {
  public:
   struct Field {
     std::string name;
-    std::uint32_t number = 0;
-    std::uint64_t type = 0;  // as in descriptor.proto
-    std::string type_name;   // of a message or an enum
-    bool is_repeated = false;
-    bool is_in_oneof = false;
+    std::string type_name;  // of a message or an enum
   };
   using Message = std::vector<Field>;
   struct Method {
@@ -47,18 +48,14 @@ class Schema {
   std::string encode(const std::string& type, const Tree& value) const;
 
  private:
-  void add_file(std::string_view bytes);
-  void add_message(const std::string& scope, std::string_view bytes, std::size_t depth);
-  void add_enum(const std::string& scope, std::string_view bytes);
-  const Message& message(const std::string& type) const;
-  Tree decode(const std::string& type, std::string_view bytes, std::size_t depth,
-              Budget& budget) const;
-  Tree scalar(const Field& field, std::uint64_t bits) const;
-  std::uint64_t bits_of(const Field& field, const Tree& value) const;
+  struct Types;
 
+  const google::protobuf::Descriptor& descriptor_of(const std::string& type) const;
+  std::unique_ptr<google::protobuf::Message> parse(const std::string& type,
+                                                   std::string_view bytes) const;
+
+  std::shared_ptr<Types> types_;  // null without a file
   std::map<std::string, Message> messages_;
-  std::set<std::string> map_entries_;  // the messages that protoc has made for maps
-  std::map<std::string, std::map<std::int32_t, std::string>> enums_;
   std::vector<Method> methods_;
 };
 

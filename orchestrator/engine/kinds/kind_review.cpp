@@ -29,8 +29,6 @@ scenario::Position position_of_text(const std::string& text, const scenario::Yam
 scenario::Errors mistakes_in_schemas(const scenario::NodeKind& kind) {
   const scenario::ServerKind& server = kind.server();
   const auto mistake = [&kind](const std::vector<std::string>& files, const std::string& why) {
-    const bool is_without_protoc = !scenario::is_program("protoc") && why.starts_with("protoc");
-    if (is_without_protoc) return scenario::Errors{};  // the file may be right
     const scenario::YamlNode root = scenario::parse_yaml_file(kind.file).root;
     return scenario::Errors{
         {kind.file, position_of_text(files.empty() ? kind.name : files.front(), root), why}};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Has protoc compile the .proto files that a kind names.
+// Compiles the .proto files that a kind names.
 #pragma once
 
 #include "orchestrator/scenario/kinds/kind.h"
@@ -7,7 +7,7 @@
 
 namespace engine {
 
-// The FileDescriptorSet in base64; empty without files. The error quotes protoc.
+// The FileDescriptorSet in base64; empty without files.
 squall::Result<std::string> schema_of(const std::vector<std::string>& files,
                                       const scenario::NodeKind& kind);
 

@@ -2,55 +2,30 @@
 #include "orchestrator/engine/kinds/proto_imports.h"
 
 #include <algorithm>
-#include <cctype>
 #include <deque>
-#include <fstream>
 #include <optional>
 
-#include "orchestrator/engine/kinds/well_known_types.h"
+#include <google/protobuf/compiler/importer.h>
+#include <google/protobuf/descriptor.pb.h>
 
 namespace engine {
 namespace {
 
 using ProtoPath = std::filesystem::path;
 
-// The next word, sign, string or comment.
-std::string_view take_proto_token(std::string_view& text) {
-  const auto is_of_word = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
-  std::size_t size = 1;
-  if (text.starts_with("//")) {
-    size = text.find('\n');
-  } else if (text.starts_with("/*")) {
-    size = std::min(text.find("*/", 2), text.size()) + 2;
-  } else if (text[0] == '"' || text[0] == '\'') {
-    while (size < text.size() && text[size] != text[0])
-      size += text[size] == '\\' ? 2U : 1U;
-    ++size;
-  } else {
-    while (size < text.size() && is_of_word(static_cast<unsigned char>(text[0])) &&
-           is_of_word(static_cast<unsigned char>(text[size])))
-      ++size;
-  }
-  const std::string_view token = text.substr(0, size);
-  text.remove_prefix(token.size());
-  return token;
-}
+// libprotobuf has these files compiled in.
+constexpr std::string_view kWellKnownFolder = "google/protobuf/";
 
+// Compiling the file reports its mistakes.
 std::vector<std::string> imports_in(const ProtoPath& file) {
-  std::string all;
-  std::ifstream in(file);
-  std::getline(in, all, '\0');
-  std::vector<std::string> names;
-  bool is_in_import = false;
-  for (std::string_view rest = all; !rest.empty();) {
-    const std::string_view token = take_proto_token(rest);
-    if (token == "import" || token == ";") is_in_import = token == "import";
-    if (!is_in_import || token.size() < 3 || (token[0] != '"' && token[0] != '\'')) continue;
-    const ProtoPath name = token.substr(1, token.size() - 2);
-    // protoc rejects any other.
-    if (name.is_relative() && std::ranges::count(name, "..") == 0) names.push_back(name);
-  }
-  return names;
+#if GOOGLE_PROTOBUF_VERSION < 4022000
+  google::protobuf::SetLogHandler(nullptr);  // it warns of a file without `syntax`
+#endif
+  google::protobuf::compiler::DiskSourceTree tree;
+  tree.MapPath("file", file.string());
+  google::protobuf::FileDescriptorProto parsed;
+  google::protobuf::compiler::SourceTreeDescriptorDatabase(&tree).FindFileByName("file", &parsed);
+  return {parsed.dependency().begin(), parsed.dependency().end()};
 }
 
 bool is_file(const ProtoPath& path) {
@@ -99,7 +74,7 @@ std::optional<ProtoPath> find_import(const std::string& name, const ProtoPath& i
   std::ranges::copy(folders_above(importer), std::back_inserter(roots));
   for (const ProtoPath& root : roots)
     if (is_file(root / name)) return root / name;
-  // A copy in some dependency may be too new for this protoc.
+  // A copy in some dependency may be too new for this libprotobuf.
   if (name.starts_with(kWellKnownFolder)) return std::nullopt;
   if (auto found = search_below(project_of(importer.parent_path()), name)) return found;
   return search_below(project_of(folder_of_kind), name);
@@ -123,6 +98,8 @@ ProtoSources with_imports(const std::vector<ProtoPath>& listed, const ProtoPath&
       if (sources.files.contains(name)) continue;
       if (const auto found = find_import(name, unread.front(), listed, folder_of_kind))
         unread.push_back(sources.files[name] = *found);
+      else if (!name.starts_with(kWellKnownFolder))
+        sources.missing = name;
     }
   }
   for (const ProtoPath& file : listed) {

@@ -57,8 +57,6 @@ std::set<std::string> packages_of_kind(const std::string& source,
     return one.text.find("/usr/bin/python3") != std::string::npos;
   };
   if (std::ranges::any_of(kind, runs_python)) packages.emplace_back("python3");
-  const bool compiles_schema = !texts_under("proto", kind).empty();
-  if (compiles_schema && !is_program("protoc")) packages.emplace_back("protobuf-compiler");
   return {packages.begin(), packages.end()};
 }
 

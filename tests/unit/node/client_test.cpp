@@ -72,16 +72,18 @@ std::string record(char tag, const std::string& bytes) {
 // enum E { NONE = 0; BUSY = 1; }  message M { map<string, string> m = 1; E error = 2; }
 // service S { rpc Put(M) returns (M); }
 std::string small_schema() {
-  const std::string entry = record(1, "P") + record(2, record(1, "key") + "\x18\1\x28\x09") +
-                            record(2, record(1, "value") + "\x18\2\x28\x09") + record(7, "\x38\1");
+  const std::string entry =
+      record(1, "MEntry") + record(2, record(1, "key") + "\x18\1\x20\1\x28\x09") +
+      record(2, record(1, "value") + "\x18\2\x20\1\x28\x09") + record(7, "\x38\1");
   const std::string message =
-      record(1, "M") + record(2, record(1, "m") + "\x18\1\x20\3\x28\x0b" + record(6, ".M.P")) +
+      record(1, "M") + record(2, record(1, "m") + "\x18\1\x20\3\x28\x0b" + record(6, ".M.MEntry")) +
       record(2, record(1, "error") + "\x18\2\x28\x0e" + record(6, ".E")) + record(3, entry);
   const std::string names = record(1, "E") + record(2, record(1, "NONE") + '\x10' + '\0') +
                             record(2, record(1, "BUSY") + "\x10\1");
   const std::string service =
       record(1, "S") + record(2, record(1, "Put") + record(2, ".M") + record(3, ".M"));
-  return squall::base64_of(record(1, record(4, message) + record(5, names) + record(6, service)));
+  return squall::base64_of(
+      record(1, record(1, "m.proto") + record(4, message) + record(5, names) + record(6, service)));
 }
 
 TEST(DescribedClient, null_matches_an_enum_that_is_not_set) {

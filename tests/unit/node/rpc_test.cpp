@@ -180,15 +180,17 @@ TEST(Rpc, the_order_of_a_protobuf_map_is_no_content) {
   const auto part = [](char tag, const std::string& bytes) {
     return std::string{static_cast<char>(tag << 3 | 2), static_cast<char>(bytes.size())} + bytes;
   };
-  const std::string entry = part(1, "E") + part(2, part(1, "key") + "\x18\1\x28\x09") +
-                            part(2, part(1, "value") + "\x18\2\x28\x09") + part(7, "\x38\1");
-  const std::string field = part(1, "m") + "\x18\1\x20\3\x28\x0b" + part(6, ".M.E");
-  const Schema schema(part(1, part(4, part(1, "M") + part(2, field) + part(3, entry))));
+  const std::string entry = part(1, "MEntry") + part(2, part(1, "key") + "\x18\1\x20\1\x28\x09") +
+                            part(2, part(1, "value") + "\x18\2\x20\1\x28\x09") + part(7, "\x38\1");
+  const std::string field = part(1, "m") + "\x18\1\x20\3\x28\x0b" + part(6, ".M.MEntry");
+  const Schema schema(
+      part(1, part(1, "m.proto") + part(4, part(1, "M") + part(2, field) + part(3, entry))));
   const auto pair = [&](const char* key, const char* value) {
     return part(1, part(1, key) + part(2, value));
   };
   EXPECT_EQ(json_of(schema.decode(".M", pair("b", "old") + pair("a", "1") + pair("b", "2"))),
             R"({"m":[{"key":"a","value":"1"},{"key":"b","value":"2"}]})");
+  EXPECT_EQ(schema.decode(".M", pair("a", "\xff")).text_at("m.0.value"), "\xff");
 }
 
 TEST(Rpc, an_envelope_is_opened) {

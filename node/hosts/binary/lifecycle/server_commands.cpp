@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "node/hosts/program/other_user.h"
+#include "proxy/edge/arguments.h"
 
 namespace node {
 namespace {
@@ -99,6 +100,7 @@ WatchedProcess::Plan ServerCommands::driver() const {
       word = with_replaced(word, "{address}", addresses_.address_of(kMirror));
   }
   WatchedProcess::Plan plan = plan_for("the driver", command, folder_.config());
+  plan.command = proxy::split_long_arguments(plan.command);  // squall-client gets a schema
   plan.options.errors = ProgramOptions::Errors::own_pipe;
   return plan;
 }

@@ -113,7 +113,6 @@ TEST_F(Validate, opens_the_files_that_a_kind_names) {
 }
 
 TEST_F(Validate, finds_the_imports_of_a_schema) {
-  if (!is_program("protoc")) GTEST_SKIP() << "install protobuf-compiler";
   write("db/api/store.proto", R"(syntax = "proto3";
       // import "absent.proto";
       import "google/protobuf/empty.proto"; import public "acme/note.proto"; import "far/far.proto";
