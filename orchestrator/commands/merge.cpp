@@ -37,7 +37,7 @@ int merge(const MergeOptions& options) {
     if (shard == shards->end() || !shard->second.finished) open.push_back(index);
   }
   all.mark_known(options.known);
-  // The records of earlier releases have the values of variables.
+  // A record is not trusted to be redacted.
   for (const auto& group : all.groups)
     engine::secrets_of_command().add_credentials_in(group.run_again);
   search::SoakOutcome outcome{all, fmt::format("{} of {} shards of campaign {}", shards->size(),

@@ -21,7 +21,7 @@ Group group_of(std::uint64_t seed, const Trial& trial) {
           .reason = trial.reason,
           .folder = trial.folder,
           .run_again = "",
-          .message = trial.message,
+          .message = trial.message.empty() ? trial.reason : trial.message,
           .faults = trial.faults,
           .broken = trial.broken,
           .is_known = trial.is_known,

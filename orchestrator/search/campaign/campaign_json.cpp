@@ -3,20 +3,15 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
-#include "orchestrator/json/json_record.h"
 #include "orchestrator/search/campaign/campaign.h"
 #include "proxy/wire/json.h"
 
 namespace search {
 namespace {
 
-template <class T>
-concept Record = std::is_same_v<T, Group> || std::is_same_v<T, Documented> ||
-    std::is_same_v<T, checks::BrokenRule> || std::is_same_v<T, Recoveries> ||
-    std::is_same_v<T, RecoveryCount> || std::is_same_v<T, checks::ActionCount> ||
-    std::is_same_v<T, EventCount> || std::is_same_v<T, Sometimes> ||
-    std::is_same_v<T, node::TestCase>;
+using Json = nlohmann::ordered_json;
 
 template <class Io>
 void list_fields(Io& io, EventCount& e) {
@@ -103,171 +98,122 @@ void list_fields(Io& io, Campaign& c) {
 }
 
 struct FieldWriter {
-  proxy::JsonLine& line;
+  Json& object;
 
   template <class T>
-  FieldWriter& operator()(std::string_view name, const T& value) {
-    line.field(name, value);
-    return *this;
-  }
-  template <Record T>
-  FieldWriter& operator()(std::string_view name, const T& value) {
-    line.begin_object(name);
-    T record = value;
-    list_fields(*this, record);
-    line.end_object();
+  FieldWriter& operator()(const char* name, const T& value) {
+    object[name] = value;
     return *this;
   }
   template <class T>
-  FieldWriter& optional(std::string_view name, const T& value) {
+  FieldWriter& optional(const char* name, const T& value) {
     return (*this)(name, value);
-  }
-  FieldWriter& operator()(std::string_view name, TrialVerdict verdict) {
-    return (*this)(name, name_of(verdict));
-  }
-  template <class T>
-  FieldWriter& operator()(std::string_view name, const std::vector<T>& values) {
-    line.begin_array(name);
-    for (const T& value : values) {
-      if constexpr (Record<T>) {
-        line.begin_object();
-        T record = value;
-        list_fields(*this, record);
-        line.end_object();
-      } else if constexpr (std::is_same_v<T, report::Waits>) {
-        line.begin_object();
-        (*this)("waits", value);
-        line.end_object();
-      } else {
-        line.element(value);
-      }
-    }
-    line.end_array();
-    return *this;
-  }
-  template <class Key, class T>
-  FieldWriter& operator()(std::string_view name, const std::map<Key, T>& values) {
-    line.begin_object(name);
-    for (const auto& [key, value] : values) {
-      std::string plain = fmt::to_string(key);  // a point may quote a foreign node's words
-      std::erase_if(plain, [](char c) { return c < ' ' || c > '~' || c == '"' || c == '\\'; });
-      (*this)(plain, value);
-    }
-    line.end_object();
-    return *this;
   }
 };
 
 struct FieldReader {
-  json::JsonValue object;
-  std::string wrong{};  // the first field that is missing or has another type
+  const Json& object;
 
   template <class T>
-  FieldReader& operator()(std::string_view name, T& value) {
-    if (!get(object.field(name), value) && wrong.empty()) wrong = name;
+  FieldReader& operator()(const char* name, T& value) try {
+    // nlohmann would make a count of -1 or 0.5.
+    if (std::is_same_v<T, std::uint64_t> && !object.at(name).is_number_unsigned())
+      throw std::invalid_argument(name);
+    value = object.at(name).get<T>();
     return *this;
+  } catch (const std::exception&) {
+    throw std::invalid_argument(fmt::format("'{}' is missing or wrong", name));
   }
-  // For a field that the files of the releases lack.
+  // For a field that the files of some release lack.
   template <class T>
-  FieldReader& optional(std::string_view name, T& value) {
-    return object.field(name) ? (*this)(name, value) : *this;
-  }
-
-  template <class Found, class T>
-  static bool assign(const Found& found, T& value) {
-    if (found) value = *found;
-    return found.has_value();
-  }
-  static bool get(json::JsonValue in, std::string& value) { return assign(in.text(), value); }
-  static bool get(json::JsonValue in, std::uint64_t& value) { return assign(in.number(), value); }
-  static bool get(json::JsonValue in, double& value) { return assign(in.real(), value); }
-  static bool get(json::JsonValue in, bool& value) { return assign(in.flag(), value); }
-  // An unknown word is no verdict.
-  static bool get(json::JsonValue in, TrialVerdict& verdict) {
-    const auto words = words_of(verdict);
-    const auto* found = std::ranges::find(words, in.text().value_or(""));
-    verdict = found == words.end() ? TrialVerdict::harness_error
-                                   : static_cast<TrialVerdict>(found - words.begin());
-    return in.text().has_value();
-  }
-  template <Record T>
-  static bool get(json::JsonValue in, T& record) {
-    FieldReader inside{in};
-    list_fields(inside, record);
-    return inside.wrong.empty();
-  }
-  template <class T>
-  static bool get(json::JsonValue in, std::vector<T>& values) {
-    for (json::JsonValue item = in.first(); item; item = item.next()) {
-      if (!get(item, values.emplace_back())) return false;
-    }
-    return in.is_array();
-  }
-  static bool get(json::JsonValue in, std::vector<report::Waits>& nodes) {
-    for (json::JsonValue item = in.first(); item; item = item.next()) {
-      if (!get(item.field("waits"), nodes.emplace_back())) return false;
-    }
-    return in.is_array();
-  }
-  template <class Key, class T>
-  static bool get(json::JsonValue in, std::map<Key, T>& values) {
-    for (json::JsonValue item = in.first(); item; item = item.next()) {
-      Key key{};
-      if constexpr (std::is_integral_v<Key>) {
-        if (!assign(number_from(item.name()), key)) return false;
-      } else {
-        key = item.name();
-      }
-      if (!get(item, values[key])) return false;
-    }
-    return in.is_object();
+  FieldReader& optional(const char* name, T& value) {
+    return object.contains(name) ? (*this)(name, value) : *this;
   }
 };
 
 template <class T>
-std::string write_fields(T value) {
-  std::string text;
-  proxy::JsonLine line(text);
-  FieldWriter writer{line};
-  list_fields(writer, value);
-  line.end_line();
-  return text;
+concept Record = requires(FieldWriter& writer, T& record) {
+  list_fields(writer, record);
+};
+
+}  // namespace
+}  // namespace search
+
+template <search::Record T>
+struct nlohmann::adl_serializer<T> {
+  static void to_json(search::Json& object, T record) {
+    search::FieldWriter writer{object};
+    search::list_fields(writer, record);
+  }
+  static void from_json(const search::Json& object, T& record) {
+    search::FieldReader reader{object};
+    search::list_fields(reader, record);
+  }
+};
+
+// nlohmann would write a list of pairs.
+template <>
+struct nlohmann::adl_serializer<decltype(search::Campaign::corpus)> {
+  static void to_json(search::Json& object, const decltype(search::Campaign::corpus)& corpus) {
+    object = search::Json::object();
+    for (const auto& [place, lineage] : corpus)
+      object[std::to_string(place)] = lineage;
+  }
+  static void from_json(const search::Json& object, decltype(search::Campaign::corpus)& corpus) {
+    for (const auto& [place, lineage] : object.get<std::map<std::string, search::Lineage>>())
+      corpus[search::number_from(place).value()] = lineage;
+  }
+};
+
+template <>
+struct nlohmann::adl_serializer<search::TrialVerdict> {
+  static void to_json(search::Json& word, search::TrialVerdict verdict) { word = name_of(verdict); }
+  // An unknown word is no verdict.
+  static void from_json(const search::Json& word, search::TrialVerdict& verdict) {
+    const auto words = words_of(verdict);
+    const auto* found = std::ranges::find(words, word.get<std::string>());
+    verdict = found == words.end() ? search::TrialVerdict::harness_error
+                                   : static_cast<search::TrialVerdict>(found - words.begin());
+  }
+};
+
+namespace search {
+namespace {
+
+// A point may quote any bytes of a foreign node.
+std::string line_of_json(const Json& object) {
+  return object.dump(-1, ' ', false, Json::error_handler_t::replace) + '\n';
 }
 
 template <class T>
-squall::Result<T> read_fields(std::string_view text) {
-  json::JsonRecord record;
-  if (text.ends_with('\n')) text.remove_suffix(1);
-  if (!record.parse(text)) return squall::Error{"it is not a JSON object"};
-  T value;
-  FieldReader reader{record.root()};
-  list_fields(reader, value);
-  if (reader.wrong.empty()) return value;
-  return squall::Error{fmt::format("'{}' is missing or wrong", reader.wrong)};
+squall::Result<T> read_fields(std::string_view text) try {
+  const Json object = Json::parse(text, nullptr, /*allow_exceptions=*/false);
+  if (!object.is_object()) return squall::Error{"it is not a JSON object"};
+  return object.get<T>();
+} catch (const std::invalid_argument& error) {
+  return squall::Error{error.what()};
 }
 
 }  // namespace
 
 void write_documented(proxy::JsonLine& line, const std::vector<Documented>& documented) {
-  FieldWriter{line}("documented", documented);
+  line.raw("documented", Json(documented).dump(-1, ' ', false, Json::error_handler_t::replace));
 }
 
 std::string to_json(const Trial& trial) {
-  return write_fields(trial);
+  return line_of_json(trial);
 }
 
 std::string to_json(const Campaign& campaign) {
-  return write_fields(campaign);
+  return line_of_json(campaign);
 }
 
 std::string coverage_json(const Campaign& campaign) {
-  std::string text;
-  proxy::JsonLine line(text);
-  FieldWriter{line}("seeds", campaign.seeds)("reached", campaign.coverage)(
-      "never", campaign.never_reached());
-  if (!campaign.events.empty()) FieldWriter{line}("events", campaign.events);
-  line.end_line();
-  return text;
+  Json object{{"seeds", campaign.seeds},
+              {"reached", campaign.coverage},
+              {"never", campaign.never_reached()}};
+  if (!campaign.events.empty()) object["events"] = campaign.events;
+  return line_of_json(object);
 }
 
 squall::Result<Trial> trial_from(std::string_view json) {
@@ -281,7 +227,8 @@ squall::Result<Campaign> campaign_from(std::string_view json) {
   if (shard.index < 1 || shard.index > shard.count || shard.count > Shard::kMost)
     return squall::Error{"its shard is impossible"};
   std::uint64_t left = campaign->seeds;
-  for (const Group& group : campaign->groups) {
+  for (Group& group : campaign->groups) {
+    if (group.message.empty()) group.message = group.reason;  // all that the first releases stored
     if ((group.verdict != TrialVerdict::fail && group.verdict != TrialVerdict::unknown) ||
         group.count == 0 || group.own_count() > left)
       return squall::Error{"its groups are impossible"};

@@ -23,11 +23,6 @@ std::string key_of_group(const Group* group) {
                : "";
 }
 
-// The campaigns of the releases have only the reason.
-const std::string& message_of(const Group& group) {
-  return group.message.empty() ? group.reason : group.message;
-}
-
 engine::RunRecord shared_case(std::string name, int exit_code) {
   engine::RunRecord record{kSoakClass, kSoakClass};
   record.name = std::move(name);
@@ -42,7 +37,7 @@ engine::RunRecord case_of_group(const Group& group, std::uint64_t seeds) {
   record.figures.is_known = group.is_known;
   record.broken = group.broken;
   record.check = group.check;
-  record.message = fmt::format("{}\nseeds: {}", message_of(group), seeds_text(group));
+  record.message = fmt::format("{}\nseeds: {}", group.message, seeds_text(group));
   record.run_again = group.run_again;
   record.folder = group.folder;
   return record;
@@ -59,7 +54,7 @@ std::string section_of(const Group& group) {
   return fmt::format("\n### {} {} in {}\n{}{}",
                      group.is_known ? "KNOWN" : engine::word_for(exit_code_of(group.verdict)),
                      without_markup(group.check), evidence::count(group.count, "seed"),
-                     fenced_block(message_of(group)), fenced_block(details));
+                     fenced_block(group.message), fenced_block(details));
 }
 
 }  // namespace

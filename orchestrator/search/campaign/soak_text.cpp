@@ -81,7 +81,7 @@ std::string untested_faults_fact(Activity activity) {
 
 std::vector<std::string> under_faults_facts(Activity activity) {
   constexpr std::uint64_t kFewPercent = 5;
-  // The campaigns of 158627f lack the counts. Without a driver there are no operations.
+  // Without a driver there are no operations.
   if (activity["faults"] == 0 || activity["operations"] == 0 ||
       !activity.contains("ended_under_faults"))
     return {};
