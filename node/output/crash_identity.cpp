@@ -85,22 +85,6 @@ std::string identity_of_crash(std::string_view words, int exit_code, int signal)
   return signal != 0 ? fmt::format("signal {}", signal) : fmt::format("exit code {}", exit_code);
 }
 
-std::string identity_in_old_run(std::string_view reason, int exit_code, int signal) {
-  for (const std::string_view context :
-       {"; before that: ", " (before it was ready)", "it was not ready yet"})
-    reason = reason.substr(0, reason.find(context));
-  std::string cause(squall::first_bytes(reason, kMaxIdentifiedBytes));
-  // A host may put the end of its program before the words. The exit code is then the host's own.
-  static const std::regex kEnd(R"(^.*? ended (?:before init_ok )?with (exit code|signal) (\d{1,3}))"
-                               R"((?: \([^)]*\))?(?: before it was ready)?(?:: )?)");
-  if (std::smatch end; std::regex_search(cause, end, kEnd)) {
-    exit_code = std::stoi(end.str(2));
-    signal = end.str(1) == "signal" ? exit_code : 0;
-    cause = end.suffix();
-  }
-  return identity_of_crash(cause, exit_code, signal);
-}
-
 std::vector<std::string> matches_in(const std::string& text, const char* pattern) {
   const std::regex compiled(pattern);
   return {std::sregex_token_iterator(text.begin(), text.end(), compiled),

@@ -17,10 +17,6 @@ std::string without_values(std::string_view text);
 // `words` are the program's own.
 std::string identity_of_crash(std::string_view words, int exit_code, int signal);
 
-// A migration for lines without the field `identity`. Up to 9c9e08b, only the host's sentence had
-// the program's words.
-std::string identity_in_old_run(std::string_view reason, int exit_code, int signal);
-
 // All matches of a regular expression. <regex> takes seconds to compile, so one unit has it.
 std::vector<std::string> matches_in(const std::string& text, const char* pattern);
 

@@ -55,7 +55,7 @@ struct Promises {
   bool queues_keep_order = false;
   bool redelivers_only_after_timeout = false;
 
-  // These come from the kind and the scenario together, and older runs lack them.
+  // These come from the kind and the scenario together.
   bool majority_serves = false;     // false: service is owed only while all nodes are healthy
   bool majority_may_serve = false;  // the kind has not said whether it does
   bool members_may_change = false;

@@ -22,7 +22,7 @@
 namespace checks {
 namespace {
 
-// Pairs the faults `reset` with the reports of their targets. Older releases wrote no reports.
+// Pairs the faults `reset` with the reports of their targets.
 class Resets {
  public:
   void on_started(const evidence::FaultStarted& fault, raft::Time at) {

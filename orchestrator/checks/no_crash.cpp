@@ -8,7 +8,6 @@
 
 #include <fmt/format.h>
 
-#include "node/output/crash_identity.h"
 #include "node/protocol/exit_codes.h"
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/checks/liveness/obligations.h"
@@ -135,20 +134,16 @@ class NoCrash final : public Check {
       environment_ = fmt::format("{} was ended by its environment, with {}", name, how);
       return;
     }
-    Violation violation{
-        .broken = {kCrashed,
-                   !exited.identity.empty()
-                       ? exited.identity
-                       : node::identity_in_old_run(exited.reason, exited.exit_code, exited.signal)},
-        .account =
-            fmt::format("No crash: {} ended {} with {}.", name,
-                        exited.expected ? "while it was being stopped," : "unexpectedly,", how),
-        .lines = {event.where},
-        .seen = event.at,
-        .nodes = {{exited.node, event.at}},
-        .stopped_by = exited.disk,
-        .server_said = exited.reason,
-        .is_memory_fault = is_memory_fault(exited)};
+    Violation violation{.broken = {kCrashed, exited.identity},
+                        .account = fmt::format(
+                            "No crash: {} ended {} with {}.", name,
+                            exited.expected ? "while it was being stopped," : "unexpectedly,", how),
+                        .lines = {event.where},
+                        .seen = event.at,
+                        .nodes = {{exited.node, event.at}},
+                        .stopped_by = exited.disk,
+                        .server_said = exited.reason,
+                        .is_memory_fault = is_memory_fault(exited)};
     if (exited.hung) {
       violation.broken = {kHung};
       const raft::Time since = killed_at_.try_emplace(exited.node, event.at).first->second;

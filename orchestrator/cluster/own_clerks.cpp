@@ -8,6 +8,7 @@
 
 #include "node/hosts/program/own_exit.h"
 #include "node/hosts/program/step_watchdog.h"
+#include "node/output/crash_identity.h"
 #include "node/protocol/clerk_calls.h"
 #include "node/server/exit_codes.h"
 #include "orchestrator/cluster/node_kind.h"
@@ -39,7 +40,7 @@ node::PeerBytes notice_of_loss(NodeId node, proxy::MessageId call, bool is_unrea
 // The clerks exit with code 1 if they find a bug in the service. Only their reason matters then.
 ClerksFailed failure_of_clerks(const node::KindCrashed& crash) {
   const auto* ended = dynamic_cast<const node::ProgramCrashed*>(&crash);
-  if (ended == nullptr) return {crash.what()};
+  if (ended == nullptr) return {crash.what(), node::identity_of_crash(crash.what(), 1, 0)};
   const node::OwnExit& exit = ended->exit;
   return {exit.exit_code == 1 && !exit.reason.empty() ? exit.reason : crash.what(), exit.identity};
 }

@@ -194,7 +194,7 @@ struct OnWire {
   std::uint32_t connection = 0;  // the port of its client
   std::uint64_t number = 0;      // in its direction of that connection
   node::WireMessage message;
-  // See node::ChangeMarks. A request has the first, and a promise the second. Older runs lack both.
+  // See node::ChangeMarks. A request has the first, and a promise the second.
   std::optional<std::uint64_t> written{};
   std::optional<std::uint64_t> durable{};
 };

@@ -9,13 +9,10 @@
 
 #include <fmt/format.h>
 
-#include "node/output/crash.h"
-#include "node/output/crash_identity.h"
 #include "node/protocol/node_faults.h"
 #include "orchestrator/evidence/decode.h"
 #include "orchestrator/evidence/fields.h"
 #include "orchestrator/evidence/format.h"
-#include "orchestrator/evidence/old_texts.h"
 #include "orchestrator/evidence/run_lines.h"
 #include "proxy/wire/json.h"
 
@@ -259,12 +256,11 @@ void write(JsonLine& line, const NodeExited& e) {
   line.field("expected", e.expected)
       .field("exit_code", e.exit_code)
       .field("signal", e.signal)
-      .field("reason", e.reason);
-  if (!e.identity.empty()) line.field("identity", e.identity);
+      .field("reason", e.reason)
+      .field("identity", e.identity)
+      .field("livelock", e.in_livelock);
   if (e.hung) line.field("hung", true);
   if (e.crashed) line.field("crashed", true);
-  // An explicit false keeps the migration from misreading a program's last line.
-  if (e.in_livelock || is_livelock_in_old_run(e.reason)) line.field("livelock", e.in_livelock);
   if (e.disk != node::DiskExcuse::none) line.field("disk", squall::json_value(e.disk));
 }
 void read(Fields& f, NodeExited& e) {
@@ -275,7 +271,7 @@ void read(Fields& f, NodeExited& e) {
   if (f.has("reason")) e.reason = f.text("reason");
   if (f.has("crashed")) e.crashed = f.flag("crashed");
   if (f.has("identity")) e.identity = f.text("identity");
-  e.in_livelock = f.has("livelock") ? f.flag("livelock") : is_livelock_in_old_run(e.reason);
+  e.in_livelock = f.has("livelock") && f.flag("livelock");
   if (f.has("hung")) e.hung = f.flag("hung");
   if (f.has("disk")) squall::read_value(f, "disk", e.disk);
 }
@@ -298,13 +294,12 @@ void read(Fields& f, DiskEvent& e) {
 }
 
 void write(JsonLine& line, const StepFired& e) {
-  line.field("number", e.number).field("text", e.text);
-  if (e.moves_leader) line.field("moves_leader", true);
+  line.field("number", e.number).field("text", e.text).field("moves_leader", e.moves_leader);
 }
 void read(Fields& f, StepFired& e) {
   e.number = static_cast<int>(f.integer("number"));
   e.text = f.text("text");
-  e.moves_leader = f.has("moves_leader") ? f.flag("moves_leader") : moves_leader_in_old_run(e.text);
+  e.moves_leader = f.has("moves_leader") && f.flag("moves_leader");
 }
 
 void write(JsonLine& line, const Decided& e) {
@@ -398,8 +393,6 @@ void read(Fields& f, Expectation& e) {
   if (f.has("span_us")) e.span_us = f.integer("span_us");
   e.observed = f.text("observed");
   if (f.has("identity")) e.identity = f.text("identity");
-  if (e.identity.empty() && e.text == node::kClerksWork)
-    e.identity = node::identity_in_old_run(e.observed, 1, 0);
   if (f.has("rule")) e.rule = f.text("rule");
   if (f.has("rule")) e.node = f.node("node");
   const auto* about = std::find(kAbout.begin(), kAbout.end(), f.view("about"));
@@ -452,13 +445,13 @@ void read(Fields& f, Stalled& e) {
 
 void write(JsonLine& line, const AnsweredLate& e) {
   line.field("node", node::node_name(e.node)).field("client", e.client);
-  if (e.reads) line.field("reads", *e.reads);
+  line.field("reads", e.served == AnsweredLate::Served::read);
   if (!e.queue_class.empty()) line.field("class", e.queue_class);
 }
 void read(Fields& f, AnsweredLate& e) {
   e.node = f.node("node");
   e.client = f.text("client");
-  if (f.has("reads")) e.reads = f.flag("reads");
+  if (f.has("reads") && f.flag("reads")) e.served = AnsweredLate::Served::read;
   if (f.has("class")) e.queue_class = f.text("class");
 }
 

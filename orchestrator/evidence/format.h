@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The versions of a run folder's format; docs/reference/compatibility.md lists them. The reader
-// turns the lines of every version into today's events (format_1.h). All that others need to know
-// about an old version is which facts it did not record.
+// turns the lines of every version into today's events (format_1.h, format_2.h). All that others
+// need to know about an old version is which facts it did not record.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 namespace evidence {
 
 // The version that squall writes into the line run_started.
-inline constexpr std::uint64_t kFormatVersion = 2;
+inline constexpr std::uint64_t kFormatVersion = 3;
 
 // Facts that not every version records.
 enum class Fact : std::uint8_t {

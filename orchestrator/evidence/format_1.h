@@ -40,6 +40,7 @@ class Format1Decoder {
   squall::Result<void> decode_line(std::string_view& line, bool skipped, FaultEvent& event);
   squall::Result<void> decode_line(std::string_view& line, bool skipped, NetworkEvent& event);
 
+  json::JsonValue line() const { return record_.root(); }  // the last that was decoded
   // Of faults.jsonl: the line logs_closed, as far as run_ended tells it; nullopt before run_ended.
   const std::optional<LogsClosed>& closed() const { return closed_; }
 

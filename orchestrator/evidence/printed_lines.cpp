@@ -2,7 +2,6 @@
 #include "orchestrator/evidence/printed_lines.h"
 
 #include "orchestrator/evidence/fields.h"
-#include "orchestrator/evidence/old_texts.h"
 #include "proxy/wire/parameters.h"
 
 namespace evidence {
@@ -24,24 +23,17 @@ node::LineFacts read_line_facts(Fields& line) {
 Printed read_printed(Fields& line) {
   Printed printed{.text = line.text("text")};
   if (line.has("full_text")) printed.full_text = line.text("full_text");
-  if (line.has("facts")) {
-    printed.facts = read_line_facts(line);
-    printed.is_last = line.has("fills_log") && line.flag("fills_log");
-  } else {
-    printed.facts = facts_in_old_run(printed.text);
-    printed.is_last = ends_transcript_in_old_run(printed.text);
-  }
+  if (line.has("facts")) printed.facts = read_line_facts(line);
+  printed.is_last = line.has("fills_log") && line.flag("fills_log");
   return printed;
 }
 
 MessageSent read_message_sent(Fields& line) {
-  MessageSent sent{.to = line.text("to"),
-                   .number = line.number("number"),
-                   .type = line.text("type"),
-                   .body = line.text("body")};
-  sent.is_last =
-      line.has("fills_log") ? line.flag("fills_log") : ends_transcript_in_old_run(sent.body);
-  return sent;
+  return {.to = line.text("to"),
+          .number = line.number("number"),
+          .type = line.text("type"),
+          .body = line.text("body"),
+          .is_last = line.has("fills_log") && line.flag("fills_log")};
 }
 
 }  // namespace evidence

@@ -9,6 +9,7 @@
 
 #include "orchestrator/evidence/decode.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/format_2.h"
 #include "orchestrator/evidence/memory_logs.h"
 #include "proxy/wire/log_line.h"
 
@@ -24,7 +25,10 @@ constexpr Time kTogether{100'000};
 template <class Event>
 EventReader<Event>::EventReader(const std::filesystem::path& folder, std::uint32_t file,
                                 ReadCounter reads, Format format)
-    : lines_(folder / file_name(file), std::move(reads)), file_(file), result_(format.readable()) {
+    : lines_(folder / file_name(file), std::move(reads)),
+      file_(file),
+      needs_upgrade_(format.version < kFormatVersion),
+      result_(format.readable()) {
   if (format.version == 1) format_1_ = std::make_unique<Format1Decoder>(RunFolder{folder});
 }
 
@@ -61,7 +65,7 @@ squall::Result<void> EventReader<Event>::check_line() {
 template <class Event>
 squall::Result<void> EventReader<Event>::decode_line() {
   if constexpr (!std::is_same_v<Event, FaultEvent>) {
-    if (decode_plain(text_, event_)) return {};
+    if (!needs_upgrade_ && decode_plain(text_, event_)) return {};
   }
   if (!record_.parse(text_)) return squall::Error{"not JSON"};
   const std::string_view repeated = record_.repeated_name();
@@ -132,6 +136,9 @@ const Event* EventReader<Event>::peek_in_file() {
   if (!checked) {
     reject(checked.error());
     return nullptr;
+  }
+  if constexpr (std::is_same_v<Event, NodeEvent> || std::is_same_v<Event, FaultEvent>) {
+    if (needs_upgrade_) upgrade(format_1_ ? format_1_->line() : record_.root(), event_);
   }
   event_.where = {file_, line_};
   if constexpr (std::is_same_v<Event, NodeEvent>) {

@@ -80,6 +80,7 @@ class EventReader {
   std::uint32_t line_ = 0;
   json::JsonRecord record_;
   std::unique_ptr<Format1Decoder> format_1_;
+  bool needs_upgrade_ = false;
   Event event_;
   bool peeked_ = false;   // `event_` was not returned yet
   bool skipped_ = false;  // the lines before the next one are unknown

@@ -103,7 +103,7 @@ struct NodeExited {
   // Its server or program ended by a fault of its own. The exit code and the signal are that
   // program's, so they do not tell who is to blame.
   bool crashed = false;
-  std::string identity{};    // of that program's end: see node/output/crash_identity.h
+  std::string identity{};    // of its end: see node/output/crash_identity.h
   bool in_livelock = false;  // its host has ended that program, and logged why
 };
 // An effect of a fault on the disk of a node.
@@ -217,10 +217,13 @@ struct NotConverged {
 // second for each class of requests.
 struct AnsweredLate {
   static constexpr std::string_view kName = "answered_late";
+  enum class Served : std::uint8_t { write, read, either };
   raft::NodeId node;
   std::string client;
-  std::optional<bool> reads{};  // older runs do not say
-  std::string queue_class{};    // "fetches of q1"; empty for other requests, and in older runs
+  Served served = Served::write;
+  std::string queue_class{};  // "fetches of q1"; empty for other requests
+
+  bool may_be(Served what) const { return served == what || served == Served::either; }
 };
 
 // Replies to a described client were indeterminate. There is at most one such line a second for

@@ -53,13 +53,15 @@ std::vector<Wait> waits_among(const std::vector<Service::Sent>& requests) {
   return waits;
 }
 
+using Served = evidence::AnsweredLate::Served;
+
 bool is_of_class(const evidence::AnsweredLate& late, const RequestClass& of) {
   if (of == kOperations) return true;
   if (!of.queue.empty()) {
     if (!late.queue_class.empty()) return late.queue_class == of.text();
     if (late.client == evidence::ServiceProbed::kClient) return false;  // no probe uses a queue
   }
-  return late.reads.value_or(of.reads) == of.reads;
+  return late.may_be(of.reads ? Served::read : Served::write);
 }
 
 // The cluster has worked on the request, and has turned it down for its content.
@@ -251,7 +253,7 @@ void Service::on_fault(const evidence::FaultEvent& event) {
   if (const auto* late = std::get_if<evidence::AnsweredLate>(&event.detail)) {
     late_answers_.push_back({event.at, *late});
     if (late->client == evidence::ServiceProbed::kClient)
-      served_probes_[late->reads.value_or(false) ? kReads : kWrites].push_back(event.at);
+      served_probes_[late->served == Served::read ? kReads : kWrites].push_back(event.at);
   }
   const auto* probe = std::get_if<evidence::ServiceProbed>(&event.detail);
   if (probe == nullptr) return;

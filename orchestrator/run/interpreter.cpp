@@ -323,9 +323,13 @@ void Interpreter::on_node_exited(const cluster::NodeExited& event) {
         "no node has ever been ready, and {} ended with {}: {}", node::node_name(event.node),
         evidence::how_ended(event.exit_code, event.signal), event.reason));
   }
-  context_.record(NodeExited{event.node, event.incarnation, event.expected, event.exit_code,
-                             event.signal, event.reason, event.hung, event.disk, event.crashed,
-                             event.identity, event.in_livelock});
+  NodeExited exited{event.node,    event.incarnation, event.expected,   event.exit_code,
+                    event.signal,  event.reason,      event.hung,       event.disk,
+                    event.crashed, event.identity,    event.in_livelock};
+  // Only a host names the end of its program.
+  if (exited.identity.empty())
+    exited.identity = node::identity_of_crash(event.reason, event.exit_code, event.signal);
+  context_.record(std::move(exited));
   if (event.incarnation != context_.view().at(event.node).incarnation) return;
   starting_.erase(event.node);
   context_.on_exited(event.node);

@@ -172,8 +172,9 @@ void ServiceProbe::on_served(raft::NodeId node, const std::string& client, const
   raft::Time& next_late_line = requests.next_late_line[sent.queue_class];
   if (is_late && run_.now() >= next_late_line) {
     next_late_line = run_.now() + std::chrono::seconds(1);
-    run_.record(evidence::AnsweredLate{
-        .node = node, .client = client, .reads = sent.reads, .queue_class = sent.queue_class});
+    using Served = evidence::AnsweredLate::Served;
+    run_.record(evidence::AnsweredLate{node, client, sent.reads ? Served::read : Served::write,
+                                       sent.queue_class});
   } else if (client == kProbeClient && requests.open_round) {
     run_.record(evidence::ServiceProbed{.reads = sent.reads, .asked_at = sent.at, .served = true});
   }

@@ -344,7 +344,7 @@ class Damaged(Case):
     def test_a_folder_without_its_checksums_is_not_an_old_one(self):
         for run in (self.run_of(SECOND, "passing"), self.today()):
             for pattern in (r',"crc":"\w+"', r',"seq":\d+,"crc":"\w+"',
-                            r',"seq":\d+,"crc":"\w+"|"format":2,|.*logs_closed.*\n'):
+                            r',"seq":\d+,"crc":"\w+"|"format":3,|.*logs_closed.*\n'):
                 for file in self.copy_of(run).rglob("*.jsonl"):
                     replace(file, pattern, "")
                 for words, exit_code in [("check", UNKNOWN), ("logs", USAGE), ("report", USAGE),
@@ -363,18 +363,18 @@ class Damaged(Case):
 
     def test_a_newer_format_is_refused_with_both_numbers(self):
         run = self.today()
-        replace(run / "faults.jsonl", '"format":2', '"format":3')
+        replace(run / "faults.jsonl", '"format":3', '"format":4')
         for words in ("check", "logs", "report", "shrink", "check-history --model kv"):
-            self.assertRegex(self.complaint(USAGE, f"{words} runs/latest"), "format 3, .* up to 2")
-        self.assertRegex(self.complaint(USAGE, "ls runs"), "format 3, .* up to 2")
+            self.assertRegex(self.complaint(USAGE, f"{words} runs/latest"), "format 4, .* up to 3")
+        self.assertRegex(self.complaint(USAGE, "ls runs"), "format 4, .* up to 3")
         shutil.copytree(self.run_of(FIRST, "passing"), self.folder / "runs/old/run")
-        self.assertRegex(self.complaint(PASS, "ls runs"), "pass .*format 3")
+        self.assertRegex(self.complaint(PASS, "ls runs"), "pass .*format 4")
         with served(self.folder / "runs") as get:
             listed = json.loads(get("runs.json")[1])["runs"]
             self.assertEqual(sorted(row["verdict"] for row in listed), ["error", "pass"])
             status, text = get(f"report?run={run.parent.name}/{run.name}")
             self.assertEqual(status, 500)
-            self.assertRegex(text, "format 3, .* up to 2")
+            self.assertRegex(text, "format 4, .* up to 3")
 
     def test_lost_lines_of_format_1_prevent_a_pass(self):
         last_line = r"[^\n]*\n\Z"

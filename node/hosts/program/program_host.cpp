@@ -317,8 +317,7 @@ class ProgramHost final : public ReportingHost {
         .field("number", id)
         .field("type", squall::first_bytes(type, kQuoted))
         .field("body", transcript_.admit(shown.empty() ? body.dump() : shown).value_or(""));
-    if (transcript_.is_full()) sent.field("fills_log", true);
-    sent.end_line();
+    sent.field("fills_log", transcript_.is_full()).end_line();
   }
 
   // Returns the number of bytes that have come within `patience`.

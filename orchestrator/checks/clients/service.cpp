@@ -114,7 +114,7 @@ class ServiceMetFaults final : public Check {
   void note(const evidence::AnsweredLate& late, raft::Time at) {
     if (late.client == evidence::ServiceProbed::kClient) return;
     note_service(at);
-    answered_late_ = answered_late_ || late.reads != true;
+    answered_late_ = answered_late_ || late.may_be(evidence::AnsweredLate::Served::write);
   }
   void note(const evidence::Finishing& finishing, raft::Time at) {
     finishing_ = at;

@@ -87,17 +87,6 @@ TEST(CrashIdentity, of_a_bare_end_is_not_the_last_line_of_the_log) {
   EXPECT_EQ(identity_of_output(""), "exit code 2");
 }
 
-TEST(CrashIdentity, lacks_the_words_of_the_host) {
-  EXPECT_EQ(
-      identity_in_old_run("the server ended with exit code 2 before it was ready: panic: a hole; "
-                          "before that: a | b",
-                          1, 0),
-      "panic: a hole");
-  EXPECT_EQ(
-      identity_in_old_run("the program ended with signal 11 (Segmentation fault): hello", 1, 0),
-      "signal 11");
-}
-
 TEST(CrashIdentity, lacks_nodes_addresses_times_and_folders) {
   const std::string one = without_values(
       "Mon Dec 28 07:41:02.5 n1 and n2 at 10.0.0.1:80 lack [1 2 3] in /tmp/a/nodes/n1/wal after "

@@ -35,11 +35,11 @@ TEST(FaultLines, name_the_run) {
   EXPECT_EQ(
       line(RunStarted{
           "first light", 42, "processes", 5, "./squall run a.yaml", "0a1b", {}, "squall-node"}),
-      R"("event":"run_started","format":2,"scenario":"first light","seed":42,)"
+      R"("event":"run_started","format":3,"scenario":"first light","seed":42,)"
       R"("cluster":"processes","nodes":5,)"
       R"("kind":"squall-node","run_again":"./squall run a.yaml","commit":"0a1b")");
   EXPECT_EQ(line(RunStarted{"a", 1, "simulated", 3, "", "", {{"no_crash"}}, ""}),
-            R"("event":"run_started","format":2,"scenario":"a","seed":1,"cluster":"simulated",)"
+            R"("event":"run_started","format":3,"scenario":"a","seed":1,"cluster":"simulated",)"
             R"("nodes":3,"kind":"","run_again":"","commit":"","checks":["no_crash"])");
   EXPECT_EQ(line(RunEnded{RunEnded::Reason::time_limit}),
             R"("event":"run_ended","reason":"time_limit")");
@@ -53,17 +53,18 @@ TEST(FaultLines, follow_each_process) {
   EXPECT_EQ(line(NodeKilled{{2}, 3}), R"("event":"node_killed","node":"n2","inc":3)");
   EXPECT_EQ(line(NodeExited{{2}, 3, true, -1, 9, ""}),
             R"("event":"node_exited","node":"n2","inc":3,"expected":true,"exit_code":-1,)"
-            R"("signal":9,"reason":"")");
+            R"("signal":9,"reason":"","identity":"","livelock":false)");
   EXPECT_EQ(line(NodeExited{{2}, 3, false, -1, 9, "", true}),
             R"("event":"node_exited","node":"n2","inc":3,"expected":false,"exit_code":-1,)"
-            R"("signal":9,"reason":"","hung":true)");
+            R"("signal":9,"reason":"","identity":"","livelock":false,"hung":true)");
   EXPECT_EQ(line(NodeExited{.node = {2}, .incarnation = 3, .reason = "", .in_livelock = true}),
             R"("event":"node_exited","node":"n2","inc":3,"expected":false,"exit_code":-1,)"
-            R"("signal":0,"reason":"","livelock":true)");
+            R"("signal":0,"reason":"","identity":"","livelock":true)");
 }
 
 TEST(FaultLines, follow_the_steps) {
-  EXPECT_EQ(line(StepFired{4, "heal"}), R"("event":"step","number":4,"text":"heal")");
+  EXPECT_EQ(line(StepFired{4, "heal"}),
+            R"("event":"step","number":4,"text":"heal","moves_leader":false)");
   EXPECT_EQ(line(TargetResolved{4, "leader", {{3}}}),
             R"("event":"target_resolved","number":4,"word":"leader","nodes":["n3"])");
   EXPECT_EQ(line(Expectation{3, 17, "a leader", false, "none", Expectation::About::safety}),

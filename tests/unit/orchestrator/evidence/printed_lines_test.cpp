@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/evidence/fields.h"
+#include "orchestrator/evidence/format_2.h"
 
 namespace evidence {
 namespace {
@@ -18,7 +19,10 @@ Printed printed_line(const std::string& fields) {
   Fields line(record.root());
   Printed printed = read_printed(line);
   EXPECT_TRUE(line.result()) << text;
-  return printed;
+  NodeEvent event;
+  event.detail = std::move(printed);
+  upgrade(record.root(), event);
+  return std::get<Printed>(event.detail);
 }
 
 LineFacts facts_without_type(const std::string& text) {
@@ -69,6 +73,21 @@ TEST(PrintedLines, of_old_runs_have_the_facts_of_their_text) {
       printed_line(
           R"json("text":"x (the log has no further stderr or messages of this process)")json")
           .is_last);
+}
+
+TEST(OldExits, get_an_identity_without_the_words_of_the_host) {
+  const auto identity_of = [](const std::string& reason) {
+    json::JsonRecord record;
+    EXPECT_TRUE(record.parse("{}"));
+    FaultEvent event{{}, {}, {}, NodeExited{.node = {1}, .exit_code = 1, .reason = reason}};
+    upgrade(record.root(), event);
+    return std::get<NodeExited>(event.detail).identity;
+  };
+  EXPECT_EQ(identity_of("the server ended with exit code 2 before it was ready: panic: a hole; "
+                        "before that: a | b"),
+            "panic: a hole");
+  EXPECT_EQ(identity_of("the program ended with signal 11 (Segmentation fault): hello"),
+            "signal 11");
 }
 
 }  // namespace

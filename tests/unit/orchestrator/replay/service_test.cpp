@@ -91,7 +91,7 @@ TEST(Outages, may_fill_the_time_between_two_successes_if_a_client_was_stuck_in_i
 
 TEST(Outages, of_one_queue_are_not_excused_by_late_answers_of_another) {
   replay::Service service;
-  service.on_fault({{}, at(1), {}, evidence::AnsweredLate{{1}, "c1", false, "publishes of q2"}});
+  service.on_fault({{}, at(1), {}, evidence::AnsweredLate{{1}, "c1", {}, "publishes of q2"}});
   EXPECT_EQ(service.late_answers({"publishes", "publish", false, "q2"}, {at(0), at(2)}).size(), 1U);
   EXPECT_EQ(service.late_answers({"publishes", "publish", false, "q1"}, {at(0), at(2)}).size(), 0U);
 }

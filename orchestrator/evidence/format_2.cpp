@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/evidence/old_texts.h"
+#include "orchestrator/evidence/format_2.h"
 
+#include <regex>
+
+#include "node/output/crash.h"
+#include "node/output/crash_identity.h"
 #include "proxy/wire/numbers.h"
+#include "proxy/wire/utf8.h"
 
 namespace evidence {
 namespace {
@@ -67,8 +72,6 @@ LineFacts facts_of_old_trace(std::string_view operation, std::string_view step) 
   return facts;
 }
 
-}  // namespace
-
 LineFacts facts_in_old_run(std::string_view text) {
   if (consume(text, "squall: ")) return facts_of_old_remark(text);
   if (consume(text, "driver: ")) return facts_of_old_driver_line(text);
@@ -83,12 +86,48 @@ bool ends_transcript_in_old_run(std::string_view text) {
   return text.ends_with(" (the log has no further stderr or messages of this process)");
 }
 
-bool moves_leader_in_old_run(std::string_view step) {
-  return step.find("transfer leadership to ") != step.npos;
+std::string identity_in_old_run(std::string_view reason, int exit_code, int signal) {
+  constexpr std::size_t kMaxReasonBytes = 2000;
+  for (const std::string_view context :
+       {"; before that: ", " (before it was ready)", "it was not ready yet"})
+    reason = reason.substr(0, reason.find(context));
+  std::string cause(squall::first_bytes(reason, kMaxReasonBytes));
+  // A host may put the end of its program before the words. The exit code is then the host's own.
+  static const std::regex kEnd(R"(^.*? ended (?:before init_ok )?with (exit code|signal) (\d{1,3}))"
+                               R"((?: \([^)]*\))?(?: before it was ready)?(?:: )?)");
+  if (std::smatch end; std::regex_search(cause, end, kEnd)) {
+    exit_code = std::stoi(end.str(2));
+    signal = end.str(1) == "signal" ? exit_code : 0;
+    cause = end.suffix();
+  }
+  return node::identity_of_crash(cause, exit_code, signal);
 }
 
-bool is_livelock_in_old_run(std::string_view reason) {
-  return reason.ends_with("squall ended the program in a livelock");
+}  // namespace
+
+void upgrade(json::JsonValue line, NodeEvent& event) {
+  if (auto* printed = std::get_if<Printed>(&event.detail); printed && !line.field("facts")) {
+    printed->facts = facts_in_old_run(printed->text);
+    printed->is_last = ends_transcript_in_old_run(printed->text);
+  }
+  if (auto* sent = std::get_if<MessageSent>(&event.detail); sent && !line.field("fills_log"))
+    sent->is_last = ends_transcript_in_old_run(sent->body);
+}
+
+void upgrade(json::JsonValue line, FaultEvent& event) {
+  if (auto* exited = std::get_if<NodeExited>(&event.detail)) {
+    if (!line.field("identity"))
+      exited->identity = identity_in_old_run(exited->reason, exited->exit_code, exited->signal);
+    if (!line.field("livelock"))
+      exited->in_livelock = exited->reason.ends_with("squall ended the program in a livelock");
+  }
+  if (auto* step = std::get_if<StepFired>(&event.detail); step && !line.field("moves_leader"))
+    step->moves_leader = step->text.find("transfer leadership to ") != std::string::npos;
+  if (auto* unmet = std::get_if<Expectation>(&event.detail);
+      unmet && !line.field("identity") && unmet->text == node::kClerksWork)
+    unmet->identity = identity_in_old_run(unmet->observed, 1, 0);
+  if (auto* late = std::get_if<AnsweredLate>(&event.detail); late && !line.field("reads"))
+    late->served = AnsweredLate::Served::either;
 }
 
 }  // namespace evidence
