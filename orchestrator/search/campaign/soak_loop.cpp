@@ -10,25 +10,20 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/cluster/interrupts.h"
-#include "orchestrator/engine/kinds/ignored_keys.h"
 #include "orchestrator/engine/kinds/resolve.h"
-#include "orchestrator/engine/kinds/surveyed_kind.h"
-#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
-#include "orchestrator/evidence/describe.h"
-#include "orchestrator/evidence/reader.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_time.h"
-#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/time_scale.h"
-#include "orchestrator/search/campaign/calibration.h"
-#include "orchestrator/search/campaign/campaign_file.h"
-#include "orchestrator/search/campaign/failure.h"
+#include "orchestrator/search/campaign/shrink_queue.h"
+#include "orchestrator/search/campaign/soak_command.h"
 #include "orchestrator/search/campaign/soak_glance.h"
 #include "orchestrator/search/campaign/soak_grammar.h"
+#include "orchestrator/search/campaign/soak_record.h"
 #include "orchestrator/search/campaign/soak_reports.h"
+#include "orchestrator/search/campaign/soak_setup.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/search/campaign/trials.h"
 #include "orchestrator/search/grammar/motif_loop.h"
@@ -48,61 +43,12 @@ constexpr std::chrono::seconds kTimeToJudge{15};
 // After Ctrl-C, a cluster heals and gets its final check. Workers have two thirds of this time.
 constexpr std::chrono::minutes kTimeToFinish{5};
 constexpr std::uint64_t kFoldersPerGroup = 3;
-constexpr std::ptrdiff_t kGroupsShrunk = 3;
-
-// The order of the words does not matter, so it must not change the id of a campaign.
-std::string flag_with_words(std::string_view flag, const std::vector<std::string>& words) {
-  if (words.empty()) return {};
-  return fmt::format("{} {} ", flag, fmt::join(std::set(words.begin(), words.end()), ","));
-}
-
-// The options that decide the scenario of a seed and its cluster, each followed by a space.
-std::string drawing_flags(const SoakOptions& options) {
-  const Limits& limits = options.limits;
-  std::string flags = engine::cluster_flags(options.simulate, options.encoded);
-  if (!limits.kind.empty()) flags += fmt::format("--kind {} ", engine::shell_quoted(limits.kind));
-  if (!limits.upgrade_from.empty())
-    flags += fmt::format("--upgrade-from {} ", engine::shell_quoted(limits.upgrade_from));
-  for (const std::string& command : limits.tests.commands)
-    flags += fmt::format("--test {} ", engine::shell_quoted(command));
-  for (const std::string& alias : limits.tests.aliases)
-    flags += fmt::format("--alias {} ", engine::shell_quoted(alias));
-  if (limits.tests.timeout)
-    flags += fmt::format("--test-timeout {} ", scenario::duration_text(*limits.tests.timeout));
-  if (!limits.faults.empty()) flags += fmt::format("--faults {} ", fmt::join(limits.faults, ","));
-  flags += flag_with_words("--without", limits.without);
-  if (options.disk_faults == false) flags += "--disk-faults no ";
-  flags += flag_with_words("--workload", limits.workloads);
-  if (!limits.nodes.empty()) flags += fmt::format("--nodes {} ", fmt::join(limits.nodes, ","));
-  if (limits.rate) flags += fmt::format("--rate {} ", *limits.rate);
-  if (limits.length) flags += fmt::format("--length {} ", scenario::duration_text(*limits.length));
-  if (limits.fault_interval)
-    flags += fmt::format("--fault-interval {} ", scenario::duration_text(*limits.fault_interval));
-  if (limits.max_down) flags += fmt::format("--max-down {} ", *limits.max_down);
-  for (const std::string& setting : options.overrides)
-    flags += fmt::format("--set {} ", engine::shell_quoted(setting));
-  if (limits.time_scale) flags += fmt::format("--time-scale {} ", *limits.time_scale);
-  if (limits.fails_over) flags += "--fails-over ";
-  if (!limits.start_date.empty()) flags += fmt::format("--start-date {} ", limits.start_date);
-  if (!limits.checks.empty()) flags += fmt::format("--checks {} ", fmt::join(limits.checks, ","));
-  return flags;
-}
-
-// Soaks with equal ids run equal scenarios on the same code.
-std::string campaign_id(const SoakOptions& options, const Grammar& grammar) {
-  std::uint64_t hash = options.seed;
-  for (const char c : fmt::format("{} {} {} {} {}", grammar.text, drawing_flags(options),
-                                  options.guided, fmt::join(options.vary, ","), options.commit))
-    hash = raft::mix(hash) + static_cast<unsigned char>(c);
-  return fmt::format("{:08x}", raft::mix(hash) >> 32);
-}
 
 class Soak {
  public:
   Soak(const SoakOptions& options, const Grammar& grammar, report::ConsoleLog& console)
       : options_(options), grammar_(grammar), console_(console) {
-    drop_disk_faults_if_needed();
-    drop_clock_faults_if_needed();
+    drop_impossible_faults(options_, console_);
     named_ = named_faults(grammar, options_.limits);
     options_.limits.faults = named_.drawn;
     for (const std::string& warning : named_.warnings)
@@ -136,7 +82,9 @@ class Soak {
     const std::string unchecked = scenario::unchecked_without_driver(scenario_of({options_.seed}));
     if (!unchecked.empty()) outcome_.title += '\n' + unchecked;
     console_.prose(long_run_text(grammar_, options_.limits));
-    if (const int exit_code = fit_to_time_scale()) {
+    const Calibration measured = fit_to_kinds(options_, scenario_of({options_.seed}), console_);
+    doubt_ = measured.doubt;
+    if (const int exit_code = measured.exit_code) {
       note_trouble(exit_code, "The time scale of the kind was not measured; the console says why.");
       exit_code_ = exit_code;
       report_once();
@@ -158,7 +106,7 @@ class Soak {
       note_trouble(engine::kUnknown, untested);
       exit_code_ = engine::worse(exit_code_, engine::kUnknown);
     }
-    for (const auto& [scenario, trial] : to_shrink_) {
+    for (const auto& [scenario, trial] : to_shrink_.failures()) {
       if (exit_code_ >= engine::kSignalled) break;
       report_once();  // shrinking takes minutes, and a job may be killed at its time limit
       if (const int signal = investigate(scenario, trial, options_, console_))
@@ -284,60 +232,6 @@ class Soak {
     reports_written_ = write_reports(options_.reports, outcome_, console_);
   }
 
-  void drop_disk_faults_if_needed() {
-    if (options_.disk_faults == false) options_.limits.spares_disks = true;
-    if (options_.disk_faults) return;
-    const std::string& name = options_.limits.kind;
-    const auto found = scenario::find_kind(name.empty() ? "squall-node" : name);
-    const auto* kind = std::get_if<scenario::NodeKind>(&found);
-    if (kind == nullptr || !kind->program().has_disk) return;
-    const std::string why = engine::why_no_disk_faults(*kind, options_.simulate);
-    // In the simulator the kind decides this, not the machine.
-    if (!options_.simulate) options_.disk_faults = why.empty();
-    if (why.empty()) return;
-    options_.limits.spares_disks = true;
-    console_.warn("This soak draws no disk faults: " + why);
-  }
-
-  // The simulator needs the clock for each run, and its error says so.
-  void drop_clock_faults_if_needed() {
-    if (options_.simulate || options_.limits.kind.empty()) return;
-    const auto found = scenario::find_kind(options_.limits.kind);
-    const auto* kind = std::get_if<scenario::NodeKind>(&found);
-    const std::string why = kind == nullptr ? "" : engine::why_no_clock_faults(*kind);
-    if (why.empty()) return;
-    for (const std::string_view fault : {node::SetClock::kName, node::FreezeTimers::kName}) {
-      if (std::ranges::count(options_.limits.without, fault) == 0)
-        options_.limits.without.emplace_back(fault);
-    }
-    console_.warn("This soak draws no clock faults: " + why);
-  }
-
-  // A measured scale is not part of the campaign's id: each shard measures another. Returns the
-  // exit code if the measurement fails, or 0.
-  int fit_to_time_scale() {
-    const scenario::Scenario sample = scenario_of({options_.seed});
-    for (const scenario::Error& warning : engine::ignored_keys_of(sample))
-      console_.warn(warning.text());
-    if (const auto surveyed = options_.surveys->complete(sample, options_.simulate); !surveyed) {
-      if (const int exit_code = options_.surveys->interrupted_with()) return exit_code;
-      console_.warn(surveyed.error());
-      return engine::kUsage;
-    }
-    if (const auto kinds = scenario::kinds_of_unknown_time_scale(sample); !kinds.empty()) {
-      const std::vector<unsigned>& sizes = options_.limits.nodes;
-      const unsigned nodes = sizes.empty() ? sample.cluster.nodes : std::ranges::max(sizes);
-      const Calibration measured = calibrate(
-          kinds, nodes,
-          {.simulate = options_.simulate, .run_again = "", .surveys = options_.surveys}, console_);
-      if (measured.exit_code != 0) return measured.exit_code;
-      options_.limits.time_scale = measured.time_scale;
-      options_.limits.fails_over = measured.fails_over;
-      doubt_ = measured.doubt;
-    }
-    return 0;
-  }
-
   // Returns the exit code if the user's tests do not pass without faults, or 0.
   int try_tests() {
     const raft::Time began = proxy::monotonic_now();
@@ -352,103 +246,30 @@ class Soak {
     return exit_code_;
   }
 
-  CampaignFile& file() {
-    if (file_) return *file_;
-    const Shard& shard = options_.shard;
-    const std::string part =
-        shard.count == 1 ? "" : fmt::format("-{}-of-{}", shard.index, shard.count);
-    return file_.emplace(options_.out / fmt::format("campaign-{}{}.json", campaign_.id, part));
-  }
-
   bool resume() {
-    if (is_one_run() && !is_saved()) {
-      console_.warn(
-          "cannot resume one long run: its cluster has stopped. Omit --resume to run again.");
-      return false;
-    }
-    const auto text = file().resume();
-    if (!text) return may_start_from_scratch();
-    const auto earlier = campaign_from(*text);
+    const squall::Result<std::optional<Campaign>> earlier = record_.resume(console_);
     if (!earlier) {
-      console_.warn(fmt::format("cannot resume {}: {}", file().path().string(), earlier.error()));
+      console_.warn(earlier.error());
       return false;
     }
-    campaign_ = *earlier;
+    if (!*earlier) return true;
+    campaign_ = **earlier;
     campaign_.finished = false;
     campaign_.mark_known(options_.known);
     began_ -= std::chrono::duration_cast<raft::Duration>(
         std::chrono::duration<double>(campaign_.seconds));
-    console_.warn(fmt::format("Resuming after {}. --seeds and --for include that work.",
-                              evidence::count(campaign_.seeds, "seed")));
     for (const Group& group : campaign_.groups) {
       shown_.insert(group.signature);
-      resume_shrinking(group);
+      to_shrink_.add_unfinished(group, console_);
     }
     return true;
   }
-
-  // A job that a scheduler may repeat has --resume from its first start on.
-  bool may_start_from_scratch() {
-    const std::optional<Campaign> other = last_unfinished_in(options_.out);
-    if (other && options_.must_resume) {
-      console_.warn(
-          fmt::format("cannot resume: {} changed since that soak ran",
-                      other->commit != options_.commit ? "squall has" : "its grammar or kind has"));
-      return false;
-    }
-    if (other && other->commit == options_.commit && options_.shard.count == 1) {
-      console_.warn("cannot resume: the unfinished soak has other options: " + command_of(*other) +
-                    "\n--resume alone continues that one. Omit --resume to start this one.");
-      return false;
-    }
-    console_.warn(
-        "No earlier soak has these options and this commit, so this one starts from scratch.");
-    return true;
-  }
-
-  void resume_shrinking(const Group& group) {
-    if (group.broken.empty() || group.is_known || !may_shrink(group.folder)) return;
-    if (find_rate(engine::text_of_file(group.folder + "/shrunk.yaml").value_or(""))) return;
-    const auto scenario = read_or_explain(evidence::RunFolder{group.folder}.scenario(), console_);
-    if (!scenario) return;
-    Trial trial;
-    trial.check = group.check;
-    trial.broken = group.broken;
-    trial.folder = group.folder;
-    report::StuckNodes stuck;
-    evidence::RunReader(group.folder).read(stuck);
-    trial.stuck = stuck.waits();
-    plan_to_shrink(*scenario, trial);
-  }
-
-  bool is_too_long_to_shrink() const {
-    return is_long(options_.limits.length) && !options_.shrink_for;
-  }
-
-  bool may_shrink(const std::string& folder) const {
-    return !options_.no_shrink && !is_too_long_to_shrink() && !folder.empty();
-  }
-
-  void plan_to_shrink(const scenario::Scenario& scenario, const Trial& trial) {
-    if (std::ssize(to_shrink_) < kGroupsShrunk) to_shrink_.emplace_back(scenario, trial);
-  }
-
-  // A soak of one seed repeats a failure. It must not displace the campaign that found it.
-  bool is_saved() const { return options_.seeds != 1 || options_.shard.count > 1; }
 
   // A kill loses about one second of work.
   void save() {
     saved_at_ = proxy::monotonic_now();
     campaign_.seconds = elapsed();
-    if (!is_saved()) return;
-    try {
-      // CI jobs pass it on to `merge`.
-      if (const auto earlier = file().save(engine::for_sharing(to_json(campaign_))))
-        console_.warn("The record of an earlier soak is now " + earlier->string());
-    } catch (const std::exception& error) {
-      if (!std::exchange(warned_, true))
-        console_.warn(fmt::format("warning: the campaign was not saved: {}", error.what()));
-    }
+    record_.save(campaign_, console_);
   }
 
   double elapsed() const { return squall::in_seconds(proxy::monotonic_now() - began_); }
@@ -489,28 +310,8 @@ class Soak {
     return patience_.status_of({age, seeds_.at(place).expected, options_.simulate}, overtime);
   }
 
-  // A machine without disk faults would otherwise draw another scenario from the same command.
-  bool insists_on_disk_faults(const Lineage& lineage) const {
-    if (options_.disk_faults != true) return false;
-    Limits spared = options_.limits;
-    spared.spares_disks = true;
-    try {
-      return generate(grammar_, lineage, spared) != scenario_of(lineage);
-    } catch (const GrammarError&) {  // the grammar has only disk faults
-      return true;
-    }
-  }
-
   std::string run_again(const Lineage& lineage) const {
-    const std::string grammar =
-        options_.grammar.empty() ? "" : engine::shell_quoted_path(options_.grammar) + ' ';
-    const std::string vary =
-        lineage.size() == 1
-            ? ""
-            : fmt::format("--vary {} ", fmt::join(lineage.begin(), lineage.end() - 1, ","));
-    return fmt::format(
-        "{} soak {}{}{}{}--seed {} --seeds 1", engine::program(), grammar, drawing_flags(options_),
-        insists_on_disk_faults(lineage) ? "--disk-faults yes " : "", vary, lineage.back());
+    return command_of_seed(options_, grammar_, lineage);
   }
 
   scenario::Scenario scenario_of(const Lineage& lineage) const {
@@ -651,7 +452,7 @@ class Soak {
                                run_again(lineage), options_.commit));
     if (!options_.no_shrink && options_.keep == engine::Keep::never)
       console_.prose("With --keep never, squall does not shrink.\n");
-    if (!options_.no_shrink && is_too_long_to_shrink())
+    if (!options_.no_shrink && to_shrink_.is_run_too_long())
       console_.prose(
           "squall shrinks a long run only with --shrink-for: each attempt takes as long.\n");
   }
@@ -662,11 +463,7 @@ class Soak {
     group.is_told = group.own_count() > 0;
     // A folder has room for one shrunk scenario.
     const bool has_turn = &group == &campaign_.groups.back();
-    if (!has_turn || !may_shrink(trial.folder)) return;
-    Trial aimed = trial;
-    aimed.check = group.check;
-    aimed.broken = group.broken;
-    plan_to_shrink(scenario_of(lineage), aimed);
+    if (has_turn) to_shrink_.add(scenario_of(lineage), trial, group);
   }
 
   SoakOptions options_;
@@ -678,8 +475,8 @@ class Soak {
   raft::Time began_ = proxy::monotonic_now();
   raft::Time saved_at_ = began_;
   NamedFaults named_;
-  std::optional<CampaignFile> file_;
   Campaign campaign_;
+  SoakRecord record_{options_, campaign_.id};
   SoakOutcome outcome_{campaign_, ""};
   std::optional<bool> reports_written_;      // nothing before the attempt
   std::map<std::uint64_t, OpenSeed> seeds_;  // by place
@@ -687,14 +484,13 @@ class Soak {
   std::optional<std::uint64_t> last_slow_seed_;
   std::string doubt_;            // about the measured time scale
   std::set<std::string> shown_;  // the signatures of failures
-  std::vector<std::pair<scenario::Scenario, Trial>> to_shrink_;
+  ShrinkQueue to_shrink_{options_};
   std::vector<std::uint64_t> failed_out_of_turn_;  // seeds
   std::string last_kept_;
   std::string last_violation_ = "none";
-  bool used_up_ = false;      // the seeds or the time
-  bool is_ending_ = false;    // a failure that ends the soak waits for its turn
-  bool has_mistake_ = false;  // a seed has drawn an invalid scenario
-  bool warned_ = false;
+  bool used_up_ = false;           // the seeds or the time
+  bool is_ending_ = false;         // a failure that ends the soak waits for its turn
+  bool has_mistake_ = false;       // a seed has drawn an invalid scenario
   int exit_code_ = engine::kPass;  // apart from the verdicts
 };
 
