@@ -42,11 +42,25 @@ struct Confirmation {
 
 // One fact on the way to a server's failure (report/why/). No verdict depends on it.
 struct Clue {
+  enum class Source : std::uint8_t {
+    wire,     // the decoded messages; only these have an id, a node and a line
+    clerks,   // the traces of a kind's own clerks
+    program,  // where its nodes wait, which of their calls fail, and what they have stored
+    stacks,
+    traceback,
+    output,  // of servers and drivers
+    harness,
+    kind,    // its note on the check that failed
+    caveat,  // its note on the run's faults, or on what was not checked
+  };
+
   std::string id;       // "lagging"; docs/reference/wire.md lists them
   raft::NodeId node;    // that it is about; may be none
   raft::Duration at{};  // since the start of the run
   evidence::Where line{};
   std::string text{};
+  Source source = Source::wire;
+  std::string identity{};  // of a traceback that came before the failure: alike in all runs
 };
 
 struct Result {

@@ -7,13 +7,13 @@
 #include <fmt/format.h>
 
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/explanation.h"
 #include "orchestrator/engine/output/page.h"
 #include "orchestrator/engine/stored/as_written.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/numbers.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/terminal.h"
-#include "orchestrator/report/why/why.h"
 #include "orchestrator/text/printable.h"
 #include "raft/assert.h"
 
@@ -28,12 +28,12 @@ checks::Result judge_again(const std::filesystem::path& folder, checks::Depth de
   };
   add("result", report::contradiction_in_result(folder, result));
   add("scenario", engine::contradiction_in_scenario(folder));
-  result.why = report::why::clues_for(result, folder);
   return result;
 }
 
 int check(const CheckOptions& options) {
   checks::Result result;
+  engine::Clues clues;
   std::filesystem::path folder = options.run;
   try {
     if (std::error_code none; std::filesystem::is_regular_file(folder, none)) {
@@ -50,6 +50,8 @@ int check(const CheckOptions& options) {
     }
     folder = std::filesystem::canonical(folder);  // runs/latest will soon be another run
     result = judge_again(folder, options.deep ? checks::Depth::files : checks::Depth::evidence);
+    clues = engine::clues_for(result, folder, nullptr);
+    result.why = engine::from_source(clues, checks::Clue::Source::wire);
   } catch (const raft::AssertionFailed&) {
     throw;  // a harness error, and no mistake of the user
   } catch (const std::bad_alloc&) {
@@ -62,7 +64,7 @@ int check(const CheckOptions& options) {
   if (options.json) {
     page.print(report::result_json(result, folder));
   } else {
-    page.print(report::full_account(result, folder, page.colour()));
+    page.print(report::full_account(result, folder, page.colour()) + engine::text_of(clues));
     page.print(fmt::format("\n{}\n{}\n", report::numbers_legend(),
                            report::numbers_line(result.numbers, result.verdict)));
     page.print(fmt::format("\n{}: {}\n", checks::name_of(result.verdict),

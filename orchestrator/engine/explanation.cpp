@@ -13,6 +13,7 @@
 #include "orchestrator/report/why/service_failure_report.h"
 #include "orchestrator/report/why/stuck_nodes.h"
 #include "orchestrator/report/why/tracebacks.h"
+#include "orchestrator/report/why/why.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
@@ -21,47 +22,84 @@
 namespace engine {
 namespace {
 
-void find_faults_before_failure(const scenario::Scenario& scenario, FinishedRun& run) {
-  if (run.result.verdict != checks::Verdict::fail || run.folder.empty()) return;
-  const auto& all = run.result.checks;
-  const auto first = std::ranges::find(all, run.reason.check, &checks::CheckResult::name);
-  if (first == all.end()) return;
-  const workloads::Descriptor* workload = workloads::named(first->name);
-  std::vector<evidence::Where> lines = first->lines;
+using Source = checks::Clue::Source;
+
+// Null after a pass.
+const checks::CheckResult* cause_of(const checks::Result& result,
+                                    const std::filesystem::path& folder) {
+  const auto found = std::ranges::find(result.checks, report::reason_for(result, folder).check,
+                                       &checks::CheckResult::name);
+  return found == result.checks.end() ? nullptr : &*found;
+}
+
+std::optional<report::BegunFaults> faults_begun(const checks::Result& result,
+                                                const std::filesystem::path& folder) {
+  if (result.verdict != checks::Verdict::fail || folder.empty()) return {};
+  const checks::CheckResult* cause = cause_of(result, folder);
+  if (cause == nullptr) return {};
+  const workloads::Descriptor* workload = workloads::named(cause->name);
+  std::vector<evidence::Where> lines = cause->lines;
   if (workload != nullptr && workload->cites_final_reads && !lines.empty()) lines.resize(1);
   // A wrong message is wrong at once, whatever later line shows what it lacked.
   if (!lines.empty() && lines.front().file > evidence::Where::kNodes &&
-      run.result.operations.wire.messages > 0)
+      result.operations.wire.messages > 0)
     lines.resize(1);
-  const report::BegunFaults begun = report::faults_before(run.folder, lines);
-  run.faults.emplace(begun.names.begin(), begun.names.end());
-  for (const std::string& caveat :
-       scenario::caveats_for(scenario, std::bind_front(&report::BegunFaults::has, begun)))
-    run.caveats += report::indented(caveat, 2);
+  return report::faults_before(folder, lines);
 }
 
 // When the proof of the run's cause was complete. One without lines is complete at the end.
-raft::Duration time_of_proof(const FinishedRun& run) {
-  const auto& all = run.result.checks;
-  const auto cause = std::ranges::find(all, run.reason.check, &checks::CheckResult::name);
-  if (cause == all.end() || cause->lines.empty()) return raft::Duration::max();
+raft::Duration time_of_proof(const checks::Result& result, const std::filesystem::path& folder) {
+  const checks::CheckResult* cause = cause_of(result, folder);
+  if (cause == nullptr || cause->lines.empty()) return raft::Duration::max();
   raft::Duration last{};
-  for (const auto& [line, at] : evidence::times_of(run.folder, cause->lines))
+  for (const auto& [line, at] : evidence::times_of(folder, cause->lines))
     last = std::max(last, at);
   return last;
-}
-
-void add_tracebacks(FinishedRun& run) {
-  for (const report::QuotedTraceback& traceback : report::tracebacks(run.folder)) {
-    run.stuck += report::indented(traceback.sentence, 2);
-    if (traceback.at <= time_of_proof(run)) run.exceptions.push_back(traceback.identity);
-  }
 }
 
 std::string failing_rpcs_text(const std::filesystem::path& folder) {
   report::FailingRpcs rpcs;
   evidence::RunReader(folder).read(rpcs);
   return rpcs.text();
+}
+
+void add_lines(Clues& clues, Source source, std::string lines) {
+  if (!lines.empty())
+    clues.push_back({.id = {}, .node = {}, .text = std::move(lines), .source = source});
+}
+
+void add_sentence(Clues& clues, Source source, const std::string& sentence) {
+  if (!sentence.empty()) add_lines(clues, source, report::indented(sentence, 2));
+}
+
+void add_clues_of_kind(const checks::Result& result, const std::filesystem::path& folder,
+                       const scenario::NodeKind& kind, Clues& clues) {
+  if (kind.has_clerks())
+    add_lines(clues, Source::clerks, report::service_failure_report(folder, result));
+  if (kind.speaks.is_program()) {
+    add_lines(clues, Source::program, report::stuck_nodes_text(folder));
+    add_lines(clues, Source::program, failing_rpcs_text(folder));
+  }
+  if (kind.speaks.has_own_files && kind.program().has_disk)
+    add_lines(clues, Source::program, report::empty_state_text(folder));
+  for (const checks::CheckResult& check : result.checks) {
+    const auto note = kind.caveats.find(check.name);
+    if (check.verdict == checks::Verdict::fail && note != kind.caveats.end())
+      add_sentence(clues, Source::kind,
+                   fmt::format("Note on {} and {}: {}", kind.name, check.name, note->second));
+  }
+}
+
+void add_clues_of_output(const checks::Result& result, const std::filesystem::path& folder,
+                         Clues& clues) {
+  add_lines(clues, Source::stacks, saved_stacks_text({folder}));
+  for (const report::QuotedTraceback& traceback : report::tracebacks(folder)) {
+    add_sentence(clues, Source::traceback, traceback.sentence);
+    clues.back().at = traceback.at;
+    if (traceback.at <= time_of_proof(result, folder)) clues.back().identity = traceback.identity;
+  }
+  for (const std::string& quote : report::server_errors(folder))
+    add_sentence(clues, Source::output, quote);
 }
 
 // The last lines of a server that never got ready may not have its complaint.
@@ -83,36 +121,43 @@ void explain_error(const scenario::Scenario& scenario, bool simulate, FinishedRu
   if (!hint.empty()) run.error += ". " + hint;
 }
 
-void explain_verdict(const scenario::Scenario& scenario, bool simulate, FinishedRun& run) {
-  run.reason = report::reason_for(run.result, run.folder);
-  run.options = scenario::kind_of(scenario.cluster.settings).server().chosen;
-  find_faults_before_failure(scenario, run);
-  if (const std::string unchecked = scenario::unchecked_without_driver(scenario);
-      !unchecked.empty() && run.exit_code == kPass)
-    run.caveats += report::indented(unchecked, 2);
-  if (run.exit_code == kFail) {
-    const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
-    if (kind.has_clerks()) run.stuck = report::service_failure_report(run.folder, run.result);
-    if (kind.speaks.is_program())
-      run.stuck += report::stuck_nodes_text(run.folder) + failing_rpcs_text(run.folder);
-    if (kind.speaks.has_own_files && kind.program().has_disk)
-      run.stuck += report::empty_state_text(run.folder);
-    for (const checks::CheckResult& check : run.result.checks) {
-      const auto caveat = kind.caveats.find(check.name);
-      if (check.verdict != checks::Verdict::fail || caveat == kind.caveats.end()) continue;
-      run.stuck += report::indented(
-          fmt::format("Note on {} and {}: {}", kind.name, check.name, caveat->second), 2);
-    }
+Clues clues_for(const checks::Result& result, const std::filesystem::path& folder,
+                const scenario::Scenario* scenario) {
+  Clues clues = report::why::clues_from_wire(result, folder);
+  const bool has_failed = result.verdict == checks::Verdict::fail && !folder.empty();
+  const bool has_problem = result.verdict != checks::Verdict::pass && !folder.empty();
+  if (has_failed && scenario != nullptr)
+    add_clues_of_kind(result, folder, scenario::kind_of(scenario->cluster.settings), clues);
+  if (has_problem) add_clues_of_output(result, folder, clues);
+  if (scenario == nullptr) return clues;
+  if (has_problem && result.cluster == "simulated")
+    add_sentence(clues, Source::harness, certificate_hint(*scenario, folder));
+  if (const auto begun = faults_begun(result, folder)) {
+    for (const std::string& caveat :
+         scenario::caveats_for(*scenario, std::bind_front(&report::BegunFaults::has, *begun)))
+      add_sentence(clues, Source::caveat, caveat);
   }
-  if ((run.exit_code == kFail || run.exit_code == kUnknown) && !run.folder.empty()) {
-    run.stuck += saved_stacks_text({run.folder});
-    add_tracebacks(run);
-    for (const std::string& quote : report::server_errors(run.folder))
-      run.stuck += report::indented(quote, 2);
-    if (const std::string hint = simulate ? certificate_hint(scenario, run.folder) : "";
-        !hint.empty())
-      run.stuck += report::indented(hint, 2);
-  }
+  if (result.verdict == checks::Verdict::pass)
+    add_sentence(clues, Source::caveat, scenario::unchecked_without_driver(*scenario));
+  return clues;
+}
+
+Clues from_source(Clues clues, Source source) {
+  std::erase_if(clues, [source](const checks::Clue& clue) { return clue.source != source; });
+  return clues;
+}
+
+std::string text_of(const Clues& clues) {
+  std::string text;
+  for (const checks::Clue& clue : clues)
+    if (clue.source != Source::wire) text += clue.text;
+  return text;
+}
+
+std::optional<std::vector<std::string>> faults_before_failure(const FinishedRun& run) {
+  const auto begun = faults_begun(run.result, run.folder);
+  if (!begun) return {};
+  return std::vector<std::string>(begun->names.begin(), begun->names.end());
 }
 
 }  // namespace engine

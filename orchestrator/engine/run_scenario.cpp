@@ -32,7 +32,6 @@
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/result.h"
-#include "orchestrator/report/why/why.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_size.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -237,8 +236,14 @@ void run_and_judge(const ResolvedScenario& resolved, const ScenarioRunOptions& o
 }
 
 // The verdict is on disk by now, so nothing here can lose it.
-void add_clues(FinishedRun& run, report::ConsoleLog& console) try {
-  run.result.why = report::why::clues_for(run.result, run.folder);
+void explain_verdict(const scenario::Scenario& scenario, FinishedRun& run,
+                     report::ConsoleLog& console) try {
+  run.reason = report::reason_for(run.result, run.folder);
+  run.options = scenario::kind_of(scenario.cluster.settings).server().chosen;
+  run.faults = faults_before_failure(run);
+  if (run.exit_code >= kSignalled) return;
+  std::ranges::move(clues_for(run.result, run.folder, &scenario), std::back_inserter(run.clues));
+  run.result.why = from_source(run.clues, checks::Clue::Source::wire);
   if (!run.result.why.empty()) report::write_result(run.folder, run.result);
 } catch (const std::exception& error) {
   console.warn(fmt::format("warning: the failure was not explained: {}", error.what()));
@@ -289,10 +294,14 @@ FinishedRun repeated_with_files(FinishedRun first, const ResolvedScenario& resol
   std::error_code ignored;
   fs::remove_all(second.folder, ignored);
   if (second.exit_code >= kSignalled) first.exit_code = second.exit_code;
-  first.stuck = report::indented(
-      "This failure has no folder: the run that should write its files " +
-          (second.error.empty() ? "ended otherwise." : "met an error: " + second.error),
-      2);
+  const std::string end =
+      second.error.empty() ? "ended otherwise." : "met an error: " + second.error;
+  first.clues.push_back(
+      {.id = {},
+       .node = {},
+       .text = report::indented(
+           "This failure has no folder: the run that should write its files " + end, 2),
+       .source = checks::Clue::Source::harness});
   return first;
 }
 
@@ -346,14 +355,13 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
     pack_kept_folder(run, interrupts);
     return run;
   }
-  if (run.exit_code == kFail) add_clues(run, console);
+  explain_verdict(resolved.written, run, console);  // before the folder is deleted
   if (run.exit_code == kFail && options.keep != Keep::never && !run.folder.empty())
     draw_failure(run, console);
   // The signal may have come after the cluster had stopped.
   if (const auto signal = interrupts.read()) run.exit_code = kSignalled + *signal;
-  explain_verdict(resolved.written, options.simulate, run);  // before the folder is deleted
   console.result(run.result, run.folder);
-  console.prose(run.stuck + run.caveats);
+  console.prose(text_of(run.clues));
   keep_or_delete(run, options, console);
   pack_kept_folder(run, interrupts);
   return run;

@@ -79,12 +79,10 @@ struct FinishedRun {
   report::Reason reason;  // why the run did not pass; empty after a pass or a harness error
   // After a failure with files, see explanation.h.
   std::optional<std::vector<std::string>> faults;
-  std::vector<std::string> options;     // after the colon of its kind
-  std::string caveats;                  // the kinds' notes on these faults, as lines
-  std::vector<std::string> exceptions;  // that servers printed before the failure, see tracebacks.h
+  std::vector<std::string> options;  // after the colon of its kind
+  std::vector<checks::Clue> clues;
   run::Tally tally;
   std::filesystem::path page;     // report.html of a failed run that is kept; else empty
-  std::string stuck;              // see stuck_nodes.h and report/why/server_errors.h
   std::string error;              // the harness error; empty if there was none
   bool has_endless_step = false;  // the error is a node::EndlessStep
   int unmet_line = 0;           // in the scenario file, of an expectation that was not met; 0: none

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/explanation.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/suite/commands_again.h"
@@ -268,7 +269,8 @@ class Rounds {
     record.not_understood = not_understood_in(run.result.operations);
     record.broken = rules_broken_in(run.result, run.reason.check);
     record.proof = proof_of(run);
-    record.exceptions = run.exceptions;
+    for (const checks::Clue& clue : run.clues)
+      if (!clue.identity.empty()) record.exceptions.push_back(clue.identity);
     record.figures.steps = scenario::all_steps(scenario.steps).size();
     record.system = run.result.system;
     record.figures.shows_commits =
@@ -283,7 +285,7 @@ class Rounds {
     record.figures.is_known = run.exit_code == kFail && known.covers(record.broken);
     print_end(run, scenario, record, known, options_, console);
     record.figures.has_endless_step = run.has_endless_step;
-    record.caveats = run.caveats;
+    record.caveats = text_of(from_source(run.clues, checks::Clue::Source::caveat));
     if (!options_.junit.empty()) record.tests = run.result.tests;
     record.check = run.reason.check;
     record.documented = report::documented_text(report::documented_in(run.result));

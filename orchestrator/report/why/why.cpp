@@ -176,7 +176,7 @@ const Clue* most_telling(const Clues& clues) {
   return first == clues.end() ? nullptr : &*first;
 }
 
-Clues clues_for(const checks::Result& result, const std::filesystem::path& folder) {
+Clues clues_from_wire(const checks::Result& result, const std::filesystem::path& folder) {
   if (result.verdict != checks::Verdict::fail || folder.empty() ||
       result.operations.wire.messages == 0)
     return {};

@@ -11,7 +11,7 @@
 namespace report::why {
 
 // For the first failure of a finished run. Empty if the wire has nothing to add.
-Clues clues_for(const checks::Result& result, const std::filesystem::path& folder);
+Clues clues_from_wire(const checks::Result& result, const std::filesystem::path& folder);
 
 // The clue that comes closest to the server's mistake. Null if none is about a node.
 const Clue* most_telling(const Clues& clues);

@@ -9,6 +9,7 @@
 #include <sys/resource.h>
 
 #include "node/output/crash_identity.h"
+#include "orchestrator/engine/explanation.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/policy/ledger.h"
@@ -158,7 +159,7 @@ Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& list
   trial.check = reason.check;
   trial.reason = reason.line;
   trial.where = reason.where;
-  trial.account = report::short_account(run.result, run.folder, false) + run.stuck + run.caveats;
+  trial.account = report::short_account(run.result, run.folder, false) + engine::text_of(run.clues);
   trial.broken = engine::rules_broken_in(run.result, trial.check);
   trial.is_known = known.covers(trial.broken);
   std::stable_partition(trial.broken.begin(), trial.broken.end(),

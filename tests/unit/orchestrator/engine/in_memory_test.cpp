@@ -99,7 +99,8 @@ TEST_F(InMemory, a_failure_stands_if_its_files_cannot_be_written) {
       run(scenario_from("steps: [{agree: {nodes: 3}}, {expect: {leader: none}}]"),
           engine::Keep::failed);
   EXPECT_EQ(failed.exit_code, engine::kFail);
-  EXPECT_NE(failed.stuck.find("no folder"), std::string::npos);
+  ASSERT_EQ(failed.clues.size(), 1U);
+  EXPECT_EQ(failed.clues[0].source, checks::Clue::Source::harness);
 }
 
 TEST_F(InMemory, an_event_names_its_node) {
