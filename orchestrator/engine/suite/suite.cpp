@@ -2,13 +2,16 @@
 #include "orchestrator/engine/suite/suite.h"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
-#include <cstring>
 #include <numeric>
+#include <sstream>
 #include <tuple>
 #include <utility>
 
+#include <cereal/archives/binary.hpp>
+#include <cereal/types/common.hpp>
+#include <cereal/types/string.hpp>
+#include <cereal/types/vector.hpp>
 #include <fmt/format.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -55,74 +58,44 @@ class CapturedStream {
   off_t begin_ = 0;
 };
 
-// The result of a worker. On the pipe, the figures, counts and outcomes come first, then
-// each text after its size.
+// The result of a worker. The pipe carries only what the plan of the run does not say.
 struct WorkerReport {
   RunRecord run;
   std::string out{};
   std::string errors{};
   int output_error = 0;  // of a worker that has printed on squall's own stdout
 
-  auto texts() {
-    std::vector<std::string*> all{&run.run_again,  &run.check,         &run.message, &run.folder,
-                                  &run.documented, &run.caveats,       &run.system,  &out,
-                                  &errors,         &run.not_understood};
+  // cereal reads and writes with the same call.
+  template <class Archive>
+  void serialize(Archive& archive) {
+    std::size_t rules = run.broken.size();
+    std::size_t tests = run.tests.size();
+    archive(out, errors, output_error, rules, tests, run.seed,
+            cereal::binary_data(&run.figures, sizeof run.figures), run.run_again, run.check,
+            run.message, run.folder, run.documented, run.caveats, run.system, run.not_understood,
+            run.proof.message, run.proof.where, run.proof.clue, run.proof.on_the_wire,
+            run.exceptions);
+    run.broken.resize(rules);
     for (checks::BrokenRule& broken : run.broken)
-      all.insert(all.end(), {&broken.rule, &broken.detail});
-    all.insert(all.end(),
-               {&run.proof.message, &run.proof.where, &run.proof.clue, &run.proof.on_the_wire});
-    for (std::string& exception : run.exceptions)
-      all.push_back(&exception);
+      archive(broken.rule, broken.detail);
+    run.tests.resize(tests);
     for (node::TestCase& test : run.tests)
-      all.insert(all.end(), {&test.name, &test.output});
-    return all;
+      archive(test.name, test.outcome, test.output);
   }
 
-  std::string encode() {
-    std::string bytes;
-    const auto put = [&bytes](const auto& value) {
-      bytes.append(reinterpret_cast<const char*>(&value), sizeof value);
-    };
-    put(output_error);
-    put(run.seed);
-    put(run.figures);
-    put(run.broken.size());
-    put(run.exceptions.size());
-    put(run.tests.size());
-    for (const node::TestCase& test : run.tests)
-      put(test.outcome);
-    for (const std::string* text : texts()) {
-      put(text->size());
-      bytes += *text;
-    }
-    return bytes;
+  std::string encode() const {
+    std::ostringstream bytes;
+    cereal::BinaryOutputArchive{bytes}(*this);
+    return bytes.str();
   }
 
   // Returns false if the bytes end too early.
-  bool decode(std::string_view bytes) {
-    const auto get = [&bytes](void* place, std::size_t size) {
-      if (bytes.size() < size) return false;
-      std::memcpy(place, bytes.data(), size);
-      bytes.remove_prefix(size);
-      return true;
-    };
-    if (!get(&output_error, sizeof output_error) || !get(&run.seed, sizeof run.seed)) return false;
-    std::size_t rules = 0;
-    if (!get(&run.figures, sizeof run.figures) || !get(&rules, sizeof rules)) return false;
-    run.broken.resize(rules);
-    std::size_t exceptions = 0;
-    if (!get(&exceptions, sizeof exceptions)) return false;
-    run.exceptions.resize(exceptions);
-    std::size_t tests = 0;
-    if (!get(&tests, sizeof tests)) return false;
-    run.tests.resize(tests);
-    for (node::TestCase& test : run.tests) {
-      if (!get(&test.outcome, sizeof test.outcome)) return false;
-    }
-    return std::ranges::all_of(texts(), [&](std::string* text) {
-      std::size_t size = 0;
-      return get(&size, sizeof size) && get(text->assign(size, '\0').data(), size);
-    });
+  bool decode(const std::string& bytes) try {
+    std::istringstream stream(bytes);
+    cereal::BinaryInputArchive{stream}(*this);
+    return true;
+  } catch (const cereal::Exception&) {
+    return false;
   }
 };
 
