@@ -8,6 +8,7 @@
 
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
+#include "proxy/wire/strings.h"
 #include "proxy/wire/utf8.h"
 
 namespace scenario {
@@ -16,10 +17,7 @@ namespace {
 constexpr std::size_t kColumns = 100;
 
 bool is_word_of_yaml(std::string_view text) {
-  std::string lower;
-  for (const char c : text) {
-    lower += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  }
+  const std::string lower = squall::lower_case(text);
   constexpr std::string_view kWords[] = {"null", "true", "false", "yes", "no", "on", "off"};
   return std::find(std::begin(kWords), std::end(kWords), lower) != std::end(kWords);
 }

@@ -3,7 +3,6 @@
 // whose certificates are not valid in the default year.
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <chrono>
 #include <fstream>
 
@@ -12,6 +11,7 @@
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/scenario/start_date.h"
+#include "proxy/wire/strings.h"
 
 namespace engine {
 namespace {
@@ -23,7 +23,7 @@ const std::chrono::system_clock::time_point kCommandStart = std::chrono::system_
 bool complains_about_certificate(std::string line) {
   constexpr std::array kComplaints{"yet",   "expire", "not valid", "invalid", "bad",
                                    "verif", "failed", "notbefore", "unknown", "not activated"};
-  std::ranges::transform(line, line.begin(), [](unsigned char c) { return std::tolower(c); });
+  line = squall::lower_case(line);
   const auto has = [&line](const char* words) { return line.find(words) != std::string::npos; };
   return (has("certificate") || has("x509") || has("certpath")) &&
          std::ranges::any_of(kComplaints, has);

@@ -17,6 +17,7 @@
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/yaml_tree.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/strings.h"
 
 namespace engine {
 namespace {
@@ -139,8 +140,7 @@ squall::Result<void> KnownFailures::add_lines(std::string_view text) {
   for (std::string line; std::getline(lines, line);) {
     ++number;
     constexpr std::string_view kNoBreakSpace = "\xC2\xA0";  // as text from a web page has it
-    for (auto at = line.find(kNoBreakSpace); at != line.npos; at = line.find(kNoBreakSpace, at))
-      line.replace(at, kNoBreakSpace.size(), " ");
+    line = squall::replaced(line, kNoBreakSpace, " ");
     line.erase(line.find_last_not_of(" \t\r") + 1).erase(0, line.find_first_not_of(" \t"));
     if (line.empty() || line.starts_with('#')) continue;
     const bool is_panic = line.starts_with(kPanicLine);

@@ -12,6 +12,7 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/combinations.h"
 #include "proxy/wire/json.h"
+#include "proxy/wire/strings.h"
 
 namespace engine {
 namespace {
@@ -26,10 +27,8 @@ std::string name_cell(std::string_view text, std::size_t width) {
 using Escapes = std::initializer_list<std::pair<std::string_view, std::string_view>>;
 std::string with_escapes(std::string_view raw, Escapes escapes) {
   std::string text = report::printable_lines(raw);
-  for (const auto& [plain, escape] : escapes) {
-    for (auto at = text.find(plain); at != text.npos; at = text.find(plain, at + escape.size()))
-      text.replace(at, plain.size(), escape);
-  }
+  for (const auto& [plain, escape] : escapes)
+    text = squall::replaced(std::move(text), plain, escape);
   return text;
 }
 

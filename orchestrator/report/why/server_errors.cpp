@@ -17,6 +17,7 @@
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/wire/strings.h"
 
 namespace report {
 namespace {
@@ -65,13 +66,6 @@ std::optional<FailedWait> failed_wait_in(const std::filesystem::path& folder) {
   return wait;
 }
 
-std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower)
-    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return lower;
-}
-
 // The position of the first word that begins with one of `beginnings`, or npos.
 template <std::size_t Size>
 std::size_t first_word_of(const std::array<std::string_view, Size>& beginnings,
@@ -96,7 +90,7 @@ Severity severity_of(std::string_view line) {
       std::to_array<std::string_view>({"info", "inf]", "debug", "dbg", "i | ", "d | "});
   if (node::read_log_record(line).level.value_or(node::LogLevel::warn) < node::LogLevel::warn)
     return Severity::info;
-  const std::string lower = lower_case(line);
+  const std::string lower = squall::lower_case(line);
   const std::size_t error = first_word_of(kErrors, lower);
   const std::size_t info = first_word_of(kInfos, lower);
   if (error == info) return Severity::unmarked;

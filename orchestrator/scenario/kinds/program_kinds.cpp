@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "orchestrator/scenario/values.h"
+#include "proxy/wire/strings.h"
 
 namespace scenario {
 namespace {
@@ -40,11 +41,7 @@ Value command_value(NodeKind::Words& field) {
 }
 
 std::string with_here(std::string word, const NodeKind& kind) {
-  constexpr std::string_view kHere = "{here}";
-  for (auto at = word.find(kHere); at != std::string::npos;
-       at = word.find(kHere, at + kind.folder.size()))
-    word.replace(at, kHere.size(), kind.folder);
-  return word;
+  return squall::replaced(std::move(word), "{here}", kind.folder);
 }
 
 void program_fields(Form& f, ProgramKind& program) {

@@ -14,7 +14,6 @@ class StatusLines {
  public:
   // With `json`, other lines come too often to redraw between them.
   explicit StatusLines(bool json);
-  bool redraws() const { return redraws_; }
   bool is_due() const;
   void show(const std::vector<std::string>& lines);
   void erase() const;

@@ -21,6 +21,7 @@
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/writer.h"
 #include "orchestrator/search/campaign/soak_reports.h"
+#include "proxy/wire/strings.h"
 #include "raft/assert.h"
 
 namespace search {
@@ -169,10 +170,8 @@ std::string without_local_paths(std::string text, const scenario::Scenario& scen
   }
   for (const std::string& folder : folders) {
     if (std::ranges::count(folder, '/') < 2) continue;  // such as /data, which the setup uses
-    for (const std::string& written : {folder + '/', without_markup(folder + '/', 1000)}) {
-      for (std::size_t at = 0; (at = text.find(written, at)) != std::string::npos;)
-        text.replace(at, written.size(), "./");
-    }
+    for (const std::string& written : {folder + '/', without_markup(folder + '/', 1000)})
+      text = squall::replaced(std::move(text), written, "./");
   }
   return text;
 }
