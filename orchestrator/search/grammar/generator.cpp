@@ -18,6 +18,8 @@
 #include "orchestrator/search/grammar/named_faults.h"
 #include "orchestrator/search/grammar/openings.h"
 #include "orchestrator/search/grammar/paced_faults.h"
+#include "orchestrator/search/grammar/plan.h"
+#include "orchestrator/search/grammar/refusals.h"
 #include "orchestrator/search/grammar/workloads.h"
 
 namespace search {
@@ -29,104 +31,7 @@ constexpr unsigned kMotifAttempts = 5000;
 constexpr unsigned kAttemptsWithNamedFaults = 300;  // then the plain motifs serve
 constexpr unsigned kSwarmAttempts = 20;             // then any motif will do
 constexpr unsigned kSettingsAttempts = 100;
-constexpr std::size_t kMostMotifs = 1000;
 constexpr std::uint64_t kMaxNodes = 1000;  // only bounds the drawing: the reader has the real limit
-
-// The motifs of a scenario, each as the seed that draws it, and the seed for all the rest.
-struct Plan {
-  std::uint64_t frame = 0;
-  std::vector<std::uint64_t> motifs;
-  std::uint64_t turn = 0;  // consecutive seeds take the workloads in turn
-};
-
-void vary(Plan& plan, raft::Random& random) {
-  std::vector<std::uint64_t>& motifs = plan.motifs;
-  const auto any = [&] {
-    return motifs.begin() + static_cast<std::ptrdiff_t>(random.below(motifs.size()));
-  };
-  const std::uint64_t fresh = random.next();
-  const auto one = any();
-  const auto other = any();
-  switch (random.below(6)) {
-    case 0:
-      motifs.insert(one, fresh);
-      break;
-    case 1:
-      motifs.insert(one, std::uint64_t{*other});
-      break;
-    case 2:
-      std::iter_swap(one, other);
-      break;
-    case 3:
-      plan.frame = fresh;
-      break;
-    case 4:
-      if (motifs.size() > 1) motifs.erase(one);
-      break;
-    default:
-      *one = fresh;
-  }
-}
-
-Plan plan_of(const Grammar& grammar, const Lineage& lineage) {
-  raft::Random random(raft::mix(lineage.front()));
-  Plan plan{random.next(), {}, lineage.front() - 1};
-  Drawer drawer(grammar.rules, plan.frame);
-  drawer.let(grammar.let);
-  const std::uint64_t count =
-      number_from(drawer.with_seed(random.next()).draw(grammar.count).text).value_or(0);
-  if (count < 1 || count > kMostMotifs) {
-    throw GrammarError(grammar.count.at, fmt::format("expected 1 to {} motifs", kMostMotifs));
-  }
-  while (plan.motifs.size() < count)
-    plan.motifs.push_back(random.next());
-  for (std::size_t i = 1; i < lineage.size(); ++i) {
-    random = raft::Random(raft::mix(lineage[i]));
-    for (std::uint64_t changes = random.between(1, 3); changes > 0; --changes)
-      vary(plan, random);
-  }
-  return plan;
-}
-
-// Removes the steps and settings that the reader refuses. Returns false if it finds none.
-bool drop_refused(Tree& root) {
-  Tree numbered = root;  // errors name positions, and drawn values share those of their templates
-  int line = 0;
-  walk(numbered, [&](Tree& tree) { tree.at = tree.key_at = {++line, 1}; });
-  const scenario::ReadResult read = scenario::read_scenario_tree(numbered, "");
-  const auto* errors = std::get_if<scenario::Errors>(&read);
-  if (!errors) return false;
-  const auto is_refused = [&](const Tree& tree) {
-    return std::any_of(errors->begin(), errors->end(),
-                       [&](const scenario::Error& e) { return e.at == tree.at; });
-  };
-  std::size_t dropped = 0;
-  for (Tree& part : numbered.children) {
-    if (part.key != "cluster" && part.key != "workload") continue;
-    walk(part, [&](Tree& tree) {
-      dropped += std::erase_if(tree.children, [&](const Tree& value) {
-        return value.key != "kind" && value.key != "nodes" && is_refused(value);
-      });
-    });
-  }
-  const auto has_refusal = [&](Tree step) {
-    if (const std::vector<Tree>* choices = choices_of_loop(step)) return choices->empty();
-    bool refused = false;
-    walk(step, [&](Tree& tree) { refused = refused || is_refused(tree); });
-    return refused;
-  };
-  for (Tree& step : entry(numbered, "steps").children) {
-    std::vector<Tree>* choices = choices_of_loop(step);
-    if (choices == nullptr) continue;
-    for (Tree& choice : *choices)
-      dropped += std::erase_if(entry(choice, "serial").children, has_refusal);
-    std::erase_if(*choices, [](const Tree& one) { return one.find("serial")->children.empty(); });
-  }
-  dropped += std::erase_if(entry(numbered, "steps").children, has_refusal);
-  walk(numbered, [](Tree& tree) { tree.at = tree.key_at = {}; });
-  root = std::move(numbered);
-  return dropped > 0;
-}
 
 // A motif chooses its node before its action. An action for one role goes to that role all the
 // same.
@@ -570,16 +475,6 @@ class Generator {
   // No node may refuse its files: a quorum needs it, or it would be missing for hours.
   bool needs_every_node_ = false;
 };
-
-// The errors of the keys other than `steps`.
-scenario::Errors errors_in_settings(Tree root) {
-  Tree step{.kind = Tree::Kind::map};
-  put(step, "sleep", scalar("1ms"));
-  entry(root, "steps").children = {step};
-  scenario::ReadResult read = scenario::read_scenario_tree(root, "");
-  auto* errors = std::get_if<scenario::Errors>(&read);
-  return errors != nullptr ? std::move(*errors) : scenario::Errors{};
-}
 
 // Draws the settings again while they contradict those that the user has fixed.
 Tree draw_around_fixed(const Grammar& grammar, const Lineage& lineage, const Limits& limits) {
