@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "proxy/wire/numbers.h"
+#include "proxy/wire/strings.h"
 #include "proxy/wire/utf8.h"
 
 namespace node::client {
@@ -46,12 +47,6 @@ bool ends_in_cdata(std::string_view text) {
 constexpr std::string_view kEndOfCdata = "]]>";
 constexpr std::string_view kSplitEndOfCdata = "]]]]><![CDATA[>";
 
-std::string replaced(std::string text, std::string_view part, std::string_view by) {
-  for (std::size_t at = 0; (at = text.find(part, at)) != text.npos; at += by.size())
-    text.replace(at, part.size(), by);
-  return text;
-}
-
 // A parser would turn the white space into blanks.
 constexpr std::array<std::pair<char, std::string_view>, 8> kXmlEntities{{{'&', "&amp;"},
                                                                          {'<', "&lt;"},
@@ -64,7 +59,7 @@ constexpr std::array<std::pair<char, std::string_view>, 8> kXmlEntities{{{'&', "
 
 std::string within_xml(std::string text) {
   for (const auto& [sign, entity] : kXmlEntities)
-    text = replaced(std::move(text), {&sign, 1}, entity);
+    text = squall::replaced(std::move(text), {&sign, 1}, entity);
   return text;
 }
 
@@ -156,7 +151,7 @@ std::string escaped(std::string_view text, const Values& values, Escape escape) 
     const std::string value =
         ends_in_json_string(before) ? within_quotes(named.second.shown()) : named.second.shown();
     if (!is_xml(text)) return escape(value);
-    return escape(ends_in_cdata(before) ? replaced(value, kEndOfCdata, kSplitEndOfCdata)
+    return escape(ends_in_cdata(before) ? squall::replaced(value, kEndOfCdata, kSplitEndOfCdata)
                                         : within_xml(value));
   });
 }
@@ -165,7 +160,8 @@ std::string unescaped(std::string_view text, std::size_t begin, std::size_t end)
   const std::string_view before = text.substr(0, begin);
   std::string part(text.substr(begin, end - begin));
   if (is_xml(text))
-    part = ends_in_cdata(before) ? replaced(part, kSplitEndOfCdata, kEndOfCdata) : from_xml(part);
+    part = ends_in_cdata(before) ? squall::replaced(part, kSplitEndOfCdata, kEndOfCdata)
+                                 : from_xml(part);
   try {
     return ends_in_json_string(before) ? rpc::parse_json('"' + part + '"').text : part;
   } catch (const rpc::Undecodable&) {

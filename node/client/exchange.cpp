@@ -2,6 +2,7 @@
 #include "node/client/exchange.h"
 
 #include "node/decoders/http_stream.h"
+#include "proxy/wire/numbers.h"
 #include "raft/assert.h"
 
 namespace node::client {
@@ -117,9 +118,7 @@ class FrameExchange final : public Exchange {
   std::optional<Reply> on_bytes(std::string_view bytes) override {
     constexpr std::size_t kPrefixBytes = 4;
     append_bounded(read_, bytes);
-    std::size_t size = 0;
-    for (const char byte : read_.substr(0, kPrefixBytes))
-      size = size << 8U | static_cast<unsigned char>(byte);
+    const std::size_t size = squall::big_endian(read_.substr(0, kPrefixBytes));
     if (read_.size() < kPrefixBytes + size) return std::nullopt;
     const std::string_view text = std::string_view(read_).substr(kPrefixBytes, size);
     const std::optional<Tree> body = unpacked(client_, text);

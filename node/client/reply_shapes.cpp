@@ -10,6 +10,7 @@
 #include "node/client/keyed_reply.h"
 #include "node/rpc/mapping/vocabulary.h"
 #include "proxy/wire/base64.h"
+#include "proxy/wire/strings.h"
 #include "proxy/wire/utf8.h"
 #include "raft/assert.h"
 
@@ -66,15 +67,10 @@ std::string without_numbers(std::string_view text) {
   return masked.append(text);
 }
 
-void replace_all(std::string& text, const std::string& part, const std::string& replacement) {
-  for (std::size_t at = 0; !part.empty() && (at = text.find(part, at)) != text.npos;
-       at += replacement.size())
-    text.replace(at, part.size(), replacement);
-}
-
 std::string with_placeholders(std::string text, const Values& values) {
   for (const std::string name : {"key", "value", "from"})
-    if (values.contains(name)) replace_all(text, values.at(name).text, '{' + name + '}');
+    if (values.contains(name) && !values.at(name).text.empty())
+      text = squall::replaced(std::move(text), values.at(name).text, '{' + name + '}');
   return text;
 }
 

@@ -11,6 +11,7 @@
 #include "node/rpc/framings/grpc.h"
 #include "proxy/wire/base64.h"
 #include "proxy/wire/numbers.h"
+#include "proxy/wire/strings.h"
 
 namespace node::client {
 namespace {
@@ -82,24 +83,17 @@ std::vector<std::string> words_in(const Tree& list) {
   return words;
 }
 
-std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  std::ranges::transform(lower, lower.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return lower;
-}
-
 std::map<std::string, std::string> metadata_of(const Tree* headers, const Values& values) {
   std::map<std::string, std::string> metadata;
   for (const Tree& header : headers != nullptr ? headers->children : std::vector<Tree>())
     if (may_be_metadata(header.key))
-      metadata[lower_case(header.key)] = escaped(header.shown(), values, within_line);
+      metadata[squall::lower_case(header.key)] = escaped(header.shown(), values, within_line);
   return metadata;
 }
 
 std::string content_type_in(const Tree* headers) {
   for (const Tree& header : headers != nullptr ? headers->children : std::vector<Tree>())
-    if (lower_case(header.key) == "content-type") return lower_case(header.text);
+    if (squall::lower_case(header.key) == "content-type") return squall::lower_case(header.text);
   return {};
 }
 
@@ -172,7 +166,7 @@ std::string RequestTemplates::http_request(const Tree& described, const Values& 
     headers["Content-Length"] = std::to_string(content.size());
   for (const Tree& header : stated != nullptr ? stated->children : std::vector<Tree>()) {
     std::erase_if(headers, [&header](const auto& usual) {
-      return lower_case(usual.first) == lower_case(header.key);
+      return squall::lower_case(usual.first) == squall::lower_case(header.key);
     });
     headers[header.key] = escaped(header.shown(), values, within_line);
   }
@@ -273,7 +267,7 @@ bool may_be_metadata(std::string_view header) {
   constexpr std::array kReserved{"connection", "content-length",    "content-type",
                                  "host",       "keep-alive",        "proxy-connection",
                                  "te",         "transfer-encoding", "upgrade"};
-  return !header.starts_with(':') && std::ranges::count(kReserved, lower_case(header)) == 0;
+  return !header.starts_with(':') && std::ranges::count(kReserved, squall::lower_case(header)) == 0;
 }
 
 bool is_answered_by_call(const Tree& described) {

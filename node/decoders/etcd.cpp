@@ -7,6 +7,7 @@
 #include "node/decoders/decoder.h"
 #include "node/decoders/http_stream.h"
 #include "node/decoders/raftpb.h"
+#include "proxy/wire/numbers.h"
 
 namespace node::decoders {
 namespace {
@@ -21,12 +22,7 @@ class LengthPrefixed {
     if (is_short_) return {};
     return std::exchange(rest_, rest_.substr(size)).substr(0, size);
   }
-  std::uint64_t number(std::size_t size = 8) {
-    std::uint64_t value = 0;
-    for (const char byte : take(size))
-      value = value << 8 | static_cast<unsigned char>(byte);
-    return value;
-  }
+  std::uint64_t number(std::size_t size = 8) { return squall::big_endian(take(size)); }
   bool is_short() const { return is_short_; }
   std::string_view rest() const { return rest_; }
 

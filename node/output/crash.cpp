@@ -2,7 +2,6 @@
 #include "node/output/crash.h"
 
 #include <algorithm>
-#include <cctype>
 #include <cstdint>
 #include <vector>
 
@@ -11,6 +10,7 @@
 #include "node/output/crash_reports.h"
 #include "node/output/line_facts.h"
 #include "node/output/log_record.h"
+#include "proxy/wire/strings.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
@@ -42,9 +42,7 @@ bool has_part(std::string_view line, std::string_view part) {
 }
 
 bool has_any_word(std::string_view line, std::initializer_list<const char*> words) {
-  std::string lower(line);
-  std::ranges::transform(lower, lower.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const std::string lower = squall::lower_case(line);
   return std::ranges::any_of(words, [&lower](const char* word) { return has_part(lower, word); });
 }
 

@@ -2,11 +2,11 @@
 #include "node/output/log_record.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include <nlohmann/json.hpp>
 
 #include "node/output/log_layouts.h"
+#include "proxy/wire/strings.h"
 
 namespace node {
 namespace {
@@ -64,10 +64,7 @@ std::optional<LogLevel> log_level_from(std::string_view word) {
       " debug debu dbg trace trac trc ", " info inf information notice ", " warn wrn warning ",
       " error erro eror err severe crit critical fatal fata fatl ftl panic pani dpanic alert emer "
       "emerg "};
-  std::string wanted = " ";
-  for (const char c : word)
-    wanted += c == ' ' ? '_' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  wanted += ' ';
+  const std::string wanted = ' ' + squall::replaced(squall::lower_case(word), " ", "_") + ' ';
   for (std::size_t level = 0; level < kSpellings.size(); ++level) {
     if (kSpellings.at(level).find(wanted) != std::string_view::npos)
       return static_cast<LogLevel>(level);

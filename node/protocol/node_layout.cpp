@@ -2,13 +2,13 @@
 #include "node/protocol/node_layout.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "node/protocol/protocol.h"
 #include "proxy/wire/numbers.h"
+#include "proxy/wire/strings.h"
 
 namespace node {
 namespace {
@@ -16,9 +16,7 @@ namespace {
 constexpr std::uint64_t kMaxLaidOutNodes = 101;  // as many as a scenario may have
 
 std::string with_number(std::string pattern, std::uint64_t number) {
-  for (std::size_t at = 0; (at = pattern.find(kNumberPlaceholder, at)) != std::string::npos;)
-    pattern.replace(at, kNumberPlaceholder.size(), std::to_string(number));
-  return pattern;
+  return squall::replaced(std::move(pattern), kNumberPlaceholder, std::to_string(number));
 }
 
 // 0 if the text is anything else.
@@ -27,9 +25,7 @@ std::uint16_t port_in(std::string_view text) {
 }
 
 bool is_same_host(std::string_view one, std::string_view other) {
-  return std::ranges::equal(one, other, [](unsigned char left, unsigned char right) {
-    return std::tolower(left) == std::tolower(right);
-  });
+  return squall::lower_case(one) == squall::lower_case(other);
 }
 
 }  // namespace

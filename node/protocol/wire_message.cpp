@@ -4,22 +4,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "node/protocol/protocol.h"
+#include "node/protocol/json_nodes.h"
 #include "proxy/wire/parameters.h"
 
 namespace node {
-namespace {
-
-void append_node_names(proxy::JsonLine& line, std::string_view key,
-                       const std::vector<raft::NodeId>& nodes) {
-  if (nodes.empty()) return;
-  line.begin_array(key);
-  for (const raft::NodeId one : nodes)
-    line.element(node_name(one));
-  line.end_array();
-}
-
-}  // namespace
 
 // Only the last letter of a client's name counts, since an encoding may put any byte before it.
 std::string write_named_in(std::string_view text) {
@@ -62,7 +50,7 @@ void append_fields(proxy::JsonLine& line, const WireMessage& message) {
       line.element(id);
     line.end_array();
   }
-  append_node_names(line, "voters", message.voters);
+  if (!message.voters.empty()) add_nodes(line, "voters", message.voters);
   if (message.entries.empty()) return;
   line.begin_array("entries");
   for (const WireEntry& entry : message.entries) {
@@ -72,7 +60,7 @@ void append_fields(proxy::JsonLine& line, const WireMessage& message) {
     if (!entry.member.empty()) line.field("member", entry.member);
     if (!entry.write.empty()) line.field("write", entry.write);
     if (entry.at_once) line.field("at_once", true);
-    append_node_names(line, "nodes", entry.nodes);
+    if (!entry.nodes.empty()) add_nodes(line, "nodes", entry.nodes);
     line.end_object();
   }
   line.end_array();

@@ -13,6 +13,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "proxy/edge/arguments.h"
 #include "proxy/network_log.h"
+#include "proxy/wire/strings.h"
 #include "raft/random.h"
 
 namespace cluster {
@@ -86,10 +87,8 @@ void fill_in(std::vector<std::string>& argv, const scenario::ClusterSpec& cluste
       {"{cluster}", std::to_string(settings.cluster)},
       {"{settings}", node::settings_text(settings)}};
   for (std::string& word : argv) {
-    for (const auto& [name, value] : placeholders) {
-      for (auto at = word.find(name); at != word.npos; at = word.find(name, at + value.size()))
-        word.replace(at, name.size(), value);
-    }
+    for (const auto& [name, value] : placeholders)
+      word = squall::replaced(std::move(word), name, value);
   }
 }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/cluster/process_tree.h"
 
-#include <poll.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -27,11 +26,6 @@ node::ListedProcesses below_keepers(pid_t host, const std::set<std::string>& but
   return found;
 }
 
-bool ends_within(const proxy::Descriptor& process, int milliseconds) {
-  pollfd item{process.get(), POLLIN, 0};
-  return ::poll(&item, 1, milliseconds) == 1;
-}
-
 }  // namespace
 
 bool ProcessTree::pause() const {
@@ -55,14 +49,14 @@ void ProcessTree::watch_keepers() {
 }
 
 int ProcessTree::next_keeper() {
-  while (!keepers_.empty() && ends_within(keepers_.back(), 0))
+  while (!keepers_.empty() && proxy::is_readable(keepers_.back().get()))
     keepers_.pop_back();
   return keepers_.empty() ? -1 : keepers_.back().get();
 }
 
 void ProcessTree::await_keepers() {
   for (; !keepers_.empty(); keepers_.pop_back())
-    ends_within(keepers_.back(), kKeeperTimeoutMs);
+    proxy::is_readable(keepers_.back().get(), kKeeperTimeoutMs);
 }
 
 }  // namespace cluster

@@ -62,11 +62,6 @@ std::vector<std::string> debugger_command(const inspect::Process& process, const
   return words;
 }
 
-bool has_ended(const proxy::Descriptor& pidfd) {
-  pollfd ended{pidfd.get(), POLLIN, 0};
-  return ::poll(&ended, 1, 0) > 0;
-}
-
 bool has_tracer(pid_t process) try {
   return supervisor::Caller(process).tracer() != 0;
 } catch (const supervisor::Unreachable&) {
@@ -111,7 +106,7 @@ Debugger::Debugger(inspect::Inspector& inspector, raft::NodeId node,
   node::disable_watchdogs();
   const proxy::Descriptor debugger =
       start_debugger(node::Executable(debugger_command(process, request)));
-  while (!has_ended(debugger) && !has_tracer(process_))
+  while (!proxy::is_readable(debugger.get()) && !has_tracer(process_))
     ::poll(nullptr, 0, kPollMs);
   // It stops the first thread first, and resumes none before it has stopped all.
   do {
@@ -132,7 +127,7 @@ bool Debugger::is_attached() const {
 }
 
 bool Debugger::has_process_ended() const {
-  return has_ended(pidfd_);
+  return proxy::is_readable(pidfd_.get());
 }
 
 void Debugger::before_step(raft::NodeId node) {

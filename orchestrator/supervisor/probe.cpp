@@ -10,9 +10,9 @@
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/utsname.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "node/process/spawn.h"
 #include "orchestrator/supervisor/call.h"
 #include "orchestrator/supervisor/cpu/cpu.h"
 #include "orchestrator/supervisor/supervisor.h"
@@ -26,8 +26,7 @@ struct ProbedChild {
   ~ProbedChild() {
     if (pid <= 0) return;
     ::kill(pid, SIGKILL);
-    while (::waitpid(pid, nullptr, 0) < 0 && errno == EINTR) {
-    }
+    node::await_exit(pid);
   }
   pid_t pid;
 };

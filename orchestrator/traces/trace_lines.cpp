@@ -2,13 +2,13 @@
 #include "orchestrator/traces/trace_lines.h"
 
 #include <algorithm>
-#include <cctype>
 #include <cmath>
 
 #include <fmt/format.h>
 
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/numbers.h"
+#include "proxy/wire/strings.h"
 
 namespace traces {
 namespace {
@@ -59,12 +59,6 @@ std::optional<std::uint64_t> traced_number(json::JsonValue value) {
     return whole ? static_cast<std::uint64_t>(real) : value.number();
   }
   return squall::parse_number<std::uint64_t>(*text);
-}
-
-std::string in_lower_case(std::string text) {
-  for (char& c : text)
-    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
 }
 
 // Where the JSON object begins, after the prefix of a logger.
@@ -130,9 +124,10 @@ squall::Result<bool> TraceLines::leads() const {
   if (role.empty()) return squall::Error{"has no role in " + mapping_.role};
   if (role == mapping_.leader) return true;
   const std::vector<std::string>& others = mapping_.other_roles;
-  const std::string lower = in_lower_case(role);
-  const bool known = others.empty() ? lower != in_lower_case(mapping_.leader) && lower != "leader"
-                                    : std::count(others.begin(), others.end(), role) > 0;
+  const std::string lower = squall::lower_case(role);
+  const bool known = others.empty()
+                         ? lower != squall::lower_case(mapping_.leader) && lower != "leader"
+                         : std::count(others.begin(), others.end(), role) > 0;
   if (known) return false;
   return squall::Error{
       fmt::format("has the role {}, which is neither words.leader nor among "

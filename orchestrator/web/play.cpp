@@ -7,7 +7,6 @@
 #include <mutex>
 
 #include <fmt/format.h>
-#include <poll.h>
 #include <sys/stat.h>
 
 #include "orchestrator/cluster/interrupts.h"
@@ -25,6 +24,7 @@
 #include "orchestrator/web/play_script.h"
 #include "orchestrator/web/serve.h"
 #include "orchestrator/web/web_server.h"
+#include "proxy/edge/descriptor.h"
 
 namespace web {
 namespace {
@@ -134,10 +134,7 @@ class BrowserPlayer final : public run::Player {
   bool is_busy() const { return !idle_since_ || !waiting_.empty(); }
 
   // Leaves the signal for the cluster, which ends the run.
-  bool is_signalled() const {
-    pollfd readable{interrupts_.fd(), POLLIN, 0};
-    return ::poll(&readable, 1, 0) > 0;
-  }
+  bool is_signalled() const { return proxy::is_readable(interrupts_.fd()); }
 
   // Waits for a frame, or as long as time is stopped. A stopped cluster still completes the step
   // that the user has asked for.

@@ -2,13 +2,13 @@
 #include "orchestrator/web/serve.h"
 
 #include <fmt/format.h>
-#include <poll.h>
 
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/text/printable.h"
 #include "orchestrator/web/web_server.h"
+#include "proxy/edge/descriptor.h"
 
 namespace web {
 
@@ -17,8 +17,7 @@ int announce_and_wait(const std::string& text) {
   report::standard_output().print(text);
   for (;;) {
     if (const auto signal = interrupts.read()) return engine::kSignalled + *signal;
-    pollfd readable{interrupts.fd(), POLLIN, 0};
-    ::poll(&readable, 1, -1);
+    proxy::is_readable(interrupts.fd(), -1);
   }
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <sys/timerfd.h>
@@ -69,6 +70,11 @@ void TimerDescriptor::disarm() {
   const itimerspec none{};
   ::timerfd_settime(timer_.get(), 0, &none, nullptr);
   armed_ = std::chrono::microseconds{-1};
+}
+
+bool is_readable(int fd, int timeout_ms) {
+  pollfd watched{fd, POLLIN, 0};
+  return ::poll(&watched, 1, timeout_ms) > 0;
 }
 
 Descriptor termination_signals() {

@@ -57,6 +57,9 @@ class TimerDescriptor {
   std::chrono::microseconds armed_{-1};
 };
 
+// Waits at most so long for input or its end; -1 is no limit. A signal ends the wait.
+bool is_readable(int fd, int timeout_ms = 0);
+
 // Blocks SIGTERM and SIGINT and returns a descriptor that is readable when one arrives. Call it
 // before the process starts threads, which inherit the signal mask.
 Descriptor termination_signals();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <charconv>
+#include <cstdint>
 #include <optional>
 #include <string_view>
 #include <type_traits>
@@ -37,6 +38,15 @@ template <class Number>
 std::optional<Number> parse_number(std::string_view text, int base = 10) {
   const std::optional<Number> number = take_number<Number>(text, base);
   return text.empty() ? number : std::nullopt;
+}
+
+// The number that up to 8 bytes spell, the most significant one first.
+template <class Number = std::uint64_t>
+constexpr Number big_endian(std::string_view bytes) {
+  std::uint64_t number = 0;
+  for (const char byte : bytes)
+    number = number << 8U | static_cast<unsigned char>(byte);
+  return static_cast<Number>(number);
 }
 
 }  // namespace squall

@@ -14,7 +14,6 @@
 
 #include <dlfcn.h>
 #include <fmt/format.h>
-#include <poll.h>
 #include <unistd.h>
 
 #include "node/process/debugging.h"
@@ -58,8 +57,7 @@ void on_fault_signal(int number) {
   std::uint64_t seen = 0;
   for (int looks = 0;; ++looks) {
     timer.arm(proxy::monotonic_now() + kWatchInterval);
-    pollfd due{timer.get(), POLLIN, 0};
-    ::poll(&due, 1, -1);
+    proxy::is_readable(timer.get(), -1);
     if (const std::uint64_t edges = call_edges; std::exchange(seen, edges) != edges) looks = 0;
     if (are_watchdogs_disabled()) continue;
     if (seen % 2 == 1 && looks >= kLooksAtACall) ::pthread_kill(guarded_thread, SIGVTALRM);

@@ -3,12 +3,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 
 #include <fmt/format.h>
 #include <fnmatch.h>
 
 #include "proxy/edge/diagnostics.h"
+#include "proxy/wire/strings.h"
 
 namespace node {
 
@@ -22,9 +22,8 @@ bool is_proxy_variable(std::string_view name) {
   constexpr std::array kEndings{"http_proxy", "https_proxy", "all_proxy",   "no_proxy",
                                 "ftp_proxy",  "grpc_proxy",  "socks_proxy", "socks5_proxy",
                                 "ws_proxy",   "wss_proxy"};
-  std::string lower = "_";  // npm_config_https_proxy counts, and windows_proxy does not
-  for (const char letter : name)
-    lower += static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  // npm_config_https_proxy counts, and windows_proxy does not.
+  const std::string lower = '_' + squall::lower_case(name);
   return std::ranges::any_of(
       kEndings, [&lower](const char* one) { return lower.ends_with(std::string("_") + one); });
 }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "node/rpc/encodings/encoding.h"
+#include "proxy/wire/numbers.h"
 
 namespace node::rpc {
 namespace {
@@ -68,10 +69,7 @@ class GobReader {
   std::uint64_t unsigned_number() {
     const char first = bytes(1).front();
     if (bytes_after(first) == 0) return static_cast<unsigned char>(first);
-    std::uint64_t value = 0;
-    for (const char byte : bytes(bytes_after(first)))
-      value = value << 8U | static_cast<unsigned char>(byte);
-    return value;
+    return squall::big_endian(bytes(bytes_after(first)));
   }
 
   std::int64_t signed_number() {

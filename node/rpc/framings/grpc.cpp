@@ -10,18 +10,12 @@
 #include <nghttp2/nghttp2.h>
 
 #include "node/rpc/framings/framing.h"
+#include "proxy/wire/numbers.h"
 
 namespace node::rpc {
 namespace {
 
 constexpr std::size_t kHttp2HeadBytes = 9;
-
-std::uint32_t big_endian(std::string_view bytes) {
-  std::uint32_t number = 0;
-  for (const char byte : bytes)
-    number = number << 8U | static_cast<unsigned char>(byte);
-  return number;
-}
 
 struct Http2Frame {
   std::uint32_t type = 0;
@@ -38,7 +32,7 @@ struct Http2Frame {
     const bool has_priority = type == NGHTTP2_HEADERS && has(NGHTTP2_FLAG_PRIORITY);
     const bool is_padded = has(NGHTTP2_FLAG_PADDED);
     const std::size_t before = (is_padded ? 1U : 0U) + (has_priority ? kPriorityBytes : 0U);
-    const std::size_t after = is_padded ? big_endian(payload.substr(0, 1)) : 0;
+    const std::size_t after = is_padded ? squall::big_endian(payload.substr(0, 1)) : 0;
     if (before + after > payload.size()) throw Undecodable("a frame of HTTP/2 is too short");
     return payload.substr(before, payload.size() - before - after);
   }
@@ -93,11 +87,14 @@ class Grpc final : public Framing {
       preface_.remove_prefix(1);
     }
     while (rest.size() >= kHttp2HeadBytes) {
-      const std::size_t size = big_endian(rest.substr(0, 3));
+      const auto number_at = [&rest](std::size_t at, std::size_t length) {
+        return squall::big_endian<std::uint32_t>(rest.substr(at, length));
+      };
+      const std::size_t size = number_at(0, 3);
       if (rest.size() < kHttp2HeadBytes + size) break;
       on_frame(from,
-               {big_endian(rest.substr(3, 1)), big_endian(rest.substr(4, 1)),
-                big_endian(rest.substr(5, 4)) & INT32_MAX, rest.substr(kHttp2HeadBytes, size)},
+               {number_at(3, 1), number_at(4, 1), number_at(5, 4) & INT32_MAX,
+                rest.substr(kHttp2HeadBytes, size)},
                out);
       rest.remove_prefix(kHttp2HeadBytes + size);
     }
@@ -189,7 +186,7 @@ class Grpc final : public Framing {
 std::optional<GrpcMessage> take_grpc_message(std::string_view& data) {
   constexpr std::size_t kHeadBytes = 5;
   if (data.size() < kHeadBytes) return std::nullopt;
-  const std::size_t size = big_endian(data.substr(1, 4));
+  const std::size_t size = squall::big_endian(data.substr(1, 4));
   if (data.size() < kHeadBytes + size) return std::nullopt;
   const GrpcMessage message{data.front() != 0, data.substr(kHeadBytes, size)};
   data.remove_prefix(kHeadBytes + size);

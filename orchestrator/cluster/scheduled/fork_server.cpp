@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -18,6 +17,7 @@
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/supervisor/cpu/cpu.h"
 #include "orchestrator/supervisor/filter.h"
+#include "proxy/edge/descriptor.h"
 
 namespace cluster {
 namespace {
@@ -45,8 +45,7 @@ bool await_fork_report(int pipe, const std::string& script) {
   constexpr int kPollMs = 100;
   constexpr int kMaxSeconds = 60;
   for (int waited = 0; waited < kMaxSeconds * 1000; waited += kPollMs) {
-    pollfd watched{pipe, POLLIN, 0};
-    if (::poll(&watched, 1, kPollMs) > 0) return true;
+    if (proxy::is_readable(pipe, kPollMs)) return true;
     if (Interrupts::has_come()) return false;
   }
   throw evidence::HarnessError(

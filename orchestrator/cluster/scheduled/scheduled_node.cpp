@@ -4,13 +4,12 @@
 #include <algorithm>
 #include <iterator>
 
-#include <poll.h>
-
 #include "node/hosts/binary/packets/packet.h"
 #include "orchestrator/cluster/log_syncs.h"
 #include "orchestrator/cluster/node_dirs.h"
 #include "orchestrator/cluster/scheduled/max_hold.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "proxy/edge/descriptor.h"
 #include "raft/random.h"
 
 namespace cluster {
@@ -32,11 +31,6 @@ std::filesystem::path made_state_folder(const evidence::RunFolder& folder, NodeI
 
 const scenario::NodeKind& kind_at(const scenario::Scenario& scenario, NodeId node) {
   return scenario::kind_of(scenario::settings_of(scenario.cluster, node));
-}
-
-bool is_readable(int descriptor) {
-  pollfd watched{descriptor, POLLIN, 0};
-  return ::poll(&watched, 1, 0) > 0;
 }
 
 template <class Item>
@@ -144,7 +138,8 @@ void ScheduledNode::attend_host(node::Instant now) {
   }
   for (int wakes = 0; wakes < kMaxWakesPerStep && !failure_ && !out_.stop; ++wakes) {
     const bool is_due = host_wake_at_.value_or(raft::Time::max()) <= now.mono;
-    if (!is_due && !(std::exchange(may_be_readable_, false) && is_readable(host_->descriptor())))
+    if (!is_due &&
+        !(std::exchange(may_be_readable_, false) && proxy::is_readable(host_->descriptor())))
       break;
     step_host(now, node::Wake{});
   }
@@ -177,7 +172,7 @@ node::Output& ScheduledNode::finish_step(node::Instant now, bool has_input) {
                            host_wake_at_.value_or(raft::Time::max()));
   // A syscall can have an effect and go on waiting, as a large write does that fills a pipe. That
   // takes no time, so nothing else would bring the host back to read it.
-  may_be_readable_ = may_be_readable_ && !out_.stop && is_readable(host_->descriptor());
+  may_be_readable_ = may_be_readable_ && !out_.stop && proxy::is_readable(host_->descriptor());
   if (may_be_readable_) at = std::min(at, now.mono + kHostLatency);
   if (stop_asked_at_ && !killed_after_) at = std::min(at, *stop_asked_at_ + stop_limit_);
   if (at != raft::Time::max()) out_.wake_at = at;

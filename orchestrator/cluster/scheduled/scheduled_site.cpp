@@ -11,6 +11,7 @@
 #include "node/hosts/binary/lifecycle/server_machine.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "proxy/edge/diagnostics.h"
+#include "proxy/wire/strings.h"
 
 namespace cluster {
 namespace {
@@ -104,10 +105,7 @@ std::optional<pid_t> ScheduledSite::fork_preloaded(const node::ChildPlan& plan,
 }
 
 std::string ScheduledSite::as_seen(std::string text) const {
-  const std::string_view inside(kNodesInSandbox);
-  for (std::size_t at = text.find(nodes_folder_); at != std::string::npos;
-       at = text.find(nodes_folder_, at + inside.size()))
-    text.replace(at, nodes_folder_.size(), inside);
+  text = squall::replaced(std::move(text), nodes_folder_, kNodesInSandbox);
   return node::with_seen_paths(text, node::moved_paths());
 }
 

@@ -2,7 +2,6 @@
 #include "node/hosts/binary/lifecycle/server_commands.h"
 
 #include <algorithm>
-#include <cctype>
 #include <sstream>
 #include <stdexcept>
 
@@ -10,25 +9,18 @@
 
 #include "node/hosts/program/other_user.h"
 #include "proxy/edge/arguments.h"
+#include "proxy/wire/strings.h"
 
 namespace node {
 namespace {
 
 // The word "root" inside a path says nothing about the user.
-bool may_refuse_root(std::string output) {
-  std::ranges::transform(output, output.begin(), [](unsigned char letter) {
-    return static_cast<char>(std::tolower(letter));
-  });
+bool may_refuse_root(std::string_view printed) {
+  const std::string output = squall::lower_case(printed);
   constexpr std::array kWords{" root",     "\"root\"",     "'root'",
                               "superuser", "unprivileged", "non-root"};
   return std::ranges::any_of(
       kWords, [&output](const char* word) { return output.find(word) != std::string::npos; });
-}
-
-std::string with_replaced(std::string text, std::string_view from, const std::string& to) {
-  for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
-    text.replace(at, from.size(), to);
-  return text;
 }
 
 // The script of `sh -c` may name programs that only the user's PATH has. Only their folders are
@@ -97,7 +89,7 @@ WatchedProcess::Plan ServerCommands::driver() const {
   for (std::string& word : command) {
     const bool is_list = word.find("{member") != word.npos || word.find("{peer") != word.npos;
     if (addresses_.has_remote_drivers && !is_list)
-      word = with_replaced(word, "{address}", addresses_.address_of(kMirror));
+      word = squall::replaced(word, "{address}", addresses_.address_of(kMirror));
   }
   WatchedProcess::Plan plan = plan_for("the driver", command, folder_.config());
   plan.command = proxy::split_long_arguments(plan.command);  // squall-client gets a schema
@@ -130,13 +122,13 @@ ServerSpec::Command ServerCommands::with_folders(const ServerSpec::Command& comm
   ServerSpec::Command filled;
   for (std::string word : command) {
     if (word.find(kShared) != std::string::npos)
-      word = with_replaced(word, kShared, folder_.shared());
+      word = squall::replaced(word, kShared, folder_.shared().native());
     if (states.empty() || word.find(kStates) == std::string::npos) {
       filled.push_back(std::move(word));
       continue;
     }
     for (const raft::NodeId node : states)
-      filled.push_back(with_replaced(word, kStates, folder_.work_of(node)));
+      filled.push_back(squall::replaced(word, kStates, folder_.work_of(node).native()));
   }
   return filled;
 }

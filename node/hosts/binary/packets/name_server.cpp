@@ -2,12 +2,12 @@
 #include "node/hosts/binary/packets/name_server.h"
 
 #include <array>
-#include <cctype>
 #include <optional>
 
 #include <arpa/inet.h>
 
 #include "node/protocol/protocol.h"
+#include "proxy/wire/strings.h"
 
 namespace node {
 namespace {
@@ -30,8 +30,7 @@ std::optional<DnsQuestion> question_in(std::string_view query) {
   while (at < query.size() && query[at] != 0) {
     const std::size_t length = static_cast<std::uint8_t>(query[at]);
     if (!name.empty()) name += '.';
-    for (const char letter : query.substr(at + 1, length))
-      name += static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+    name += squall::lower_case(query.substr(at + 1, length));
     at += 1 + length;
   }
   const std::size_t end = at + 1 + kTypeAClassIn.size();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/packets/name_streams.h"
 
+#include "proxy/wire/numbers.h"
+
 namespace node {
 namespace {
 
@@ -10,8 +12,7 @@ constexpr std::size_t kLengthBytes = 2;
 std::string responses_to(std::string& unread, const NameStreams::Answer& answer) {
   std::string responses;
   while (unread.size() >= kLengthBytes) {
-    const std::size_t length = std::size_t{static_cast<std::uint8_t>(unread[0])} << 8 |
-                               static_cast<std::uint8_t>(unread[1]);
+    const std::size_t length = squall::big_endian(unread.substr(0, kLengthBytes));
     if (unread.size() < kLengthBytes + length) break;
     const std::string response = answer(std::string_view(unread).substr(kLengthBytes, length));
     unread.erase(0, kLengthBytes + length);

@@ -18,10 +18,10 @@
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "node/hosts/binary/packets/netlink.h"
+#include "node/process/spawn.h"
 
 // The probe runs the setup in the child of a process with threads. So the functions up to
 // make_namespace() do not allocate or throw: they return false, with errno.
@@ -167,23 +167,19 @@ Facility facility_of(const SetupResult& result) {
 }
 
 MissingRequirements probe_namespaces() {
-  std::array<int, 2> ends{-1, -1};
-  const proxy::Descriptor reader(::pipe2(ends.data(), O_CLOEXEC) == 0 ? ends[0] : -1, "pipe");
-  proxy::Descriptor writer(ends[1], "pipe");
+  Pipe report;
   const NamespaceSetup setup;
   const pid_t child = ::fork();
   if (child == 0) {
     const SetupResult result = make_namespace(raft::NodeId{1}, setup);
-    ::_exit(::write(writer.get(), &result, sizeof result) < 0 ? 1 : 0);
+    ::_exit(::write(report.writer.get(), &result, sizeof result) < 0 ? 1 : 0);
   }
   // A seccomp filter may kill the child instead of refusing its call.
   SetupResult result{SetupStep::unshare, child < 0 ? errno : EPERM};
-  writer = proxy::Descriptor();
+  report.writer = {};
   if (child > 0) {
-    while (::read(reader.get(), &result, sizeof result) < 0 && errno == EINTR) {
-    }
-    while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
-    }
+    read_message(report.reader.get(), &result, sizeof result);
+    await_exit(child);
   }
   return result.lacks();
 }

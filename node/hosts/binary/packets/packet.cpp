@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/packets/packet.h"
 
+#include "proxy/wire/numbers.h"
+
 namespace node {
 namespace {
 
@@ -15,10 +17,7 @@ constexpr char kTimestampOption = 8;
 constexpr char kTimestampBytes = 10;
 
 std::uint32_t big_endian_at(std::string_view bytes, std::size_t at, std::size_t size) {
-  std::uint32_t number = 0;
-  for (const char byte : bytes.substr(at, size))
-    number = number << 8 | static_cast<std::uint8_t>(byte);
-  return number;
+  return squall::big_endian<std::uint32_t>(bytes.substr(at, size));
 }
 
 void put_big_endian(std::string& bytes, std::size_t at, std::size_t size, std::size_t number) {

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/user_tests/tap_stream.h"
 
-#include <cctype>
-
 #include <fmt/format.h>
 
 #include "proxy/wire/numbers.h"
+#include "proxy/wire/strings.h"
 
 namespace node {
 namespace {
@@ -29,9 +28,7 @@ std::optional<TestCase> tap_test_in(std::string_view line, std::uint64_t number)
   if (has_failed) line.remove_prefix(4);
   if (line != "ok" && !line.starts_with("ok ")) return std::nullopt;
   line.remove_prefix(2);
-  std::string lower(line);
-  std::ranges::transform(lower, lower.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const std::string lower = squall::lower_case(line);
   const std::size_t directive = std::min(
       {lower.find(" # skip"), lower.find(" # todo"), lower.find(" #skip"), lower.find(" #todo")});
   line = line.substr(0, std::min({directive, lower.find(" # time="), lower.find(" # in "),
