@@ -29,11 +29,7 @@ struct CommandWriter {
   void operator()(const RemoveRule& remove) const { head("remove_rule").field("rule", remove.id); }
   void operator()(const Release& release) const {
     head("release").field("rule", release.rule);
-    if (release.places.empty()) return;
-    line.begin_array("places");
-    for (const std::uint64_t place : release.places)
-      line.element(place);
-    line.end_array();
+    if (!release.places.empty()) line.array("places", release.places);
   }
   void operator()(const HealAll&) const { head("heal_all"); }
   void operator()(const WatchLinks& watch) const {

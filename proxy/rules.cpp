@@ -18,26 +18,14 @@ bool allows(const std::vector<Address>& nodes, Address node) {
   return nodes.empty() || std::find(nodes.begin(), nodes.end(), node) != nodes.end();
 }
 
-void append_nodes(JsonLine& line, std::string_view name, const std::vector<Address>& nodes) {
-  if (nodes.empty()) return;
-  line.begin_array(name);
-  for (const Address node : nodes)
-    line.element(node_name(node));
-  line.end_array();
-}
-
 }  // namespace
 
 void append_match(JsonLine& line, const Match& match) {
   const Selection& selection = match.selection;
-  append_nodes(line, "src", match.src);
-  append_nodes(line, "dst", match.dst);
-  if (!selection.messages.empty()) {
-    line.begin_array("messages");
-    for (const MessageName name : selection.messages)
-      line.element(name_of(name));
-    line.end_array();
-  }
+  if (!match.src.empty()) line.array("src", match.src, node_name);
+  if (!match.dst.empty()) line.array("dst", match.dst, node_name);
+  if (!selection.messages.empty())
+    line.array("messages", selection.messages, [](MessageName name) { return name_of(name); });
   squall::append_parameters(line, selection);
   if (!match.links.empty()) {
     line.begin_array("links");

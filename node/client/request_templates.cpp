@@ -242,10 +242,7 @@ std::string RequestTemplates::encoded(std::string_view key, const std::string& t
   if (encoding == "base64") return squall::base64_of(text);
   const bool is_embedded = key == "key_encoding" ? embeds_keys_ : embeds_values_;
   if (encoding != "hex") return is_embedded ? harmless_form(text) : text;
-  std::string digits;
-  for (const char byte : text)
-    digits += fmt::format("{:02x}", static_cast<unsigned char>(byte));
-  return digits;
+  return squall::hex_of(text);
 }
 
 // What cannot be decoded is a value that nobody wrote, and the checks must see it.
@@ -253,14 +250,7 @@ std::string RequestTemplates::decoded_value(const std::string& text) const {
   const std::string encoding = keys_.text_at("value_encoding");
   if (encoding == "base64") return squall::from_base64(text).value_or(text);
   if (encoding != "hex") return embeds_values_ ? from_harmless_form(text) : text;
-  if (text.size() % 2 != 0) return text;
-  std::string bytes;
-  for (std::size_t at = 0; at < text.size(); at += 2) {
-    const auto byte = squall::parse_number<unsigned char>(text.substr(at, 2), squall::kHexadecimal);
-    if (!byte) return text;
-    bytes += static_cast<char>(*byte);
-  }
-  return bytes;
+  return squall::from_hex(text).value_or(text);
 }
 
 bool may_be_metadata(std::string_view header) {

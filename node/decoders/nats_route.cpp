@@ -4,6 +4,7 @@
 
 #include "node/decoders/nats_raft.h"
 #include "proxy/wire/numbers.h"
+#include "proxy/wire/strings.h"
 
 namespace node::decoders {
 namespace {
@@ -11,16 +12,6 @@ namespace {
 constexpr std::size_t kMaxControlLine = 1 << 20;
 constexpr std::size_t kMaxSubject = 256;
 constexpr std::string_view kLineEnd = "\r\n";
-
-std::vector<std::string_view> split_at(std::string_view text, std::string_view separators) {
-  std::vector<std::string_view> words;
-  while (!text.empty()) {
-    const std::size_t size = std::min(text.find_first_of(separators), text.size());
-    if (size > 0) words.push_back(text.substr(0, size));
-    text.remove_prefix(std::min(size + 1, text.size()));
-  }
-  return words;
-}
 
 std::uint32_t decimal_in(std::string_view word) {
   const auto number = squall::leading_number<std::uint32_t>(word);
@@ -54,7 +45,7 @@ class RouteDirection {
   void on_line() {
     constexpr std::array kOthers{"CONNECT", "PING", "PONG", "RS+", "RS-", "LS+",
                                  "LS-",     "A+",   "A-",   "+OK", "-ERR"};
-    const std::vector<std::string_view> words = split_at(line_, " \t\r\n");
+    const std::vector<std::string_view> words = squall::split_at_any(line_, " \t\r\n");
     if (words.empty() || std::ranges::count(kOthers, words[0]) > 0) return;
     if (words[0] == "INFO") return note_version();
     if (words.size() < 3 || (words[0] != "RMSG" && words[0] != "HMSG" && words[0] != "LMSG"))
@@ -74,7 +65,7 @@ class RouteDirection {
     constexpr std::string_view kKey = R"("version":")";
     const std::size_t at = line_.find(kKey);
     if (at == std::string::npos || version_ != NatsVersion{}) return;
-    const auto parts = split_at(std::string_view(line_).substr(at + kKey.size()), ".");
+    const auto parts = squall::split_at_any(std::string_view(line_).substr(at + kKey.size()), ".");
     if (parts.size() < 3) return;
     version_ = {decimal_in(parts[0]), decimal_in(parts[1]), decimal_in(parts[2])};
   }

@@ -24,9 +24,7 @@ constexpr std::size_t kMaxMemoryMapLines = 60;  // lines after the summary of a 
 
 Lines lines_with_text(std::string_view text) {
   Lines lines;
-  while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
+  for (const std::string_view line : squall::split_at_any(text, "\n")) {
     const std::size_t last = line.find_last_not_of(" \t\r");
     if (last != std::string_view::npos) lines.push_back(line.substr(0, last + 1));
   }

@@ -9,10 +9,7 @@ namespace node {
 
 void add_nodes(proxy::JsonLine& line, std::string_view name,
                const std::vector<raft::NodeId>& nodes) {
-  line.begin_array(name);
-  for (const raft::NodeId node : nodes)
-    line.element(node_name(node));
-  line.end_array();
+  line.array(name, nodes, node_name);
 }
 
 std::vector<raft::NodeId> read_nodes(JsonFields& in, std::string_view name) {

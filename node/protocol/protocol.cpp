@@ -60,10 +60,7 @@ class Writer {
     add_nodes(line_, name, nodes);
   }
   void field(std::string_view name, const std::vector<std::string>& texts) {
-    line_.begin_array(name);
-    for (const std::string& text : texts)
-      line_.element(text);
-    line_.end_array();
+    line_.array(name, texts);
   }
   template <class Enum>
   void word(std::string_view name, Enum value, Enum /*last*/) {

@@ -4,8 +4,9 @@
 #include <algorithm>
 #include <cctype>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
+
+#include "proxy/wire/base64.h"
 
 namespace node {
 
@@ -77,17 +78,11 @@ bool is_assignment(std::string_view word) {
 }
 
 std::string encode_layout(const NodeLayout& layout) {
-  std::string digits;
-  for (const char byte : nlohmann::json(layout).dump())
-    digits += fmt::format("{:02x}", byte);
-  return digits;
+  return squall::hex_of(nlohmann::json(layout).dump());
 }
 
 NodeLayout decode_layout(const std::string& digits) {
-  std::string json;
-  for (std::size_t at = 0; at < digits.size(); at += 2)
-    json += static_cast<char>(std::stoi(digits.substr(at, 2), nullptr, 16));
-  return nlohmann::json::parse(json).get<NodeLayout>();
+  return nlohmann::json::parse(squall::from_hex(digits).value_or("")).get<NodeLayout>();
 }
 
 std::string encode_server_spec(const ServerSpec& spec) {

@@ -44,12 +44,7 @@ void append_fields(proxy::JsonLine& line, const WireMessage& message) {
   if (message.stored_index) line.field("stored_index", *message.stored_index);
   if (!message.quote.empty()) line.field("quote", message.quote);
   if (!message.question.empty()) line.field("question", message.question);
-  if (!message.voter_ids.empty()) {
-    line.begin_array("voter_ids");
-    for (const std::string& id : message.voter_ids)
-      line.element(id);
-    line.end_array();
-  }
+  if (!message.voter_ids.empty()) line.array("voter_ids", message.voter_ids);
   if (!message.voters.empty()) add_nodes(line, "voters", message.voters);
   if (message.entries.empty()) return;
   line.begin_array("entries");

@@ -15,12 +15,6 @@ namespace {
 using proxy::JsonLine;
 using raft::NodeId;
 
-void add_configuration(JsonLine& line, const raft::Configuration& configuration) {
-  add_nodes(line, "voters", configuration.voters);
-  if (configuration.joint()) add_nodes(line, "old_voters", configuration.old_voters);
-  add_nodes(line, "learners", configuration.learners);
-}
-
 void add_message(JsonLine& line, const raft::RequestVote& m, std::size_t) {
   line.field("term", m.term.value)
       .field("last_log_index", m.last_log_index.value)
@@ -185,6 +179,12 @@ void add_node(JsonLine& line, std::string_view name, NodeId node) {
   } else {
     line.field(name, node_name(node));
   }
+}
+
+void add_configuration(JsonLine& line, const raft::Configuration& configuration) {
+  add_nodes(line, "voters", configuration.voters);
+  if (configuration.joint()) add_nodes(line, "old_voters", configuration.old_voters);
+  add_nodes(line, "learners", configuration.learners);
 }
 
 void add_cause(JsonLine& line, const Cause& cause) {

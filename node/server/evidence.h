@@ -132,6 +132,7 @@ void add_sender(proxy::JsonLine& line, const MessageCause& cause);
 // `type` and the fields of a message, as a cause has them.
 void add_message_fields(proxy::JsonLine& line, const raft::Message& message, std::size_t entries);
 void add_node(proxy::JsonLine& line, std::string_view name, raft::NodeId node);
+void add_configuration(proxy::JsonLine& line, const raft::Configuration& configuration);
 
 // write_line() writes the event of one transition. The events of entries and snapshots also need
 // digests; Server writes them (server_log.cpp).

@@ -9,6 +9,8 @@
 #include <tuple>
 #include <vector>
 
+#include "proxy/wire/strings.h"
+
 namespace report {
 namespace {
 
@@ -33,15 +35,6 @@ std::string in_capitals(std::string_view text) {
   for (char& c : capitals)
     c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   return capitals;
-}
-
-std::vector<std::string_view> split_at_any(std::string_view text, std::string_view signs) {
-  std::vector<std::string_view> parts;
-  for (std::size_t at = 0; (at = text.find_first_not_of(signs, at)) != text.npos;) {
-    parts.push_back(text.substr(at, text.find_first_of(signs, at) - at));
-    at += parts.back().size();
-  }
-  return parts;
 }
 
 bool names_credential(std::string_view name) {
@@ -163,7 +156,7 @@ void Secrets::add_variable(std::string_view name, std::string_view value) {
       secrets_.insert({std::string(part), ""});
     }
     // A server may print only the password of a URL, or one of several options.
-    for (const std::string_view piece : split_at_any(part, " \n:@=;,&?\"'")) {
+    for (const std::string_view piece : squall::split_at_any(part, " \n:@=;,&?\"'")) {
       if (!is_setting(piece) && !piece.starts_with("//")) secrets_.insert({std::string(piece), ""});
     }
   }
@@ -182,8 +175,8 @@ void Secrets::add_credentials_in(std::string_view text) {
     if (password.find_first_of("{$") == password.npos)
       add_credential(authority.substr(0, colon), password);
   }
-  for (const std::string_view line : split_at_any(text, "\n")) {
-    const std::vector<std::string_view> words = split_at_any(line, " \t=:\"'&?;,");
+  for (const std::string_view line : squall::split_at_any(text, "\n")) {
+    const std::vector<std::string_view> words = squall::split_at_any(line, " \t=:\"'&?;,");
     for (std::size_t i = 0; i + 1 < words.size(); ++i) {
       const std::string_view name = words[i];
       const std::string_view between(name.end(), words[i + 1].begin());

@@ -3,6 +3,8 @@
 
 #include <cstdint>
 
+#include "proxy/wire/numbers.h"
+
 namespace squall {
 namespace {
 
@@ -36,6 +38,30 @@ std::optional<std::string> from_base64(std::string_view text) {
     if (count < 8) continue;
     count -= 8;
     bytes += static_cast<char>(bits >> count & 0xFFU);
+  }
+  return bytes;
+}
+
+// All traffic for an external decoder passes here, and fmt is slow at formatting single bytes.
+std::string hex_of(std::string_view bytes) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string hex;
+  hex.reserve(2 * bytes.size());
+  for (const char byte : bytes) {
+    const auto value = static_cast<unsigned char>(byte);
+    hex += kDigits[value / kDigits.size()];
+    hex += kDigits[value % kDigits.size()];
+  }
+  return hex;
+}
+
+std::optional<std::string> from_hex(std::string_view text) {
+  if (text.size() % 2 != 0) return std::nullopt;
+  std::string bytes;
+  for (std::size_t at = 0; at < text.size(); at += 2) {
+    const auto byte = parse_number<unsigned char>(text.substr(at, 2), kHexadecimal);
+    if (!byte) return std::nullopt;
+    bytes += static_cast<char>(*byte);
   }
   return bytes;
 }

@@ -9,6 +9,7 @@
 #include <concepts>
 #include <cstdint>
 #include <cstring>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -82,6 +83,15 @@ class JsonLine {
   }
   JsonLine& begin_object() { return open('{'); }
   JsonLine& begin_array() { return open('['); }
+
+  // A whole array, of what `shown` makes of each item.
+  template <typename Items, typename Shown = std::identity>
+  JsonLine& array(std::string_view name, const Items& items, const Shown& shown = {}) {
+    begin_array(name);
+    for (const auto& item : items)
+      element(shown(item));
+    return end_array();
+  }
 
   JsonLine& end_object() { return close('}'); }
   JsonLine& end_array() { return close(']'); }

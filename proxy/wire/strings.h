@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace squall {
 
@@ -19,6 +20,17 @@ inline std::string lower_case(std::string_view text) {
   for (char& c : lower)
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   return lower;
+}
+
+// The parts between any of the separators, without the empty ones.
+inline std::vector<std::string_view> split_at_any(std::string_view text,
+                                                  std::string_view separators) {
+  std::vector<std::string_view> parts;
+  for (std::size_t at = 0; (at = text.find_first_not_of(separators, at)) != text.npos;) {
+    parts.push_back(text.substr(at, text.find_first_of(separators, at) - at));
+    at += parts.back().size();
+  }
+  return parts;
 }
 
 }  // namespace squall

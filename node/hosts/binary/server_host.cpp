@@ -327,10 +327,9 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   void on_forbidden(const ForbiddenLine& forbidden) override {
     auto text = line("forbidden", "produces output that its kind forbids");
     text.field("assertion", forbidden.rule->is_assertion).field("name", forbidden.name);
-    text.field("text", forbidden.text).begin_array("explained_by");
-    for (const std::string& fault : forbidden.rule->explained_by)
-      text.element(fault);
-    text.end_array().end_line();
+    text.field("text", forbidden.text)
+        .array("explained_by", forbidden.rule->explained_by)
+        .end_line();
   }
 
   void on_server_gone() override {
@@ -381,13 +380,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   void log_named_members(const raft::Configuration& members) {
     if (std::exchange(named_members_, members) == members) return;
     auto text = line("named_members", "names its members");
-    for (const auto& [key, nodes] :
-         {std::pair("voters", &members.voters), {"learners", &members.learners}}) {
-      text.begin_array(key);
-      for (const raft::NodeId node : *nodes)
-        text.element(node_name(node));
-      text.end_array();
-    }
+    text.array("voters", members.voters, node_name).array("learners", members.learners, node_name);
     text.end_line();
   }
 

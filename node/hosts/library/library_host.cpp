@@ -8,7 +8,6 @@
 
 #include "node/encoding/little_endian.h"
 #include "node/protocol/command.h"
-#include "node/protocol/json_nodes.h"
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
 #include "node/storage/wal.h"
@@ -264,9 +263,7 @@ void LibraryHost::members(std::uint64_t index, const char* text) {
   if (node_ == nullptr) return;  // recovered, not changed
   auto changed = line("config_changed", "uses the configuration ", text);
   changed.field("log_index", index);
-  add_nodes(changed, "voters", used.voters);
-  if (used.joint()) add_nodes(changed, "old_voters", used.old_voters);
-  add_nodes(changed, "learners", used.learners);
+  add_configuration(changed, used);
   end_with_cause(changed);
 }
 
@@ -350,16 +347,9 @@ void LibraryHost::on_written(raft::WriteId up_to) {
     if (write.id != up_to) continue;
     log_stall(now_.mono - write.submitted);
     if (!store_) continue;
-    auto text = evidence_.line(
-        "persisted",
-        evidence_.sentence("has durable log entries up to index ", write.last.index.value),
-        write.hard_state.current_term, status_.role, "debug");
-    text.field("write", up_to.value);
-    add_node(text, "voted_for", write.hard_state.voted_for);
-    text.field("log_index", write.last.index.value)
-        .field("digest", DigestText(write.last.digest))
-        .field("snapshot_index", write.snapshot_index.value)
-        .end_line();
+    evidence_.record({write.hard_state.current_term, status_.role},
+                     evidence::Persisted{write.hard_state.voted_for, write.last.index,
+                                         write.last.digest, write.snapshot_index, up_to});
   }
   call("durable", kind_.durable, up_to.value);
 }

@@ -7,25 +7,10 @@
 #include <fmt/ranges.h>
 
 #include "proxy/edge/descriptor.h"
+#include "proxy/wire/base64.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
-namespace {
-
-// Every byte of the peers' traffic passes here, and fmt is slow at formatting them one by one.
-std::string hex_of(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string hex;
-  hex.reserve(2 * bytes.size());
-  for (const char byte : bytes) {
-    const auto value = static_cast<unsigned char>(byte);
-    hex += kDigits[value / kDigits.size()];
-    hex += kDigits[value % kDigits.size()];
-  }
-  return hex;
-}
-
-}  // namespace
 
 class ExternalDecoder::Connection final : public decoders::Decoder {
  public:
@@ -50,7 +35,7 @@ void ExternalDecoder::decode(std::uint64_t connection, decoders::Side from, std:
   constexpr std::size_t kMaxMessages = 1'000'000;
   program_.send(fmt::format(R"({{"connection":{},"from":"{}","hex":"{}","closed":[{}]}})",
                             connection, from == decoders::kClient ? "client" : "server",
-                            hex_of(bytes), fmt::join(closed_, ",")));
+                            squall::hex_of(bytes), fmt::join(closed_, ",")));
   closed_.clear();
   std::string problem;
   std::size_t lines = 0;
