@@ -51,8 +51,14 @@ Output& Host::step(Instant now, Input&& input) {
   if (auto* in = std::get_if<DamagedFrame>(&input)) on_damaged_frame(*in);
   if (auto* in = std::get_if<Requests>(&input)) on_client_requests(*in);
   if (auto* in = std::get_if<Control>(&input)) on_control_message(*in);
-  if (auto* in = std::get_if<Written>(&input)) on_write_done(*in);
-  if (auto* in = std::get_if<Wake>(&input)) on_timer(*in);
+  if (const auto* in = std::get_if<Written>(&input)) {
+    cause_ = WriteCause{in->up_to};
+    on_written(in->up_to);
+  }
+  if (std::holds_alternative<Wake>(input)) {
+    cause_ = TimerCause{};
+    on_wake();
+  }
   if (!out_.stop) on_step_end();
   return finish_step();
 }
@@ -132,16 +138,6 @@ void Host::on_status_request(const StatusRequest& request) {
   answer.state_digest = state_digest();
   add_contents(answer, request.key);
   out_.replies.push_back(std::move(answer));
-}
-
-void Host::on_write_done(Written& input) {
-  cause_ = WriteCause{input.up_to};
-  on_written(input.up_to);
-}
-
-void Host::on_timer(Wake&) {
-  cause_ = TimerCause{};
-  on_wake();
 }
 
 void Host::on_change(const ChangeMembers& change) {

@@ -125,8 +125,6 @@ class Host : public Node {
   void on_damaged_frame(DamagedFrame& input);
   void on_client_requests(Requests& input);
   void on_control_message(Control& input);
-  void on_write_done(Written& input);
-  void on_timer(Wake& input);
   void write_applied();
   void begin_step(Instant now);
   Output& finish_step();

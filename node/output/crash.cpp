@@ -90,12 +90,6 @@ void drop_exit_notice(Lines& lines) {
     lines.erase(last.base(), lines.end());
 }
 
-Lines lines_up_to_crash(Lines lines) {
-  if (!lines.empty()) drop_exit_notice(lines);
-  if (!lines.empty()) drop_epilogue(lines);
-  return lines;
-}
-
 // "rax    0x0"
 bool is_register(std::string_view line) {
   const std::size_t value = line.find(" 0x");
@@ -138,7 +132,7 @@ std::string cause_above_stack(const Lines& lines) {
     if (detail.empty() && begins_with_any(line, {"Caused by: ", "  what():"})) detail = line;
     is_go = is_go || line.starts_with("goroutine ");
   }
-  if (end == 0) return std::string(lines.back());
+  if (end == 0) return lines.empty() ? "" : std::string(lines.back());
   const std::size_t panic =
       line_before(lines, end, kMaxPanicLines, {"panic: ", "fatal error: ", "SIG"});
   if (is_go && panic < end) return std::string(lines[panic]);
@@ -153,12 +147,6 @@ std::string cause_above_stack(const Lines& lines) {
 std::string_view sanitizer_summary(const Lines& lines) {
   const std::size_t at = line_before(lines, lines.size(), kMaxMemoryMapLines, {"SUMMARY: "});
   return at < lines.size() && has_part(lines[at], "Sanitizer") ? lines[at] : std::string_view{};
-}
-
-std::string cause_in(const Lines& all, const Lines& to_crash) {
-  if (const std::string_view summary = sanitizer_summary(all); !summary.empty())
-    return std::string(summary);
-  return to_crash.empty() ? "" : cause_above_stack(to_crash);
 }
 
 // A server may write a long report after its failed assertion, as Redis does. Go prints its stacks
@@ -306,12 +294,16 @@ Crash read_crash(std::string_view tail) {
   const std::string plain = without_facts(without_colours(tail));
   const Lines all = lines_with_text(plain);
   if (all.empty()) return {};
-  const Lines to_crash = lines_up_to_crash(all);
+  Lines to_crash = all;
+  drop_exit_notice(to_crash);
+  drop_epilogue(to_crash);
+  const std::string summary(sanitizer_summary(all));
   Crash crash = crash_report_in(all).value_or(Crash{});
-  if (crash.cause.empty()) crash = {cause_in(all, to_crash), place_of_go_crash(tail)};
+  if (crash.cause.empty())
+    crash = {summary.empty() ? cause_above_stack(to_crash) : summary, place_of_go_crash(tail)};
 
   const bool is_panic =
-      !sanitizer_summary(all).empty() || begins_with_any(crash.cause, {"panic: ", "fatal error: "});
+      !summary.empty() || begins_with_any(crash.cause, {"panic: ", "fatal error: "});
   for (const std::string_view assertion : {assertion_before_dump(all), last_assertion(all)}) {
     if (!is_panic && !assertion.empty()) crash.cause = assertion;
   }

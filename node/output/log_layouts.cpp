@@ -85,9 +85,6 @@ std::optional<LogLevel> level_after_head(std::string_view line) {
   return std::nullopt;
 }
 
-std::optional<LogLevel> level_by_letter(std::string_view mark) {
-  return kLetters.level_of(mark.front());
-}
 std::optional<LogLevel> level_by_redis_sign(std::string_view mark) {
   return kRedisSigns.level_of(mark.front());
 }
@@ -230,8 +227,8 @@ std::optional<LogLevel> level_of_plain_line(std::string_view line) {
   return is_failed_assertion(line) ? std::optional(LogLevel::error) : std::nullopt;
 }
 
-std::optional<LogLevel> level_of_letter(char letter) {
-  return kLetters.level_of(letter);
+std::optional<LogLevel> level_by_letter(std::string_view mark) {
+  return mark.empty() ? std::nullopt : kLetters.level_of(mark.front());
 }
 
 bool continues_log_record(std::string_view line) {

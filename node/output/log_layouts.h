@@ -24,7 +24,7 @@ struct LogLayout {
 std::span<const LogLayout> log_layouts();
 std::optional<LogLevel> level_by_layout(const LogLayout& layout, std::string_view line);
 std::optional<LogLevel> level_of_plain_line(std::string_view line);
-std::optional<LogLevel> level_of_letter(char letter);
+std::optional<LogLevel> level_by_letter(std::string_view mark);
 
 // Whether a line without a level is an exception, a stack frame or another detail of the one
 // before.

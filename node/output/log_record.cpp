@@ -2,6 +2,7 @@
 #include "node/output/log_record.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <nlohmann/json.hpp>
 
@@ -123,16 +124,13 @@ LogRecord read_log_record(std::string_view line) {
   }
   // MongoDB has its time in "t", and one letter for the severity in "s".
   if (!record.level && fields.contains("t") && fields.contains("s") && fields.at("s").is_string())
-    record.level = level_of_letter(fields.at("s").get_ref<const std::string&>()[0]);
+    record.level = level_by_letter(fields.at("s").get_ref<const std::string&>());
   for (const char* key : {"msg", "message", "@message"}) {
     if (!record.message && fields.contains(key) && fields.at(key).is_string())
       record.message = fields.at(key).get<std::string>();
   }
   // After a torn line, the reader takes these bytes for the start of the next one.
-  constexpr std::string_view kStart = R"({"time")";
-  for (std::size_t at = record.fields.find(kStart); at != std::string::npos;
-       at = record.fields.find(kStart, at))
-    record.fields.insert(at + 1, 1, ' ');
+  record.fields = squall::replaced(std::move(record.fields), R"({"time")", R"({ "time")");
   return record;
 }
 

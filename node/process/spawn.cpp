@@ -30,9 +30,7 @@ std::vector<char*> null_terminated(Executable::Words& words) {
   ::prctl(PR_SET_PDEATHSIG, options.death_signal);
   // If the parent ended before the line above, the signal never comes.
   if (::getppid() != parent) ::_exit(kNotExecuted);
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
+  unblock_signals();
   if (options.stdio.install() && (!options.before_exec || options.before_exec())) program.exec();
   const int error = errno;
   [[maybe_unused]] const ssize_t written = ::write(failure_pipe, &error, sizeof error);
@@ -73,6 +71,12 @@ void Executable::exit_unexecuted(const char* how) const noexcept {
 bool Stdio::install() const noexcept {
   const auto place = [](int fd, int at) { return fd < 0 || ::dup2(fd, at) >= 0; };
   return place(input, STDIN_FILENO) && place(output, STDOUT_FILENO) && place(errors, STDERR_FILENO);
+}
+
+void unblock_signals() noexcept {
+  sigset_t none;
+  ::sigemptyset(&none);
+  ::sigprocmask(SIG_SETMASK, &none, nullptr);
 }
 
 void reset_signals(SignalMask mask) noexcept {

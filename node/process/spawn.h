@@ -56,6 +56,7 @@ struct Stdio {
   bool install() const noexcept;
 };
 
+void unblock_signals() noexcept;
 enum class SignalMask : bool { empty, full };
 // Gives every signal its default action.
 void reset_signals(SignalMask mask) noexcept;

@@ -42,12 +42,6 @@ struct KeeperPlan {
   bool is_offline = false;
 };
 
-void unblock_signals() {
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-}
-
 [[noreturn]] void become_program(const KeeperPlan& plan, pid_t group) {
   ::setpgid(0, group);
   if (plan.is_offline && ::unshare(CLONE_NEWNET) != 0) ::unshare(CLONE_NEWUSER | CLONE_NEWNET);

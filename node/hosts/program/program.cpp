@@ -122,11 +122,7 @@ void Program::flush() {
   if (written > 0) unsent_.erase(0, static_cast<std::size_t>(written));
 }
 
-void Program::exchange(std::string& output) {
-  await_exchange(output, {});
-}
-
-void Program::await_exchange(std::string& output, std::chrono::milliseconds patience) {
+void Program::exchange(std::string& output, std::chrono::milliseconds patience) {
   std::array<epoll_event, 3> seen{};
   const int count =
       ::epoll_wait(events_.get(), seen.data(), seen.size(), static_cast<int>(patience.count()));

@@ -68,9 +68,8 @@ class Program {
   // Never blocks. Drops the line if 64 MiB of input are already queued.
   void send(std::string_view line);
   // Writes waiting input, and appends a part of the program's output to `output`.
-  void exchange(std::string& output);
-  // The same, once there is something to do. It waits no longer than `patience`.
-  void await_exchange(std::string& output, std::chrono::milliseconds patience);
+  // It waits no longer than `patience` for something to do.
+  void exchange(std::string& output, std::chrono::milliseconds patience = {});
 
   // Appends a part of the bytes that stderr has got since the last call, if it is a file or an
   // own pipe. Returns false if there are none.

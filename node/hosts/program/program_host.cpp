@@ -59,12 +59,6 @@ std::optional<std::string> client_from_program(const std::string& name) {
   return numbered ? std::optional(name_of_number(std::stoull(name.substr(1)))) : std::nullopt;
 }
 
-// Empty if the body has none: bodies between nodes are free.
-std::string type_in(const Json& body) {
-  const auto found = body.find("type");
-  return found != body.end() && found->is_string() ? found->get<std::string>() : "";
-}
-
 // The text that the log has in place of the body; empty if the message has none.
 std::string take_shown(Json& whole) {
   const auto found = whole.find("shown");
@@ -244,7 +238,7 @@ class ProgramHost final : public ReportingHost {
 
   const Program::End& await_end() {
     for (std::string ignored; !program_.end(); ignored.clear())
-      program_.await_exchange(ignored, kPulse);
+      program_.exchange(ignored, kPulse);
     return *program_.end();
   }
 
@@ -311,7 +305,7 @@ class ProgramHost final : public ReportingHost {
   void log_sent(const std::string& dest, proxy::MessageId id, const Json& body,
                 const std::string& shown = {}) {
     if (transcript_.is_full()) return;
-    const std::string type = type_in(body);
+    const std::string type = string_in(body, "type");
     auto sent = line("sent", "sends a message");
     sent.field("to", dest)
         .field("number", id)
@@ -323,7 +317,7 @@ class ProgramHost final : public ReportingHost {
   // Returns the number of bytes that have come within `patience`.
   std::size_t read_output(std::chrono::milliseconds patience) {
     const std::size_t searched = unread_.size();
-    program_.await_exchange(unread_, patience);
+    program_.exchange(unread_, patience);
     const std::size_t bytes = unread_.size() - searched;
     std::size_t from = 0;
     for (std::size_t end = unread_.find('\n', searched); end != unread_.npos;
@@ -341,11 +335,11 @@ class ProgramHost final : public ReportingHost {
   // A program that has never been ready is taken to be set up wrongly, and is not accused.
   [[noreturn]] void on_end(const Program::End& end) const {
     const bool has_run = ready_ || settings_.incarnation > 1;
-    const std::string text = fmt::format(
-        "the program ended {}with {}{}{}{}", ready_ ? "" : "before init_ok ", end.text(),
-        end.cause.empty() ? "" : ": ", end.cause, end.place.empty() ? "" : ", at " + end.place);
+    const std::string cause = end.cause + (end.place.empty() ? "" : ", at " + end.place);
+    const std::string text =
+        fmt::format("the program ended {}with {}{}{}", ready_ ? "" : "before init_ok ", end.text(),
+                    end.cause.empty() ? "" : ": ", cause);
     if (has_run && (end.signal == 0 || !ended_by_environment(-1, end.signal))) {
-      const std::string cause = end.cause + (end.place.empty() ? "" : ", at " + end.place);
       const OwnExit exit{end.exit_code, end.signal, ready_ ? cause : before_ready(cause),
                          identity_of_crash(cause, end.exit_code, end.signal)};
       leave_own_exit(state_, exit);
@@ -417,7 +411,7 @@ class ProgramHost final : public ReportingHost {
       log_sent(node_name(peer), 0, body, shown);
       return send(text);
     }
-    const std::string type = type_in(body);
+    const std::string type = string_in(body, "type");
     squall_message message{};
     message.peer = peer.value;
     message.bytes = {text.data(), text.size()};

@@ -27,6 +27,11 @@ std::uint64_t number_in(const nlohmann::json& body, const char* name) {
   return found != body.end() && found->is_number_unsigned() ? found->get<std::uint64_t>() : 0;
 }
 
+std::string string_in(const nlohmann::json& body, const char* name) {
+  const auto found = body.find(name);
+  return found != body.end() && found->is_string() ? found->get<std::string>() : "";
+}
+
 std::string ReportingHost::name_for_program(raft::NodeId node) const {
   if (node == raft::NodeId{}) return std::string(kClerks);
   return fmt::format("n{}", node.value - 1 + names_from_);
@@ -44,7 +49,11 @@ void ReportingHost::on_report(const std::string& type, const nlohmann::json& bod
   if (type == "role") return on_role_report(body);
   if (type == "applied") return on_applied_report(body);
   if (type == "restored") return on_restored_report(body);
-  if (type == "stuck") return on_stuck_report(reported_text(body));
+  if (type == "stuck") {
+    const std::string text = reported_text(body);
+    return log_remark(text.empty() ? "squall: no longer stuck" : "squall: stuck: " + text,
+                      {.type = LineType::stuck, .detail = text});
+  }
   if (type == "note") {
     const std::string text = reported_text(body);
     return log_remark("squall: note: " + text, {.type = LineType::note, .detail = text});
@@ -103,29 +112,20 @@ void ReportingHost::on_restored_report(const nlohmann::json& body) {
   log_restored();
 }
 
-void ReportingHost::on_stuck_report(const std::string& text) {
-  log_remark(text.empty() ? "squall: no longer stuck" : "squall: stuck: " + text,
-             {.type = LineType::stuck, .detail = text});
-}
-
 // "c3/17: calls n2: Get(x)", a tab, and {"squall":"trace_call","subject":"c3/17","peer":"n2"}
 std::optional<ReportingHost::TracedLine> ReportingHost::traced_line_in(
     std::string_view line) const {
   const std::size_t tab = line.rfind(kFactsSuffix);
   if (tab == line.npos || line.size() - tab > kMaxTraceFactsBytes) return std::nullopt;
   const nlohmann::json fields = nlohmann::json::parse(line.substr(tab), nullptr, false);
-  const auto text_in = [&fields](const char* name) {
-    const auto found = fields.find(name);
-    return found != fields.end() && found->is_string() ? found->get<std::string>() : "";
-  };
   const auto types = words_of(LineType{});
-  const auto* type = std::ranges::find(types, text_in("squall"));
+  const auto* type = std::ranges::find(types, string_in(fields, "squall"));
   if (type == types.end()) return std::nullopt;
 
   const std::string_view text = line.substr(0, tab);
   LineFacts facts{.type = static_cast<LineType>(type - types.begin()),
-                  .subject = text_in("subject"),
-                  .peer = node_from_program(text_in("peer")).value_or(raft::NodeId{}),
+                  .subject = string_in(fields, "subject"),
+                  .peer = node_from_program(string_in(fields, "peer")).value_or(raft::NodeId{}),
                   .number = number_in(fields, "number")};
   // Checks read the other types, and no output may decide their verdict.
   if (!facts.is_trace() && facts.type != LineType::repeated_delivery) return std::nullopt;

@@ -16,6 +16,8 @@ namespace node {
 
 // 0 unless the field is a whole number.
 std::uint64_t number_in(const nlohmann::json& body, const char* name);
+// Empty unless the field is a string. Bodies between nodes are free, and need not have a type.
+std::string string_in(const nlohmann::json& body, const char* name);
 
 class ReportingHost : public Host {
  protected:
@@ -45,7 +47,6 @@ class ReportingHost : public Host {
   void on_role_report(const nlohmann::json& body);
   void on_applied_report(const nlohmann::json& body);
   void on_restored_report(const nlohmann::json& body);
-  void on_stuck_report(const std::string& text);
 
   const std::uint64_t names_from_;
   std::optional<Sizes> sizes_;

@@ -125,7 +125,7 @@ std::optional<std::string> output_in_isolation(const std::vector<std::string>& c
     const auto deadline = std::chrono::steady_clock::now() + kVersionTimeout;
     while (!program.end() && output.size() < kMaxVersionOutput &&
            std::chrono::steady_clock::now() < deadline && !cluster::Interrupts::has_come())
-      program.await_exchange(output, std::chrono::milliseconds(50));
+      program.exchange(output, std::chrono::milliseconds(50));
     has_succeeded = program.end() && program.end()->exit_code == 0;
   } catch (const std::runtime_error& error) {
     proxy::diagnostics::info(error.what());

@@ -65,7 +65,7 @@ std::string ExternalDecoder::await_line() {
     if (waited >= kPatience)
       fail("does not answer. It must end each answer with an empty line, and flush stdout");
     if (unread_.size() > kMaxLineBytes) fail("wrote a line of more than 128 MiB");
-    program_.await_exchange(unread_, kPoll);
+    program_.exchange(unread_, kPoll);
     const raft::Time now = proxy::monotonic_now();
     waited += std::min<raft::Duration>(now - last_poll, kPoll);
     last_poll = now;

@@ -64,7 +64,8 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
   std::uint64_t number = news.earlier_messages;
   for (WireMessage& message : news.messages) {
     if (!is_sent) message.quote.clear();  // only its sender answers for a message
-    if (is_sent && (message.acknowledges() || message.grants_vote())) look_for_log();
+    const bool promises = is_sent && (message.acknowledges() || message.grants_vote());
+    if (promises) look_for_log();
     progress_.on_message(message, peer, is_sent);
     if (::fnmatch(spec_.main_group.c_str(), message.group.c_str(), 0) == 0) {
       carried.add(label_of(message));
@@ -76,7 +77,6 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
     line.field(is_sent ? "dst" : "src", node_name(peer));
     const bool asks_for_promise =
         !is_sent && (message.type == WireType::request_vote || !message.entries.empty());
-    const bool promises = is_sent && (message.acknowledges() || message.grants_vote());
     if (syncs_ && asks_for_promise) line.field("written", marks.written);
     if (syncs_ && promises) line.field("durable", marks.durable);
     line.field("connection", news.connection).field("number", ++number).begin_object("message");

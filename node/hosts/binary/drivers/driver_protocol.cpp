@@ -284,7 +284,7 @@ DriverStatus DriverProtocol::read_status(const DriverJson& body) const {
     nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
     return nodes;
   };
-  if (const DriverJson leads = body.value("leads", DriverJson()); !leads.is_null())
+  if (const DriverJson leads = optional_field(body, "leads"); !leads.is_null())
     status.leads = leads.get<std::vector<std::string>>();
   raft::Configuration members{nodes_in("voters"), {}, nodes_in("learners")};
   if (!members.voters.empty()) status.configuration = std::move(members);

@@ -62,10 +62,6 @@ bool OutputTail::has_shown(const std::string& text) const {
   return filled_.contains(text) && (shown_.at(text) || shown_.at(filled_.at(text)));
 }
 
-std::string OutputTail::cause() const {
-  return read_crash(tail_).cause;
-}
-
 OutputTail::Cause OutputTail::cause_in_context() const {
   auto [whole, place] = read_crash(tail_);
   if (whole.empty()) return {};
@@ -87,7 +83,7 @@ std::string OutputTail::last_lines() const {
   const std::string text = last_lines_of(tail_);
   if (text.empty()) return "; it printed nothing";
   // A stack can push the reason out of sight.
-  const std::string reason(squall::first_bytes(cause(), kBytesOfLastLine / 2));
+  const std::string reason(squall::first_bytes(read_crash(tail_).cause, kBytesOfLastLine / 2));
   const bool is_hidden = text.find(reason) == std::string::npos;
   return fmt::format("; its last lines: {}{}", is_hidden ? reason + " | ... | " : "", text);
 }

@@ -19,7 +19,6 @@ class OutputTail {
   void add(std::string_view bytes);
   // Whether a watched text has been anywhere in the output. Never for the empty text.
   bool has_shown(const std::string& text) const;
-  std::string cause() const;
   struct Cause {
     std::string words;    // with their place in the source; empty if the output names none
     std::string context;  // "; before that: " and the lines above them, if there are any

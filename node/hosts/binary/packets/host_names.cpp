@@ -11,10 +11,10 @@
 #include <fmt/format.h>
 #include <sched.h>
 #include <sys/mount.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "node/hosts/binary/packets/packet.h"
+#include "node/process/spawn.h"
 #include "node/protocol/protocol.h"
 
 namespace node {
@@ -87,10 +87,7 @@ bool paths_change_with_namespace() {
                             ::unshare(CLONE_NEWNS) == 0;
     ::_exit(has_looked && ::readlink("/proc/self/fd/0", path.data(), path.size()) != 1 ? 1 : 0);
   }
-  int status = 0;
-  while (child > 0 && ::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
-  return status != 0;
+  return child > 0 && await_exit(child) > 0;
 }
 
 NameFiles write_host_names(const HostNames& names, const AddressBook& book,

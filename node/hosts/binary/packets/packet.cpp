@@ -90,10 +90,10 @@ std::string address_of(raft::NodeId node) {
 
 std::optional<Packet> parse_packet(std::string_view bytes) {
   if (bytes.size() < kIpHeader || big_endian_at(bytes, 0, 1) >> 4 != 4) return std::nullopt;
-  const std::size_t header = std::size_t{big_endian_at(bytes, 0, 1) & 0xf} * 4;
+  const std::size_t header = tcp_header_begin(bytes);
   const std::size_t size = big_endian_at(bytes, 2, 2);
   if (header < kIpHeader || header > size || size > bytes.size()) return std::nullopt;
-  Packet packet{node_at_ip(big_endian_at(bytes, 12, 4)), node_at_ip(big_endian_at(bytes, 16, 4))};
+  Packet packet{node_at_ip(source_ip(bytes)), node_at_ip(destination_ip(bytes))};
   const std::uint32_t protocol = big_endian_at(bytes, 9, 1);
   const bool is_later_fragment = (big_endian_at(bytes, 6, 2) & 0x1fff) != 0;
   const std::string_view inner = bytes.substr(header, size - header);
