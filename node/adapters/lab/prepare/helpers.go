@@ -19,15 +19,11 @@ func dropTestHelpers(files []*sourceFile) {
 				return isOfTester(file) && file.declares(name.Name)
 			})
 	}
-	for _, file := range files {
-		if isOfTester(file) {
-			continue
-		}
+	for _, file := range withoutTester(files) {
 		hasDropped := false
-		for _, declaration := range file.syntax.Decls {
-			function, ok := declaration.(*ast.FuncDecl)
-			if ok && (anyNode(function.Type, isTestersType) ||
-				function.Recv != nil && anyNode(function.Recv, isTestersType)) {
+		for _, function := range file.functions() {
+			if anyNode(function.Type, isTestersType) ||
+				function.Recv != nil && anyNode(function.Recv, isTestersType) {
 				file.blank(function)
 				hasDropped = true
 			}

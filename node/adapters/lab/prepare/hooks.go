@@ -73,6 +73,11 @@ func withServiceHooks(file *sourceFile, isOfRaft bool) *sourceFile {
 		ast.Inspect(file.syntax, e.watchReceives)
 		e.registerForClerks()
 	}
+	return e.result()
+}
+
+func (e *editor) result() *sourceFile {
+	file := e.file
 	sort.SliceStable(e.edits, func(a, b int) bool { return e.edits[a].from < e.edits[b].from })
 	changed := *file
 	changed.text = nil
@@ -86,9 +91,8 @@ func withServiceHooks(file *sourceFile, isOfRaft bool) *sourceFile {
 }
 
 func (e *editor) watchMakeAndStart() {
-	for _, declaration := range e.file.syntax.Decls {
-		function, ok := declaration.(*ast.FuncDecl)
-		if !ok || function.Body == nil {
+	for _, function := range e.file.functions() {
+		if function.Body == nil {
 			continue
 		}
 		name, in, out := function.Name.Name, function.Type.Params.NumFields(), function.Type.Results

@@ -148,19 +148,12 @@ func runsUnderLock(method *ast.FuncDecl, file *sourceFile) bool {
 
 // withHooks adds no line, and moves nothing before the first method.
 func withHooks(file *sourceFile) *sourceFile {
-	changed := *file
-	changed.text = nil
-	done, writers := 0, writersIn(file)
+	e, writers := &editor{file: file}, writersIn(file)
 	for _, method := range file.functions() {
 		receiver := receiverOfPersister(method)
-		if receiver == "" || !writers[method.Name.Name] || runsUnderLock(method, file) {
-			continue
+		if receiver != "" && writers[method.Name.Name] && !runsUnderLock(method, file) {
+			e.insert(method.Body.Lbrace+1, "defer "+receiver+".squallAfterSave();")
 		}
-		body := file.offset(method.Body.Lbrace) + 1
-		changed.text = append(changed.text, file.text[done:body]...)
-		changed.text = append(changed.text, "defer "+receiver+".squallAfterSave();"...)
-		done = body
 	}
-	changed.text = append(changed.text, file.text[done:]...)
-	return &changed
+	return e.result()
 }
