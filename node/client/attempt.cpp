@@ -173,13 +173,10 @@ class CommandAttempt final : public Attempt {
 
 }  // namespace
 
-std::unique_ptr<Attempt> begin_on_socket(const RequestTemplates& client, const Request& request,
-                                         std::optional<std::uint16_t> reply_port) {
+std::unique_ptr<Attempt> begin_attempt(const RequestTemplates& client, const Request& request,
+                                       std::optional<std::uint16_t> reply_port) {
+  if (!request.command.empty()) return std::make_unique<CommandAttempt>(request);
   return std::make_unique<SocketAttempt>(client, request, reply_port);
-}
-
-std::unique_ptr<Attempt> begin_command(const Request& request) {
-  return std::make_unique<CommandAttempt>(request);
 }
 
 }  // namespace node::client

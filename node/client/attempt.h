@@ -29,9 +29,8 @@ class Attempt {
   virtual bool reuse_for(const Request& /*request*/) { return false; }
 };
 
-// These throw as advance() does. With `reply_port`, the server answers by connecting to that.
-std::unique_ptr<Attempt> begin_on_socket(const RequestTemplates& client, const Request& request,
-                                         std::optional<std::uint16_t> reply_port);
-std::unique_ptr<Attempt> begin_command(const Request& request);
+// Throws as advance() does. With `reply_port`, the server answers by connecting to that.
+std::unique_ptr<Attempt> begin_attempt(const RequestTemplates& client, const Request& request,
+                                       std::optional<std::uint16_t> reply_port);
 
 }  // namespace node::client

@@ -122,8 +122,7 @@ class ClientLoop {
         idle_.pop_back();
         if (one.attempt->reuse_for(request)) return;
       }
-      one.attempt = request.command.empty() ? begin_on_socket(client_, request, reply_port)
-                                            : begin_command(request);
+      one.attempt = begin_attempt(client_, request, reply_port);
     });
   }
 

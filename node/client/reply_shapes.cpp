@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <compare>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -74,10 +75,6 @@ std::string with_placeholders(std::string text, const Values& values) {
   return text;
 }
 
-int sign_of(std::int64_t number) {
-  return (number > 0 ? 1 : 0) - (number < 0 ? 1 : 0);
-}
-
 // A counter may be 0 in one reply and not in the next, and an encoding may then omit it.
 bool is_counter(const Tree& field) {
   return field.integer() >= 0 && rpc::names_a_quantity(field.key);
@@ -89,8 +86,8 @@ bool is_alike(const Tree& sample, const Tree& field, const Values& values, bool 
   Tree expected = sample;
   expected.text = filled(sample.text, values);
   if (expected.integer() && field.integer()) {
-    return is_status ? expected.integer() == field.integer()
-                     : sign_of(*expected.integer()) == sign_of(*field.integer());
+    const bool has_same_sign = (*expected.integer() <=> 0) == (*field.integer() <=> 0);
+    return is_status ? expected.integer() == field.integer() : has_same_sign;
   }
   if (expected.kind != field.kind || expected.number != field.number) return false;
   const bool is_opaque =

@@ -77,12 +77,6 @@ Escape escape_of_body(const Tree& body, std::string_view type) {
   return may_be_form && type.empty() ? within_form : identity;
 }
 
-std::vector<std::string> words_in(const Tree& list) {
-  std::vector<std::string> words(list.children.size());
-  std::ranges::transform(list.children, words.begin(), &Tree::shown);
-  return words;
-}
-
 std::map<std::string, std::string> metadata_of(const Tree* headers, const Values& values) {
   std::map<std::string, std::string> metadata;
   for (const Tree& header : headers != nullptr ? headers->children : std::vector<Tree>())
@@ -189,15 +183,15 @@ Request RequestTemplates::request(const Tree& described, const Values& values) c
             rpc::with_length32(bytes ? *bytes : text_of_body(*text, values, identity))};
   }
   if (const Tree* words = described.find("command")) {
-    std::vector<std::string> filled_words = words_in(*words);
-    for (std::string& word : filled_words)
-      word = filled_word(word, values);
+    std::vector<std::string> filled_words;
+    for (const Tree& word : words->children)
+      filled_words.push_back(filled_word(word.shown(), values));
     return {.protocol = command, .command = std::move(filled_words)};
   }
   if (const Tree* words = described.find("redis")) {
     std::string bytes = fmt::format("*{}\r\n", words->children.size());
-    for (const std::string& given : words_in(*words)) {
-      const std::string word = escaped(given, values);
+    for (const Tree& given : words->children) {
+      const std::string word = escaped(given.shown(), values);
       bytes += fmt::format("${}\r\n{}\r\n", word.size(), word);
     }
     return {redis, port, bytes};

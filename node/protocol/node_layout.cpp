@@ -24,10 +24,6 @@ std::uint16_t port_in(std::string_view text) {
   return squall::parse_number<std::uint16_t>(text).value_or(0);
 }
 
-bool is_same_host(std::string_view one, std::string_view other) {
-  return squall::lower_case(one) == squall::lower_case(other);
-}
-
 }  // namespace
 
 Port Port::of_pattern(const std::string& pattern, unsigned first_number) {
@@ -85,7 +81,7 @@ std::optional<raft::NodeId> NodeLayout::owner_of(std::uint16_t port) const {
 std::optional<raft::NodeId> NodeLayout::node_of_host(std::string_view host) const {
   const std::uint64_t last = hosts.size() > 1 ? hosts.size() : kMaxLaidOutNodes;
   for (raft::NodeId node{1}; node.value <= last; ++node) {
-    if (is_same_host(host, host_of(node))) return node;
+    if (squall::lower_case(host) == squall::lower_case(host_of(node))) return node;
   }
   return std::nullopt;
 }

@@ -49,6 +49,12 @@ std::string stated_type(const Tree& body) {
   return {};
 }
 
+bool has_fields_of_message(const Tree& tree) {
+  return std::ranges::any_of(tree.children, [](const Tree& one) {
+    return raft_name_of(one.key).value_or(FieldName{}).is_position_in_log();
+  });
+}
+
 // serde writes a variant as {Name: {...}}, at any depth of envelopes. Empty if there is none.
 std::string variant_in(const Tree& tree) {
   if (tree.kind != Tree::Kind::map || names_entries(tree.key)) return {};
@@ -64,10 +70,7 @@ std::string variant_in(const Tree& tree) {
     return is_named_like_type(member) && is_message ? member.key : "";
   }
   // Below the fields of a message lies a client's data.
-  const auto is_of_message = [](const Tree& one) {
-    return raft_name_of(one.key).value_or(FieldName{}).is_position_in_log();
-  };
-  if (std::ranges::any_of(tree.children, is_of_message)) return {};
+  if (has_fields_of_message(tree)) return {};
   for (const Tree& part : tree.children)
     if (std::string name = variant_in(part); !name.empty()) return name;
   return {};
@@ -167,11 +170,6 @@ bool may_answer(Family reply, Family request) {
          (reply == Family::append && request == Family::heartbeat);
 }
 
-Selector success_in(const RpcSpec& spec, WireType reply) {
-  const auto roles = spec.mapping.find(std::string(name_of(reply)));
-  return roles == spec.mapping.end() ? Selector() : CallRule(reply, roles->second).success;
-}
-
 }  // namespace
 
 std::optional<std::int64_t> stated_term(const Tree& body) {
@@ -193,8 +191,8 @@ bool hides_a_message(const Call& call) {
 
 CallReader::CallReader(const RpcSpec& spec)
     : spec_(spec),
-      granted_(success_in(spec, WireType::request_vote_reply)),
-      accepted_(success_in(spec, WireType::append_entries_reply)) {
+      granted_(rule_in(spec.mapping, WireType::request_vote_reply).success),
+      accepted_(rule_in(spec.mapping, WireType::append_entries_reply).success) {
   if (spec.encoding == "protobuf")
     schema_ = std::make_shared<Schema>(squall::from_base64(spec.schema).value_or(""));
 }
@@ -264,12 +262,9 @@ std::vector<Call> CallReader::Connection::calls_of(Side from, Frames frames) {
 
 // An envelope may carry its message as bytes, in its own encoding or in JSON.
 void CallReader::Connection::open_payload(Tree& body, const std::string& name) const {
-  const auto is_of_message = [](const Tree& one) {
-    return raft_name_of(one.key).value_or(FieldName{}).is_position_in_log();
-  };
   for (Tree& field : body.children) {
     if (field.text.empty() || !names_a_payload(field.key)) continue;
-    if (std::ranges::any_of(body.children, is_of_message)) return;
+    if (has_fields_of_message(body)) return;
     const std::string bytes = squall::from_base64(field.text).value_or(field.text);
     try {
       Tree inner =

@@ -242,8 +242,8 @@ Validation survey(const RpcSpec& given, const Traffic& traffic) {
     reading = with_id_field(std::move(reading), traffic);
     Validation validation = validate_mapping(std::move(reading.spec), reading.calls);
     if (validation.questions.empty() && !validation.has_seen_raft)
-      validation.questions.push_back(question_on_call(
-          WireType::request_vote,
+      validation.questions.push_back(question_on(
+          WireType::request_vote, "call",
           fmt::format("No call on this port looks like one of Raft. The first is {}.",
                       Shape(std::ranges::find_if(
                                 reading.calls,

@@ -65,20 +65,6 @@ void Budget::spend(std::size_t depth, std::size_t text_bytes) {
     throw Undecodable("a message has more than 500,000 values, or 128 MiB of text");
 }
 
-Tree& TreeBuilder::place(Tree value) {
-  budget_.spend(open_.size(), key_.size() + value.text.size());
-  if (open_.empty()) return root_ = std::move(value);
-  return open_.back()->add(std::exchange(key_, {}), std::move(value));
-}
-
-void TreeBuilder::value(Tree value) {
-  place(std::move(value));
-}
-
-void TreeBuilder::open(Tree::Kind kind) {
-  open_.push_back(&place({kind}));
-}
-
 std::string percent_decoded(std::string_view text) {
   std::string bytes;
   for (std::size_t at = 0; at < text.size(); ++at) {

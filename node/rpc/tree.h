@@ -62,24 +62,6 @@ class Budget {
   std::size_t text_bytes_ = 0;
 };
 
-// Builds a tree from the events of a parser.
-class TreeBuilder {
- public:
-  void key(std::string_view name) { key_ = name; }
-  void value(Tree value);
-  void open(Tree::Kind kind);
-  void close() { open_.pop_back(); }
-  Tree take() { return std::move(root_); }
-
- private:
-  Tree& place(Tree value);
-
-  Tree root_;
-  std::vector<Tree*> open_;  // each is the last child of the one before it
-  std::string key_;
-  Budget budget_;
-};
-
 // Throws Undecodable.
 Tree parse_json(std::string_view text);
 // For a request: 0.5, 1.0 and 2^63 become numerals, so that they are sent as such numbers again.

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <utility>
+
 #include <nlohmann/json.hpp>
 
 #include "node/decoders/json_splitter.h"
@@ -26,34 +28,42 @@ struct JsonEvents {
   bool end_object() { return close(); }
   bool end_array() { return close(); }
   bool key(const std::string& name) {
-    builder.key(name);
+    next_key = name;
     return true;
   }
   static bool parse_error(std::size_t, const std::string&, const std::exception&) { return false; }
 
+  Tree& place(Tree value) {
+    budget.spend(unclosed.size(), next_key.size() + value.text.size());
+    if (unclosed.empty()) return root = std::move(value);
+    return unclosed.back()->add(std::exchange(next_key, {}), std::move(value));
+  }
   bool add(Tree value) {
-    builder.value(std::move(value));
+    place(std::move(value));
     return true;
   }
   bool add_numeral(const std::string& text) {
     return add({.kind = Tree::Kind::text, .text = text, .is_numeral = true});
   }
   bool open(Tree::Kind kind) {
-    builder.open(kind);
+    unclosed.push_back(&place({kind}));
     return true;
   }
   bool close() {
-    builder.close();
+    unclosed.pop_back();
     return true;
   }
 
   bool keeps_numerals = false;
-  TreeBuilder builder{};
+  Tree root{};
+  std::vector<Tree*> unclosed{};  // each is the last child of the one before it
+  std::string next_key{};
+  Budget budget{};
 };
 
 Tree tree_of_json(std::string_view text, JsonEvents events) {
   if (!nlohmann::json::sax_parse(text, &events)) throw Undecodable("a message is not JSON");
-  return events.builder.take();
+  return std::move(events.root);
 }
 
 std::string json_string(const std::string& text) {

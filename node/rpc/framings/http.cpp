@@ -126,11 +126,10 @@ class Http final : public Framing {
       std::optional<Tree> value = encodings_.at(from)->take(bytes);
       if (!value) return false;
       frame.body = *std::move(value);
-      return true;
     } catch (const Undecodable& error) {
       frame.problem = error.what();
-      return true;
     }
+    return true;
   }
 
   bool end_body(Side from) {

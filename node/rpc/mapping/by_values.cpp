@@ -81,10 +81,7 @@ class ValueReader {
     return shapes_.at(name).namesake_of(path);
   }
 
-  CallRule::Roles given_for(WireType type) const {
-    const auto roles = given_.mapping.find(std::string(name_of(type)));
-    return roles == given_.mapping.end() ? CallRule::Roles{} : roles->second;
-  }
+  CallRule::Roles given_for(WireType type) const { return roles_in(given_.mapping, type); }
 
   void show(WireType type, std::string_view key, const std::string& text) {
     if (!text.empty() && !given_for(type).contains(std::string(key)))

@@ -38,11 +38,6 @@ std::optional<WireType> type_given_to(const RpcSpec& given, const Shape& shape) 
   return std::nullopt;
 }
 
-bool has_call_for(const RpcSpec& given, WireType type) {
-  const auto roles = given.mapping.find(std::string(name_of(type)));
-  return roles != given.mapping.end() && roles->second.contains("call");
-}
-
 }  // namespace
 
 CallTypes assign_types(const RpcSpec& given, const std::vector<ObservedCall>& calls) {
@@ -60,28 +55,28 @@ CallTypes assign_types(const RpcSpec& given, const std::vector<ObservedCall>& ca
       const bool may_be_raft =
           shape.has_term() || shape.has_term_of(given.mapping) || shape.is_positional();
       if (may_be_raft && !shape.is_named_by_request)
-        found.questions.push_back(question_on_call(
-            WireType::append_entries,
-            fmt::format("Which of Raft's messages is {}? If it is none, list it under "
-                        "`ignore`. If a field tells, name that as `call_field`.",
-                        shape.text()),
-            fmt::format("{:?}", shape.name)));
+        found.questions.push_back(
+            question_on(WireType::append_entries, "call",
+                        fmt::format("Which of Raft's messages is {}? If it is none, list it under "
+                                    "`ignore`. If a field tells, name that as `call_field`.",
+                                    shape.text()),
+                        fmt::format("{:?}", shape.name)));
       continue;
     }
     if (!is_reply(*type)) requests.emplace(shape.name, *type);
     // The mapper reads a call that only rejects without a rule.
     if (!named && is_reply(*type) && yes_or_no_in(shape.name) == YesOrNo::no) continue;
-    const bool is_taken = found.shapes.contains(*type) || (!named && has_call_for(given, *type));
+    const CallRule::Roles roles = roles_in(given.mapping, *type);
+    const bool is_taken = found.shapes.contains(*type) || (!named && roles.contains("call"));
     if (!is_taken) {
       found.shapes.emplace(*type, shape);
     } else if (shape.is_named_by_request) {
       if (!named) found.receipts.push_back(shape.name);
     } else if (!named) {
-      const std::string other = found.shapes.contains(*type)
-                                    ? found.shapes.at(*type).text()
-                                    : given.mapping.at(std::string(name_of(*type))).at("call");
-      found.questions.push_back(question_on_call(
-          *type,
+      const std::string other =
+          found.shapes.contains(*type) ? found.shapes.at(*type).text() : roles.at("call");
+      found.questions.push_back(question_on(
+          *type, "call",
           fmt::format("Which is {}: {} or {}? Give the other its own type, or list it under "
                       "`ignore`.",
                       name_of(*type), other, shape.text()),

@@ -54,12 +54,6 @@ std::string outcome_in(const ShapeField& field) {
   return {};
 }
 
-std::string question_on_key(WireType type, std::string_view key, std::string_view doubt,
-                            std::string_view example) {
-  return fmt::format("{} Answer under `wire`, as in `mapping: {{{}: {{{}: {}}}}}`.", doubt,
-                     name_of(type), key, example);
-}
-
 class Guesser {
  public:
   Guesser(WireType type, const Shape& shape, const CallRule::Roles& given)
@@ -117,7 +111,7 @@ class Guesser {
   }
 
   void ask(Role role, const std::string& doubt, std::string_view example) {
-    guess_.questions.push_back(question_on(guess_.rule.type, role, doubt, example));
+    guess_.questions.push_back(question_on(guess_.rule.type, name_of(role), doubt, example));
   }
 
   void demand(Role role, std::string_view question) {
@@ -402,13 +396,10 @@ Guess guess_rule(WireType type, const Shape& shape, const CallRule::Roles& given
   return Guesser(type, shape, given).run();
 }
 
-std::string question_on(WireType type, Role role, std::string_view doubt,
+std::string question_on(WireType type, std::string_view key, std::string_view doubt,
                         std::string_view example) {
-  return question_on_key(type, name_of(role), doubt, example);
-}
-
-std::string question_on_call(WireType type, std::string_view doubt, std::string_view example) {
-  return question_on_key(type, "call", doubt, example);
+  return fmt::format("{} Answer under `wire`, as in `mapping: {{{}: {{{}: {}}}}}`.", doubt,
+                     name_of(type), key, example);
 }
 
 }  // namespace node::rpc

@@ -50,9 +50,8 @@ struct Guess {
 // Fills the roles that `given` leaves open. Indexes get no offset yet.
 Guess guess_rule(WireType type, const Shape& shape, const CallRule::Roles& given);
 
-// "Which field ...? Say it under `wire`, as in `mapping: {TYPE: {ROLE: EXAMPLE}}`."
-std::string question_on(WireType type, Role role, std::string_view doubt, std::string_view example);
-// The same for the key `call`.
-std::string question_on_call(WireType type, std::string_view doubt, std::string_view example);
+// "Which field ...? Say it under `wire`, as in `mapping: {TYPE: {KEY: EXAMPLE}}`."
+std::string question_on(WireType type, std::string_view key, std::string_view doubt,
+                        std::string_view example);
 
 }  // namespace node::rpc

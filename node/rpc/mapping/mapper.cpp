@@ -54,7 +54,7 @@ std::string question_on_reply(const CallRule& rule, const Call& reply) {
   std::string example = "FIELD == VALUE";
   if (word != nullptr && !word->text.empty() && !rule.success.holds(reply.body))
     example = fmt::format("{}|{:.{}}", rule.success.text(), word->text, kMaxReply);
-  return question_on(rule.type, Role::success,
+  return question_on(rule.type, name_of(Role::success),
                      fmt::format("Does {} {:.{}} say yes? List all values that do.", reply.name,
                                  json_of(reply.body), kMaxReply),
                      example);
@@ -120,9 +120,8 @@ const CallRule* Mapper::learn(const Call& call, decoders::Decoded& out) {
   if (is_receipt || !may_be_raft) return nullptr;
   if (call.is_reply && family_of(call.name) == Family::timeout_now) return nullptr;
 
-  const auto given = type ? spec_.mapping.find(std::string(name_of(*type))) : spec_.mapping.end();
-  const bool has_overrides = given != spec_.mapping.end() && !given->second.contains("call");
-  CallRule::Roles roles = has_overrides ? given->second : CallRule::Roles{};
+  CallRule::Roles roles = type ? roles_in(spec_.mapping, *type) : CallRule::Roles{};
+  if (roles.contains("call")) roles.clear();  // they are those of another call
   // A field that has passed its validation in an append means the same here, whatever its name.
   const CallRule* tried = rule_of(type && is_reply(*type) ? append_entries_reply : append_entries);
   for (const Role role : {Role::term, Role::success}) {
@@ -138,8 +137,8 @@ const CallRule* Mapper::learn(const Call& call, decoders::Decoded& out) {
                             (type && is_reply(*type) && rule.success.path == "false");
   const bool is_plain = is_snapshot || type == install_snapshot_reply || binds_nobody;
   if (!is_plain || !guess.questions.empty() || rules_.size() == kMaxRules) {
-    out.doubt = question_on_call(
-        type.value_or(install_snapshot),
+    out.doubt = question_on(
+        type.value_or(install_snapshot), "call",
         fmt::format("the call {} may be one of Raft, and the mapping lacks it. If it is none, list "
                     "it under `ignore`.",
                     shape.text()),
@@ -195,14 +194,10 @@ void Mapper::read(const Call& call, decoders::Decoded& out) {
     return;
   }
   if (message->type == WireType::append_entries) message->entries = rule->entries_in(call.body);
-  message->quote = quote_of(*rule, call);
+  message->quote = in_own_words(*rule, call);
+  if (const CallRule* asked = call.request ? rule_for(*call.request) : nullptr)
+    message->quote += ", to " + in_own_words(*asked, *call.request);
   out.messages.push_back(*std::move(message));
-}
-
-std::string Mapper::quote_of(const CallRule& rule, const Call& call) const {
-  const CallRule* asked = call.request ? rule_for(*call.request) : nullptr;
-  return in_own_words(rule, call) +
-         (asked != nullptr ? ", to " + in_own_words(*asked, *call.request) : "");
 }
 
 std::optional<WireMessage> Mapper::read_reply(const CallRule& rule, const Call& call) const {

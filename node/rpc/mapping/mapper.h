@@ -26,7 +26,6 @@ class Mapper {
   const CallRule* learn(const Call& call, decoders::Decoded& out);
   void pass_over(const Call& call, decoders::Decoded& out);
   std::optional<WireMessage> read_reply(const CallRule& rule, const Call& call) const;
-  std::string quote_of(const CallRule& rule, const Call& call) const;
 
   const RpcSpec& spec_;
   std::deque<CallRule> rules_;

@@ -156,6 +156,11 @@ std::vector<WireEntry> CallRule::entries_in(const Tree& body) const {
   return found;
 }
 
+CallRule::Roles roles_in(const RpcSpec::Mapping& mapping, WireType type) {
+  const auto roles = mapping.find(std::string(name_of(type)));
+  return roles == mapping.end() ? CallRule::Roles{} : roles->second;
+}
+
 std::string_view name_of(WireType type) {
   return words_of(type).at(static_cast<std::size_t>(type));
 }

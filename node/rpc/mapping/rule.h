@@ -73,6 +73,12 @@ struct CallRule {
   Selector entry_content;  // paths, separated by commas
 };
 
+// Empty if the mapping lacks the type.
+CallRule::Roles roles_in(const RpcSpec::Mapping& mapping, WireType type);
+inline CallRule rule_in(const RpcSpec::Mapping& mapping, WireType type) {
+  return {type, roles_in(mapping, type)};
+}
+
 // Equal for equal content, whatever the order of the keys and whichever zeros were omitted.
 std::string canonical_digest(const Tree& tree);
 

@@ -86,11 +86,6 @@ std::optional<SnapshotTransfer> transfer_to_node(const RpcSpec& spec,
       append.log_term.value(), fits_its_names};
 }
 
-CallRule rule_in(const RpcSpec::Mapping& mapping, WireType type) {
-  const auto roles = mapping.find(std::string(name_of(type)));
-  return {type, roles == mapping.end() ? CallRule::Roles{} : roles->second};
-}
-
 // A field that has passed its validation in an append, or in its reply, means the same here.
 CallRule::Roles with_namesakes(CallRule::Roles roles, const Shape& shape, const CallRule& tried) {
   for (const Role role : {Role::term, Role::success, Role::group}) {

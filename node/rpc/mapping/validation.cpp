@@ -114,9 +114,9 @@ class Examiner {
     const std::string text = fmt::format("Is `{}` the {} of {}? {}", field, name_of(role),
                                          rules_.at(type).call, contradiction);
     if (is_given(type, role)) return trial_.notes.push_back(text);
-    trial_.questions.push_back(
-        question_on(type, role, text + " If it is, the server has a bug, which the runs will show.",
-                    field.empty() ? "FIELD" : field));
+    trial_.questions.push_back(question_on(
+        type, name_of(role), text + " If it is, the server has a bug, which the runs will show.",
+        field.empty() ? "FIELD" : field));
   }
 
   void leave_out(WireType type, std::initializer_list<Role> roles) {
@@ -211,7 +211,7 @@ class Examiner {
         const std::string flag = first == firsts.end() ? "" : difference(*first->second, vote.body);
         if (flag.empty()) continue;
         return trial_.questions.push_back(question_on(
-            request_vote, Role::pre_vote,
+            request_vote, name_of(Role::pre_vote),
             fmt::format("Does `{}` mark a pre-vote? It differs between two {} of one candidate. If "
                         "not, the answer is `none`.",
                         flag, vote.rule.call),
@@ -259,8 +259,8 @@ class Examiner {
     const WireType reply = reply_to(request);
     if (!trial_.has_seen_leader || !rules_.contains(request) || rules_.contains(reply)) return;
     const std::string& call = rules_.at(request).call;
-    trial_.questions.push_back(question_on_call(
-        reply,
+    trial_.questions.push_back(question_on(
+        reply, "call",
         fmt::format("Which call answers {}? No reply names a term or an outcome, so map its `term` "
                     "and `success` too. A position in a list is a number, as in `result.0`.",
                     call),
@@ -304,7 +304,7 @@ class Examiner {
     if (!rule.log_index.is_mapped()) {
       if (!is_given(append_entries, Role::log_index))
         trial_.questions.push_back(question_on(
-            append_entries, Role::log_index,
+            append_entries, name_of(Role::log_index),
             fmt::format("Which field of {} is the index before its entries?", rule.call), "FIELD"));
       return false;
     }
