@@ -135,24 +135,21 @@ std::optional<Rise> late_rise_in(SampleSpan life, GrowthRule rule) {
 
 // The settled samples of one process in a cluster of one size, for each such state. Only files
 // outlast a process.
-std::vector<evidence::ResourceSamples> comparable_series(const evidence::ResourceSamples& samples,
-                                                         const evidence::ResourceColumn& resource) {
+using SeriesByState = std::map<std::array<std::int64_t, 3>, evidence::ResourceSamples>;
+SeriesByState comparable_series(const evidence::ResourceSamples& samples,
+                                const evidence::ResourceColumn& resource) {
   std::map<std::int64_t, std::int64_t> nodes_at;
   for (const ResourceSample& sample : samples)
     ++nodes_at[sample.at_us];
   const bool outlasts = resource.value == evidence::kDiskUse.value;
-  std::map<std::array<std::int64_t, 3>, evidence::ResourceSamples> by_state;
+  SeriesByState by_state;
   for (const ResourceSample& sample : samples) {
     if (sample.settled == evidence::kUnmeasured || sample.*resource.value == evidence::kUnmeasured)
       continue;
     by_state[{sample.node, outlasts ? 0 : sample.incarnation, nodes_at[sample.at_us]}].push_back(
         sample);
   }
-  std::vector<evidence::ResourceSamples> all;
-  all.reserve(by_state.size());
-  for (auto& [state, series] : by_state)
-    all.push_back(std::move(series));
-  return all;
+  return by_state;
 }
 
 std::optional<Rise> rise_in_series(SampleSpan series, const GrowthRule& rule) {
@@ -189,7 +186,7 @@ std::vector<Growth> growth_in(const evidence::ResourceSamples& samples) {
   for (const GrowthRule& rule : kGrowthRules) {
     std::vector<raft::NodeId> nodes;
     Rise largest;
-    for (const auto& series : comparable_series(samples, rule.resource)) {
+    for (const auto& [state, series] : comparable_series(samples, rule.resource)) {
       const auto rise = rise_in_series(series, rule);
       if (!rise) continue;
       if (nodes.empty() || nodes.back() != rise->to.node_id()) nodes.push_back(rise->to.node_id());

@@ -3,13 +3,13 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <span>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "node/protocol/process_faults.h"
+#include "proxy/wire/strings.h"
 #include "raft/assert.h"
 
 namespace checks {
@@ -390,10 +390,8 @@ std::optional<Excuse> Policy::harness_problem(const Violation& violation) const 
 }
 
 bool mentions_full_disk(std::string_view text) {
-  const auto has = [text](std::string_view words) {
-    const auto same = [](unsigned char a, unsigned char b) { return std::tolower(a) == b; };
-    return std::search(text.begin(), text.end(), words.begin(), words.end(), same) != text.end();
-  };
+  const std::string lower = squall::lower_case(text);
+  const auto has = [&lower](std::string_view words) { return lower.find(words) != lower.npos; };
   return std::ranges::any_of(
       std::array{"no space left on device", "disk quota exceeded", "enospc", "edquot", "errno 28",
                  "errno=28", "os error 28", "disk is full", "disk full"},

@@ -206,7 +206,6 @@ void Service::on_operation(const evidence::Operation& event) {
   }
 }
 
-// Merging the quick successes keeps the memory proportional to the faults. A long run is coarser.
 // Whether a request of any class has ended badly since `time.from`, or is open since `time.to`.
 bool Service::has_wait_in(Interval time) const {
   return last_wait_ended_ > time.from || std::ranges::any_of(open_, [time](const auto& client) {
@@ -214,11 +213,11 @@ bool Service::has_wait_in(Interval time) const {
          });
 }
 
+// Merging the quick successes keeps the memory proportional to the faults. A long run is coarser.
 void Service::add(Series& series, const Sent& request) const {
   RAFT_ASSERT(request.from <= request.to);
   constexpr std::size_t kMany = 10'000;
-  const bool follows_refusal = series.was_refused;
-  series.was_refused = false;
+  const bool follows_refusal = std::exchange(series.was_refused, false);
   if (series.requests.empty()) return series.requests.push_back(request);
   Sent& last = series.requests.back();
   if (follows_refusal && request.from - last.served_until() >= kMinRest)

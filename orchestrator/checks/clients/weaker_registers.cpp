@@ -28,11 +28,7 @@ class KeyReducer {
  public:
   KeyReducer(History& history, const std::vector<OperationContext>& contexts, const Epoch& epoch,
              const Model& model)
-      : history_(history),
-        contexts_(contexts),
-        epoch_(epoch),
-        writes_once_(model.writes_once),
-        fresh_reads_(model.fresh_reads) {}
+      : history_(history), contexts_(contexts), epoch_(epoch), model_(model) {}
 
   void add(Place place) {
     const Operation& operation = at(place);
@@ -53,7 +49,7 @@ class KeyReducer {
 
  private:
   const Operation& at(Place place) const { return history_.operations[place]; }
-  bool needs_names() const { return !writes_once_ || !epoch_.is_first(); }
+  bool needs_names() const { return !model_.writes_once || !epoch_.is_first(); }
   bool has_ended(Place place) const { return contexts_[place].ended < epoch_.until; }
 
   bool is_refused(Place place) const {
@@ -76,11 +72,10 @@ class KeyReducer {
     for (const Place place : places_) {
       const std::optional<Value> seen = seen_by(place);
       if (!seen) continue;
-      if (fresh_reads_ || at(place).kind != Kind::read) last_seen_[*seen] = at(place).call;
+      if (model_.fresh_reads || at(place).kind != Kind::read) last_seen_[*seen] = at(place).call;
       std::set<Place> parts;
       for (const Place* write : values_.parts_of(history_.values.at(*seen)).writes) {
-        has_copies_ = has_copies_ || parts.contains(*write);
-        parts.insert(*write);
+        if (!parts.insert(*write).second) has_copies_ = true;
       }
       seen_writes_.merge(parts);
     }
@@ -101,9 +96,9 @@ class KeyReducer {
         // An old put that was still in flight may have landed on a write of the epoch.
         const bool was_over = at(*write).ret != kNever && contexts_[*write].ended <= epoch_.from;
         if (at(*write).kind != Kind::append && !was_over) return std::nullopt;
-      } else if (!writes_once_ && (at(*write).ret >= call || is_dropped(*write))) {
+      } else if (!model_.writes_once && (at(*write).ret >= call || is_dropped(*write))) {
         return std::nullopt;
-      } else if (writes_once_ || !kept.contains(*write)) {
+      } else if (model_.writes_once || !kept.contains(*write)) {
         kept.insert(*write);
         text.insert(0, history_.values.at(at(*write).argument));
       }
@@ -119,18 +114,18 @@ class KeyReducer {
       operation.outcome = Outcome::unknown;
       return as_write(operation);
     }
-    if (is_refused(place) && !writes_once_ && seen_writes_.contains(place)) {
+    if (is_refused(place) && !model_.writes_once && seen_writes_.contains(place)) {
       operation.outcome = Outcome::ok;
       return as_write(operation);
     }
     if (is_refused(place)) return as_refusal(operation);
     if (operation.kind != Kind::read) return as_write(operation);
-    if (!fresh_reads_ && !can_contradict()) return std::nullopt;
+    if (!model_.fresh_reads && !can_contradict()) return std::nullopt;
     const std::optional<Value> output = reduce_value(operation.output, operation.call);
     operation.output = output.value_or(linearizability::kNil);
     // Where values are not unique, no other check finds a lost write.
     const bool must_be_fresh =
-        fresh_reads_ || (values_.is_ambiguous() && contexts_[place].is_settled);
+        model_.fresh_reads || (values_.is_ambiguous() && contexts_[place].is_settled);
     if (!must_be_fresh) operation.call = 0;
     return output ? std::optional(operation) : std::nullopt;
   }
@@ -138,7 +133,7 @@ class KeyReducer {
   // Whether an old value can show more than values.cpp finds in it. Appends give it an order, but
   // not if it may be a state between two effects of one write.
   bool can_contradict() const {
-    if (writes_once_) return has_appends_ || values_.is_ambiguous();
+    if (model_.writes_once) return has_appends_ || values_.is_ambiguous();
     return !overwrites_ && !has_copies_;
   }
 
@@ -184,8 +179,7 @@ class KeyReducer {
   History& history_;
   const std::vector<OperationContext>& contexts_;
   const Epoch& epoch_;
-  bool writes_once_;
-  bool fresh_reads_;
+  const Model& model_;
   bool has_appends_ = false;
   bool overwrites_ = false;
   bool has_copies_ = false;  // a value has an append twice

@@ -159,8 +159,7 @@ void VoterPoints::on_campaign(const Step& step, PointCounts& reached) {
     vote_ = {request.term, step.event.node, step.event.incarnation};
   offered_ = own.last;
   memory_.may_hold_lease = memory_.has_pre_vote_beside_leader = false;
-  if (memory_.got_timeout_now) {
-    memory_.got_timeout_now = false;
+  if (std::exchange(memory_.got_timeout_now, false)) {
     ++reached[Point::transfer_timeout_now];
     memory_.if_it_times_out.clear();
   }
@@ -170,8 +169,7 @@ void VoterPoints::on_campaign(const Step& step, PointCounts& reached) {
   const bool has_won_pre_votes =
       step.before.role == raft::Role::pre_candidate && own.role == raft::Role::candidate;
   if (has_won_pre_votes) memory_.asked.clear();
-  const bool asks_again = memory_.asked.contains(step.wire.peer);
-  memory_.asked.insert(step.wire.peer);
+  const bool asks_again = !memory_.asked.insert(step.wire.peer).second;
   if (!asks_again) return;
   ++reached[Point::timeout_candidate];
   memory_.asked = {step.wire.peer};

@@ -149,19 +149,19 @@ class HistoryComparison {
     const auto agreed = agreed_.find(first.node);
     const Sample* before = agreed == agreed_.end() ? nullptr : agreed->second;
     const raft::Time since = before != nullptr ? std::min(before->at, first.at) : began_;
-    Violation violation{.broken = {*kEqualContent.rule},
-                        .account = describe(level, first, other, reference != nullptr, before),
-                        .lines = {first.where, other.where},
-                        .seen = std::max(first.at, other.at),
-                        .nodes = {{first.node, first.at}},
-                        .counted = kEqualContent.counted,
-                        .subject_at = since,
-                        .missing = Write{since, first.node}};
+    Violation violation{
+        .broken = {*kEqualContent.rule},
+        .account = describe(level, first, other, reference != nullptr, before),
+        .lines = {first.where, other.where},
+        .seen = std::max(first.at, other.at),
+        .nodes = {{first.node, first.at}},
+        .counted = kEqualContent.counted,
+        .subject_at = since,
+        // After a permitted loss, the position may have had its other content long before.
+        .missing = Write{std::min(since, other.at), first.node}};
     violation.is_of_local_copy = reference != nullptr;
     if (before != nullptr) violation.lines.push_back(before->where);
     violation.account += text_of_faults("Faults in between", violation, incidents_);
-    // After a permitted loss, the position may have had its other content long before.
-    violation.missing = Write{std::min(since, other.at), first.node};
     analysis_.findings.violations.push_back(std::move(violation));
     for (const Sample* sample : odd)
       diverged_[sample->node] = analysis_.latest();

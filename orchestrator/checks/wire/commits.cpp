@@ -217,9 +217,8 @@ class OneChangeAtATime final : public WireCheck {
     if (step.leading == nullptr) return;
     replay::wire::for_each_entry(step.message, [&](Position at, const node::WireEntry& entry) {
       if (entry.change == node::WireChange::none || at.term != step.message.term) return;
-      const bool is_retransmit = seen_.of(step).contains(at);
+      const bool is_retransmit = !seen_.of(step).insert(at).second;
       if (is_retransmit) return;
-      seen_.of(step).insert(at);
       if (is_founding(entry, step)) {
         if (!run().wire().is_forming(step.event.at))
           suspend(kTooEarly, step.event.at, "an added node may have been a founder of its group");

@@ -92,8 +92,7 @@ class VotesAndReads final : public Matches {
 
   void on_step(const Step& step) override {
     if (step.server.is_blind) {
-      for (const Rule* rule : {&kUpToDate, &kPersistentState, &kReadOwnTerm, &kReadQuorum,
-                               &kConflictingEntry, &kPreviousEntry, &kMatchIndex})
+      for (const Rule* rule : rules())
         suspend(*rule, step.event.at, kUndecoded);
       return;
     }
@@ -122,16 +121,12 @@ class VotesAndReads final : public Matches {
   }
 
   void judge_wins(const Step& step) {
-    const replay::Incidents& incidents = run().incidents();
-    const bool knows_voters = step.message.group.empty() &&
-                              !run().wire().is_forming(step.event.at) &&
-                              !incidents.promises().members_may_change &&
-                              !step.cluster.membership.has_changed_since_formed();
-    if (!knows_voters) return;
+    if (!run().wire().has_first_voters(step)) return;
     const auto series = wins_.of(step).on_step(step, run().wire().first_voters());
     if (!series) return;
     ledger().count(kWinnerLeads);
-    const auto was_held_up = [&incidents, from = series->first_win.at, to = step.event.at] {
+    const auto was_held_up = [&incidents = run().incidents(), from = series->first_win.at,
+                              to = step.event.at] {
       return may_hold_up_a_winner(incidents, from, to);
     };
     broke_unless(was_held_up, kWinnerLeads, step,

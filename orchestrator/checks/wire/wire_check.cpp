@@ -177,10 +177,9 @@ Findings WireCheck::conclude(const Ending& /*ending*/) {
 std::optional<Violation> WireCheck::first_violation(Offence offence, const Cited& message,
                                                     const std::string& deed, Lines more) {
   RAFT_ASSERT(offence.rule->permits(by::kDeparture));
-  const decltype(reported_)::key_type key{offence.rule->id, offence.detail, message.node,
-                                          message.incarnation};
-  if (reported_.contains(key)) return std::nullopt;
-  reported_.insert(key);
+  const bool is_first =
+      reported_.emplace(offence.rule->id, offence.detail, message.node, message.incarnation).second;
+  if (!is_first) return std::nullopt;
   Violation violation = violation_at(std::move(offence), message, deed, std::move(more));
   if (const std::string& group = run().wire().step()->message.group; !group.empty())
     violation.account += fmt::format(" The group was {}.", evidence::in_quotes(group));

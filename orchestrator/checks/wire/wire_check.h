@@ -112,6 +112,7 @@ class WireCheck : public Check {
   virtual void on_step(const Step& step) = 0;
   Conclusion conclude(const Ending& ending) override;
 
+  const std::vector<const Rule*>& rules() const { return rules_; }
   // Counts a thing that was judged, for the summary of a pass.
   void judged(std::string_view noun) { ++judged_[noun]; }
   // `deed` follows the node's name.

@@ -191,10 +191,7 @@ void WireState::note_in_cluster(Cluster& cluster, const Step& step) const {
 std::uint64_t WireState::may_commit_after(const Step& acknowledgement) const {
   const node::WireMessage& message = acknowledgement.message;
   const auto own = acknowledgement.server.candidacies.find(message.term);
-  const bool knows_voters = message.group.empty() && !is_forming(acknowledgement.event.at) &&
-                            !incidents_.promises().members_may_change &&
-                            !acknowledgement.cluster.membership.has_changed_since_formed();
-  if (!knows_voters || own == acknowledgement.server.candidacies.end() ||
+  if (!has_first_voters(acknowledgement) || own == acknowledgement.server.candidacies.end() ||
       own->second.lacks_match_index || acknowledgement.server.is_blind)
     return message.acknowledges() ? message.log_index.value() : 0;
   std::uint64_t highest = 0;
@@ -218,6 +215,12 @@ Configurations WireState::configurations(const Step& step) const {
   if (step.server.is_blind || may_miss_changes || may_mistake_members) return {NodeSet{}};
   return membership.possible(step.message.term,
                              std::max(step.leading->committed_before, step.commit_before));
+}
+
+bool WireState::has_first_voters(const Step& step) const {
+  return step.message.group.empty() && !is_forming(step.event.at) &&
+         !incidents_.promises().members_may_change &&
+         !step.cluster.membership.has_changed_since_formed();
 }
 
 bool WireState::is_forming(raft::Time at) const {

@@ -93,6 +93,8 @@ class WireState {
   Configurations configurations(const Step& step) const;
   // Until then the voters may differ from those of the scenario.
   bool is_forming(raft::Time at) const;
+  // Whether the voters at this step are certainly first_voters().
+  bool has_first_voters(const Step& step) const;
   // Whether a node has lost data by then, in a power loss that the kind need not survive.
   bool may_have_forgotten(raft::Time by) const;
   // Empty unless the kind may lose data in a power loss, and runs a single group.

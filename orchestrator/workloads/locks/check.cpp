@@ -189,8 +189,7 @@ class LockDecision {
       }
       const auto lower = std::ranges::partition_point(
           peaks, [&grant](const Grant* peak) { return peak->token() >= grant.token(); });
-      const Grant* earlier = by_token[grant.token()];
-      by_token[grant.token()] = &grant;
+      const Grant* earlier = std::exchange(by_token[grant.token()], &grant);
       if (lower != peaks.begin() && (earlier == nullptr || earlier < *(lower - 1)))
         earlier = *(lower - 1);
       if (earlier != nullptr) {
@@ -304,9 +303,6 @@ class LockDecision {
     return 2 * lock.longest_ttl + 4 * record_.incidents.election_timeout() +
            record_.incidents.promises().expiry_timer;
   }
-  std::vector<raft::Time> ends_of_pauses(const OneLock& lock) const {
-    return ends_of_pauses(std::max(lock.longest_ttl / 2, record_.incidents.election_timeout()));
-  }
   raft::Time undisturbed_since(const Call& answer, const std::vector<raft::Time>& pauses) const {
     RAFT_ASSERT(!pauses.empty() && pauses.front() <= answer.ended.at);
     return std::max(record_.incidents.stable_since(answer.ended.at),
@@ -401,8 +397,9 @@ class LockDecision {
     });
   }
 
-  // The answers that came after no answer had come for longer than `pause`, and the first one.
-  std::vector<raft::Time> ends_of_pauses(raft::Duration pause) const {
+  // The answers that came after no answer had come for long, and the first one.
+  std::vector<raft::Time> ends_of_pauses(const OneLock& lock) const {
+    const auto pause = std::max(lock.longest_ttl / 2, record_.incidents.election_timeout());
     std::vector<raft::Time> ends;
     for (std::size_t i = 0; i < answers_.size(); ++i) {
       if (i == 0 || answers_[i] - answers_[i - 1] > pause) ends.push_back(answers_[i]);
@@ -453,9 +450,8 @@ class LockDecision {
 
   // A lock needs a second lane only if it had two holders.
   void draw_holders(const std::string& key, const OneLock& lock) {
-    const std::vector<Grant*>& by_answer = lock.by_answer;
     std::vector<std::pair<std::size_t, raft::Time>> lanes;  // each with the end of its last bar
-    for (const Grant* grant : by_answer) {
+    for (const Grant* grant : lock.by_answer) {
       const Call& call = *grant->acquire;
       auto lane =
           std::ranges::find_if(lanes, [&](const auto& one) { return one.second <= call.ended.at; });

@@ -53,8 +53,7 @@ class LockGenerator final : public OperationGenerator {
       }
     }
     const std::string key = "l" + std::to_string(random.between(1, keys_));
-    if (!asked_for_.contains(key)) not_shown_free_.push_back(key);
-    asked_for_.insert(key);
+    if (asked_for_.insert(key).second) not_shown_free_.push_back(key);
     return {acquisition(key, id)};
   }
 

@@ -116,9 +116,8 @@ class SetDecision {
       const SetOperation operation = operation_of(call, keys.number_of(call.key));
       if (reads && call.is_final())
         final_reads_[{operation.key, call.node}].push_back(calls_.size());
-      if (!reads && added.contains({operation.key, operation.element}))
+      if (!reads && !added.emplace(operation.key, operation.element).second)
         findings_.unknown = fmt::format("{} adds an element for the second time", call.name());
-      if (!reads) added.emplace(operation.key, operation.element);
       reads_ += reads ? 1U : 0U;
       history_.operations.push_back(operation);
       calls_.push_back(&call);

@@ -289,8 +289,7 @@ class TransactionDecision {
   }
 
   void report_repetition(const Call& writer, const Call& reader) {
-    if (aside_.contains(&writer)) return;
-    aside_.insert(&writer);
+    if (!aside_.insert(&writer).second) return;
     analysis_
         .add(kRepeatedTransaction,
              fmt::format("{} saw an extra effect of {}", reader.name(), writer.name()),
@@ -407,8 +406,7 @@ class TransactionDecision {
       const bool is_stale =
           rule.broken == &kCycle && std::ranges::any_of(examined.found.cycle, by_real_time);
       const Rule* broken = is_stale ? &kRealTimeCycle : rule.broken;
-      if (reported_.contains(broken->id)) continue;
-      reported_.insert(broken->id);
+      if (!reported_.insert(broken->id).second) continue;
       std::vector<const Call*> involved;  // the latest first
       for (const Call* call : examined.calls)
         if (std::ranges::count(anomaly.lines, call->ended.line) > 0) involved.push_back(call);

@@ -61,8 +61,7 @@ Lists::Lists(const Record& record, bool has_final_reads) : finals(record.keys.te
     for (const ListStep& step : call.steps) {
       if (step.appends) {
         const ListElement element{step.key, step.element};
-        if (writers.contains(element)) second_writer = &call;
-        writers.emplace(element, &call);
+        if (!writers.emplace(element, &call).second) second_writer = &call;
       }
       if (!has_final_reads || !call.is_final() || !step.answered) continue;
       std::vector<FinalList>& reads = finals[step.key];

@@ -216,9 +216,8 @@ class WatchDecision {
       if (call.op == node::OpKind::remove && keys_.contains(call.key))
         keys_[call.key].deletes.push_back(&call);
       if (call.op != node::OpKind::put || !keys_.contains(call.key)) continue;
-      if (keys_[call.key].writes.contains(call.asked.value))
+      if (!keys_[call.key].writes.emplace(call.asked.value, &call).second)
         findings_.unknown = fmt::format("{} writes a value for the second time", call.name());
-      keys_[call.key].writes.emplace(call.asked.value, &call);
     }
     std::ranges::sort(write_ends_);
     std::ranges::sort(answers, {}, [](const Call* call) { return call->ended.line; });
@@ -258,9 +257,9 @@ class WatchDecision {
       any.outcome = Call::Outcome::info;
       open.assign(revisions.size(), &any);
     }
-    for (auto revision = revisions.begin(); revision != revisions.end() && !open.empty();
-         ++revision) {
-      key.writes.emplace(value_of_delete(*revision), open.front());
+    for (const std::int64_t revision : revisions) {
+      if (open.empty()) break;
+      key.writes.emplace(value_of_delete(revision), open.front());
       open.pop_front();
     }
   }

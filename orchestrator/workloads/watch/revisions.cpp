@@ -44,14 +44,12 @@ class RevisionJudge {
   struct Stream {
     Shown highest;   // of its start, its events and its notifications
     Shown progress;  // the highest notification that no event has refuted
-    bool has_started = false;
   };
 
   // A client's polls are in order, and one stream is served by one node.
   void judge_answer(const Call& call) {
-    Stream& stream = streams_[{call.client, call.asked.stream}];
-    if (!stream.has_started) stream.highest = {call.asked.after, nullptr};
-    stream.has_started = true;
+    const Stream fresh{.highest = {call.asked.after, nullptr}, .progress = {}};
+    Stream& stream = streams_.try_emplace({call.client, call.asked.stream}, fresh).first->second;
     for (const node::WatchEvent& event :
          call.notified.empty() ? call.reply.events : call.notified) {
       if (event.type == node::WatchEvent::Type::progress) {
