@@ -8,6 +8,7 @@
 #include "orchestrator/scenario/guesses.h"
 #include "orchestrator/scenario/reference.h"
 #include "orchestrator/scenario/writer.h"
+#include "proxy/wire/strings.h"
 
 namespace scenario {
 namespace {
@@ -61,14 +62,10 @@ ExampleIndex all_examples() {
 
 YamlNode list_of_parts(const std::string& text, const char* separators) {
   YamlNode list{.kind = YamlNode::Kind::sequence};
-  for (auto at = text.find_first_not_of(separators); at != std::string::npos;) {
-    const std::size_t end = text.find_first_of(separators, at);
-    const std::string part = text.substr(at, end - at);
-    list.children.push_back(
-        {.kind = YamlNode::Kind::scalar,
-         .text = part,
-         .quoted = part.find_first_of("{}[]:,#*&!|<>%@`? ") != std::string::npos});
-    at = text.find_first_not_of(separators, end);
+  for (const std::string_view part : squall::split_at_any(text, separators)) {
+    list.children.push_back({.kind = YamlNode::Kind::scalar,
+                             .text = std::string(part),
+                             .quoted = part.find_first_of("{}[]:,#*&!|<>%@`? ") != part.npos});
   }
   return list;
 }

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "node/protocol/test_command.h"
+#include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
@@ -219,25 +220,20 @@ Value test_commands_value(std::vector<TestCommand>& field) {
 }
 
 bool is_host_alias(const std::string& name) {
-  constexpr const char* kLetters =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
-  return !name.empty() && name.find_first_not_of(kLetters) == std::string::npos &&
+  return !name.empty() && name.find_first_not_of(kHostLetters) == std::string::npos &&
          !node::host_from_name(name) && name != "localhost";
 }
 
 Value aliases_value(std::map<std::string, std::string>& field) {
-  Value value{.expected = "a map from host names to nodes"};
-  value.read = [&field, expected = value.expected](const YamlNode& all, Reading& reading) {
-    if (all.kind != YamlNode::Kind::map) return reading.refuse(all, expected);
-    for (const YamlNode& one : all.children) {
-      if (!is_host_alias(one.key))
-        reading.fail(one.key_at,
-                     fmt::format("'{}' cannot be an alias; write ALIAS: NODE", shown(one.key)));
-      raft::NodeId named;
-      node(named).read(one, reading);
-      field[one.key] = node::node_name(named);
-    }
+  const auto read_alias = [&field](const YamlNode& one, Reading& reading) {
+    if (!is_host_alias(one.key))
+      reading.fail(one.key_at,
+                   fmt::format("'{}' cannot be an alias; write ALIAS: NODE", shown(one.key)));
+    raft::NodeId named;
+    node(named).read(one, reading);
+    field[one.key] = node::node_name(named);
   };
+  Value value = entries_value("a map from host names to nodes", read_alias);
   value.write = [&field]() -> std::optional<YamlNode> {
     if (field.empty()) return std::nullopt;
     YamlNode all{.kind = YamlNode::Kind::map};

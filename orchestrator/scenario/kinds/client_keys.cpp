@@ -106,16 +106,14 @@ bool writes_have_ids(const YamlNode& client) {
 }
 
 Value body_value() {
-  Value value =
-      of_form("a text, a map or a list, with each placeholder in quotes", [](const YamlNode& node) {
-        return node.kind != YamlKind::nothing && !has_bare_placeholder(node);
-      });
-  value.read = [read = value.read](const YamlNode& node, Reading& reading) {
-    read(node, reading);
+  const auto is_body = [](const YamlNode& node) {
+    return node.kind != YamlKind::nothing && !has_bare_placeholder(node);
+  };
+  const Value form = of_form("a text, a map or a list, with each placeholder in quotes", is_body);
+  return followed_by(form, [](const YamlNode& node, Reading& reading) {
     if (has_number_beyond_json(node))
       reading.fail(node.at, "a number in a request must be finite; a text needs quotes");
-  };
-  return value;
+  });
 }
 
 Value condition_value() {
@@ -130,11 +128,8 @@ Value condition_value() {
 // The client reads it from its own copy of the key.
 Value port_of_request(node::NodeLayout& layout) {
   const auto port = std::make_shared<node::Port>();
-  Value value = port_value(*port, layout);
-  value.read = [port, read = value.read](const YamlNode& node, Reading& reading) {
-    read(node, reading);
-  };
-  return value;
+  const auto keep_port_alive = [port](const YamlNode&, Reading&) {};
+  return followed_by(port_value(*port, layout), keep_port_alive);
 }
 
 // What the requests take from the keys around them.
@@ -213,14 +208,9 @@ void client_fields(Form& f, ServerKind& kind, Duration& timeout) {
   f.optional("proto", one_or_more_texts(kind.client_proto));
   f.optional("timeout", duration(timeout, std::chrono::milliseconds(1), std::chrono::minutes(10)));
   f.optional("headers", of_form("a map from names to texts", is_map_of_values));
-  const auto one_of = [&checked](const std::vector<std::string_view>& words) {
-    Value value = word(checked, words);
-    value.write = [] { return std::nullopt; };
-    return value;
-  };
-  f.optional("encoding", one_of({"json", "msgpack"}));
+  f.optional("encoding", without_default(word(checked, {"json", "msgpack"})));
   for (const char* key : {"key_encoding", "value_encoding"})
-    f.optional(key, one_of({"hex", "base64"}));
+    f.optional(key, without_default(word(checked, {"hex", "base64"})));
   f.optional("ok", condition_value());
   f.optional("refused", condition_value());
   f.required("read", request_value("read", defaults));
@@ -240,9 +230,8 @@ void client_fields(Form& f, ServerKind& kind, Duration& timeout) {
 
 Value client_value(ServerKind& kind) {
   const auto timeout = std::make_shared<Duration>(std::chrono::seconds(10));
-  Value value = map("client", [&kind, timeout](Form& f) { client_fields(f, kind, *timeout); });
-  value.read = [&kind, timeout, read = value.read](const YamlNode& node, Reading& reading) {
-    read(node, reading);
+  const Value form = map("client", [&kind, timeout](Form& f) { client_fields(f, kind, *timeout); });
+  return followed_by(form, [&kind, timeout](const YamlNode& node, Reading&) {
     YamlNode keys = node;
     keys.children.push_back(
         {YamlKind::scalar, {}, std::to_string(timeout->count()), false, "timeout_us"});
@@ -254,8 +243,7 @@ Value client_value(ServerKind& kind) {
     kind.spec.driver = {(shipped_folder() / "../../../bin/squall-client").lexically_normal()};
     kind.set_client(
         {.keys = json_of_yaml(keys), .default_port = ready.is_set() ? ready.text() : ""});
-  };
-  return value;
+  });
 }
 
 }  // namespace scenario

@@ -11,16 +11,14 @@ namespace {
 
 Value variable_pattern(std::string& field) {
   constexpr std::size_t kMaxVariableLength = 255;
-  Value value = text(field, kMaxVariableLength);
-  value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
-    read(node, reading);
+  const Value plain = text(field, kMaxVariableLength);
+  return followed_by(plain, [&field](const YamlNode& node, Reading& reading) {
     const auto is_allowed = [](unsigned char c) {
       return std::isalnum(c) != 0 || c == '_' || c == '*';
     };
     if (!std::ranges::all_of(field, is_allowed))
       reading.refuse(node, "the name of a variable, such as JAVA_HOME or MYDB_*");
-  };
-  return value;
+  });
 }
 
 Value variable_patterns(NodeKind::Words& field) {

@@ -2,6 +2,7 @@
 // The groups of keys in a kind file. Each group has a source file of its own.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,18 @@
 #include "proxy/wire/result.h"
 
 namespace scenario {
+
+inline constexpr std::string_view kHostLetters =
+    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
+
+using ReadNode = std::function<void(const YamlNode&, Reading&)>;
+
+// The same value, which calls `next` after it has read a node, even an invalid one.
+Value followed_by(Value value, ReadNode next);
+Value without_default(Value value);
+// A map whose keys the user chooses, or must choose among `keys`.
+Value entries_value(const std::string& expected, const ReadNode& read_entry,
+                    const std::vector<std::string_view>& keys = {});
 
 // The keys of a server's kind that say what its clients can do, and what it promises them.
 void promise_fields(Form& f, ServerKind& kind);

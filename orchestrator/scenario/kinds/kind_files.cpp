@@ -70,12 +70,10 @@ void names_field(Form& f, NodeKind& k) {
 // Scenarios are stretched by whole factors, and more time never fails a server.
 Value time_scale_value(unsigned& field) {
   const auto stated = std::make_shared<double>(field);
-  Value value = decimal(*stated, 0.01, kMaxTimeScale);
-  value.read = [&field, stated, read = value.read](const YamlNode& node, Reading& reading) {
-    read(node, reading);
+  const Value plain = decimal(*stated, 0.01, kMaxTimeScale);
+  return followed_by(plain, [&field, stated](const YamlNode&, Reading&) {
     field = static_cast<unsigned>(std::ceil(*stated));
-  };
-  return value;
+  });
 }
 
 void start_fields(Form& f, NodeKind& k) {
@@ -130,9 +128,7 @@ void evidence_fields(Form& f, NodeKind& k) {
   std::vector<std::string_view> words{"roles", "applied", "commits", "causes"};
   if (k.speaks.is_program()) words.emplace_back("sizes");
   f.optional("evidence", some_of(k.evidence, words));
-  const auto has = [&](const char* one) {
-    return std::count(k.evidence.begin(), k.evidence.end(), one) > 0;
-  };
+  const auto has = [&](const char* one) { return std::ranges::count(k.evidence, one) > 0; };
   // The header demands the reports, and the host sees terms and votes in the writes.
   if (k.has_store() && !has("roles")) k.evidence.insert(k.evidence.begin(), "roles");
   f.check(!k.has_store() || has("applied"), {"evidence"}, "a log kind always offers 'applied'");
@@ -312,10 +308,8 @@ std::string absolute_argument(const std::string& text, const std::filesystem::pa
       plain != text && !is_present(beside / text) && !is_present(text))
     return absolute_argument(plain, beside);
   if (const std::string expanded = with_home(text); expanded != text) return expanded;
-  std::error_code ignored;
-  const bool is_beside = std::filesystem::exists(beside / text, ignored);
-  return std::filesystem::absolute(is_beside ? beside / text : std::filesystem::path(text))
-      .lexically_normal();
+  const auto path = is_present(beside / text) ? beside / text : std::filesystem::path(text);
+  return std::filesystem::absolute(path).lexically_normal();
 }
 
 std::variant<NodeKind, Errors> find_varied_kind(const std::string& source, std::size_t colon,
@@ -391,6 +385,36 @@ void fixed_settings_field(Form& f, NodeKind& k) {
 }
 
 }  // namespace
+
+Value followed_by(Value value, ReadNode next) {
+  value.read = [read = value.read, next = std::move(next)](const YamlNode& node, Reading& reading) {
+    read(node, reading);
+    next(node, reading);
+  };
+  return value;
+}
+
+Value without_default(Value value) {
+  value.write = [] { return std::nullopt; };
+  return value;
+}
+
+Value entries_value(const std::string& expected, const ReadNode& read_entry,
+                    const std::vector<std::string_view>& keys) {
+  const auto read = [=](const YamlNode& node, Reading& reading) {
+    if (node.kind != YamlNode::Kind::map) return reading.refuse(node, expected);
+    for (const YamlNode& entry : node.children) {
+      if (keys.empty() || std::ranges::count(keys, entry.key) > 0) {
+        read_entry(entry, reading);
+        continue;
+      }
+      std::string hint = did_you_mean(entry.key, keys);
+      if (hint.empty()) hint = fmt::format("; use {}", fmt::join(keys, ", "));
+      reading.fail(entry.key_at, fmt::format("unknown key '{}'{}", shown(entry.key), hint));
+    }
+  };
+  return {expected, read};
+}
 
 Value one_or_more_texts(NodeKind::Words& field) {
   Value value = command_value(field);

@@ -179,8 +179,7 @@ void fit_workload(Scenario& scenario, const NodeKind& kind) {
 
 bool supports(const Scenario& scenario, const Step& step) {
   // A scenario may ask any server for more than it promises, but this step does not.
-  const auto* fault = std::get_if<FaultStep>(&step.action);
-  const auto* kill = fault != nullptr ? std::get_if<KillFault>(&fault->fault) : nullptr;
+  const auto* kill = fault_in<KillFault>(step);
   if (kill != nullptr && kill->power.model == node::FileSystem::posix &&
       !offers(scenario, {[](can::Kind k) { return is_no_server(k) || k.server().survives_posix; }}))
     return false;

@@ -10,6 +10,13 @@
 
 namespace scenario {
 
+// Null unless the step is a fault of this type.
+template <class Fault>
+const Fault* fault_in(const Step& step) {
+  const auto* fault = std::get_if<FaultStep>(&step.action);
+  return fault != nullptr ? std::get_if<Fault>(&fault->fault) : nullptr;
+}
+
 // squall-node. Its file is compiled in.
 const NodeKind& default_kind();
 const NodeKind& kind_of(const NodeSettings& settings);

@@ -26,12 +26,10 @@ bool are_distinct(const std::vector<Item>& items) {
 }
 
 bool is_host_name(std::string name) {
-  constexpr const char* kLetters =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
   if (const std::size_t at = name.find(node::kNumberPlaceholder); at != std::string::npos)
     name.replace(at, node::kNumberPlaceholder.size(), "1");
   return !name.empty() && name.size() <= kMaxHostLength && name != "localhost" &&
-         name.find_first_not_of(kLetters) == std::string::npos &&
+         name.find_first_not_of(kHostLetters) == std::string::npos &&
          name.find_first_not_of("0123456789.") != std::string::npos;
 }
 
@@ -47,8 +45,7 @@ Value hosts_value(std::vector<std::string>& hosts) {
     }
     if (!are_distinct(hosts)) reading.fail(node.at, "two nodes have the same host name");
   };
-  value.write = [] { return std::nullopt; };
-  return value;
+  return without_default(value);
 }
 
 // A list of numbers is one port of each node. Any other list has several ports.
@@ -67,8 +64,7 @@ Value loopback_value(node::NodeLayout& layout) {
       if (port.is_set() && !port.is_per_node()) reading.refuse(one, expected);
     }
   };
-  value.write = [] { return std::nullopt; };
-  return value;
+  return without_default(value);
 }
 
 // Whether a command or a file tells the server who the other nodes are.
@@ -159,8 +155,7 @@ Value port_value(node::Port& field, node::NodeLayout& layout) {
     if (field.is_set() && std::ranges::count(layout.ports, field) == 0)
       layout.ports.push_back(field);
   };
-  value.write = [] { return std::nullopt; };
-  return value;
+  return without_default(value);
 }
 
 void layout_fields(Form& f, ServerKind& kind) {

@@ -24,31 +24,24 @@ bool is_operator_name(const std::string& name) {
 // A map from names to maps. `entry` binds the one with a name, and `any` lists their keys.
 Value by_name(const std::string& things, const std::function<Value(const std::string& name)>& entry,
               std::function<void(Listing&)> any) {
-  Value value{.expected = "a map from names to " + things, .list = std::move(any)};
-  value.read = [entry, expected = value.expected](const YamlNode& all, Reading& reading) {
-    if (all.kind != YamlNode::Kind::map) return reading.refuse(all, expected);
-    for (const YamlNode& one : all.children) {
-      if (is_operator_name(one.key)) {
-        entry(one.key).read(one, reading);
-        continue;
-      }
-      reading.fail(one.key_at,
-                   fmt::format("expected a name of 1 to {} lowercase letters, digits, '_' or '-'",
-                               kMaxOperatorNameLength));
-    }
+  const auto read_named = [entry](const YamlNode& one, Reading& reading) {
+    if (is_operator_name(one.key)) return entry(one.key).read(one, reading);
+    reading.fail(one.key_at,
+                 fmt::format("expected a name of 1 to {} lowercase letters, digits, '_' or '-'",
+                             kMaxOperatorNameLength));
   };
+  Value value = entries_value("a map from names to " + things, read_named);
+  value.list = std::move(any);
   return value;
 }
 
 Value signal_value(int& field) {
-  Value value = word<int>(field, {{"SIGHUP", SIGHUP},
-                                  {"SIGINT", SIGINT},
-                                  {"SIGQUIT", SIGQUIT},
-                                  {"SIGTERM", SIGTERM},
-                                  {"SIGUSR1", SIGUSR1},
-                                  {"SIGUSR2", SIGUSR2}});
-  value.write = [] { return std::nullopt; };  // it has no default
-  return value;
+  return without_default(word<int>(field, {{"SIGHUP", SIGHUP},
+                                           {"SIGINT", SIGINT},
+                                           {"SIGQUIT", SIGQUIT},
+                                           {"SIGTERM", SIGTERM},
+                                           {"SIGUSR1", SIGUSR1},
+                                           {"SIGUSR2", SIGUSR2}}));
 }
 
 Value action_value(node::ServerAction& action, ActionUse& use) {
@@ -98,13 +91,11 @@ Value recoveries_value(ServerKind& kind) {
 }
 
 Value explanation_value(std::string& field, const ServerKind& kind) {
-  Value value = text(field, kMaxOperatorNameLength);
-  value.read = [&field, &kind, read = value.read](const YamlNode& node, Reading& reading) {
-    read(node, reading);
+  const Value plain = text(field, kMaxOperatorNameLength);
+  return followed_by(plain, [&field, &kind](const YamlNode& node, Reading& reading) {
     if (!field.empty() && !traits_of_fault(field) && !kind.actions.contains(field))
       reading.refuse(node, "the name of a fault, or of one of the kind's actions");
-  };
-  return value;
+  });
 }
 
 Value forbidden_value(node::ForbiddenOutput& rule, const ServerKind& kind) {

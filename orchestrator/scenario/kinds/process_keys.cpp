@@ -50,10 +50,8 @@ Value process_value(const std::string& name, node::ServerProcess& process,
 
 // Empty if it is a good name.
 std::string process_name_error(const std::string& name) {
-  constexpr const char* kLetters =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
   if (name.empty() || name.size() > kMaxProcessNameLength ||
-      name.find_first_not_of(kLetters) != std::string::npos) {
+      name.find_first_not_of(kHostLetters) != std::string::npos) {
     return fmt::format("the name of a process has 1 to {} letters, digits, '_', '-' or '.'",
                        kMaxProcessNameLength);
   }

@@ -101,20 +101,14 @@ squall::Result<void> combine_promises(ServerKind& kind, const ServerKind& plain,
   const auto available =
       changed_values([](const ServerKind& one) { return one.process.available; });
   kind.process.available = available.contains("all") ? "all" : *available.rbegin();
-  kind.tolerated_network.clear();
-  for (const char* fault : {"new_address", "swapped_addresses", "dns"}) {
-    const auto tolerates = [fault](const auto& one) {
-      return std::ranges::count(one.tolerated_network, fault) > 0;
-    };
-    if (combined(tolerates)) kind.tolerated_network.emplace_back(fault);
-  }
-  kind.tolerated_clocks.clear();
-  for (const char* clock : {"jump", "rate"}) {
-    const auto tolerates = [clock](const ServerKind& one) {
-      return std::ranges::count(one.tolerated_clocks, clock) > 0;
-    };
-    if (combined(tolerates)) kind.tolerated_clocks.emplace_back(clock);
-  }
+  const auto combine_list = [&](NodeKind::Words ServerKind::*list, NodeKind::Words words) {
+    std::erase_if(words, [&](const std::string& word) {
+      return !combined([&](const auto& one) { return std::ranges::count(one.*list, word) > 0; });
+    });
+    kind.*list = std::move(words);
+  };
+  combine_list(&ServerKind::tolerated_network, {"new_address", "swapped_addresses", "dns"});
+  combine_list(&ServerKind::tolerated_clocks, {"jump", "rate"});
   const auto events = changed_values([](const ServerKind& one) { return one.promises.events; });
   if (events.contains(node::Delivery::at_least_once) &&
       events.contains(node::Delivery::at_most_once)) {

@@ -28,8 +28,7 @@ Duration own_election_timeout_of(const std::vector<const NodeKind*>& kinds) {
 }
 
 KillFault::Address change_of_address(const Step& step) {
-  const auto* fault = std::get_if<FaultStep>(&step.action);
-  const auto* kill = fault != nullptr ? std::get_if<KillFault>(&fault->fault) : nullptr;
+  const auto* kill = fault_in<KillFault>(step);
   return kill != nullptr ? kill->address : KillFault::Address::same;
 }
 
@@ -37,8 +36,7 @@ KillFault::Address change_of_address(const Step& step) {
 
 bool has_dynamic_addresses(const Scenario& scenario) {
   return std::ranges::any_of(all_steps(scenario.steps), [](const Step* step) {
-    const auto* fault = std::get_if<FaultStep>(&step->action);
-    const auto* machine = fault != nullptr ? std::get_if<MachineFault>(&fault->fault) : nullptr;
+    const auto* machine = fault_in<MachineFault>(*step);
     const bool hits_names =
         machine != nullptr && squall::traits_of(machine->effect).acts_on == squall::ActsOn::names;
     return hits_names || change_of_address(*step) != KillFault::Address::same;

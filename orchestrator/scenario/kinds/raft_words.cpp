@@ -37,8 +37,7 @@ bool has_timers_in_clock(const NodeKind& kind) {
 }
 
 bool controls_timers(const Step& step) {
-  const auto* fault = std::get_if<FaultStep>(&step.action);
-  const auto* machine = fault != nullptr ? std::get_if<MachineFault>(&fault->fault) : nullptr;
+  const auto* machine = fault_in<MachineFault>(step);
   return std::holds_alternative<ElectStep>(step.action) ||
          (machine != nullptr && std::holds_alternative<node::FreezeTimers>(machine->effect));
 }

@@ -48,8 +48,7 @@ std::uint64_t snapshot_threshold_of(const Scenario& scenario) {
 bool may_get_wrong_clock(const Scenario& scenario, raft::NodeId node) {
   return std::ranges::any_of(all_steps(scenario.steps), [node](const Step* step) {
     if (controls_timers(*step)) return true;
-    const auto* fault = std::get_if<FaultStep>(&step->action);
-    const auto* machine = fault != nullptr ? std::get_if<MachineFault>(&fault->fault) : nullptr;
+    const auto* machine = fault_in<MachineFault>(*step);
     if (machine == nullptr || !std::holds_alternative<node::SetClock>(machine->effect))
       return false;
     const Target& target = machine->target;

@@ -27,19 +27,15 @@ constexpr std::size_t kMaxKindNameLength = 255;
 
 // The texts may have several lines.
 Value texts_by_name(std::map<std::string, std::string>& field) {
-  Value value{.expected = "a map from names to texts"};
-  value.read = [&field, expected = value.expected](const YamlNode& node, Reading& reading) {
-    if (node.kind != YamlNode::Kind::map) return reading.refuse(node, expected);
-    for (const YamlNode& entry : node.children) {
-      if (entry.kind != YamlNode::Kind::scalar) {
-        reading.refuse(entry, "a text");
-      } else if (entry.key.find_first_of("/=") != std::string::npos || entry.key == "..") {
-        reading.fail(entry.key_at, "expected a name without '/' and '='");
-      }
-      field[entry.key] = entry.text;
+  const auto read_text = [&field](const YamlNode& entry, Reading& reading) {
+    if (entry.kind != YamlNode::Kind::scalar) {
+      reading.refuse(entry, "a text");
+    } else if (entry.key.find_first_of("/=") != std::string::npos || entry.key == "..") {
+      reading.fail(entry.key_at, "expected a name without '/' and '='");
     }
+    field[entry.key] = entry.text;
   };
-  return value;
+  return entries_value("a map from names to texts", read_text);
 }
 
 bool lies_within(const std::string& path, const std::string& dir) {
@@ -47,9 +43,8 @@ bool lies_within(const std::string& path, const std::string& dir) {
 }
 
 Value private_dir_value(std::string& field) {
-  Value value = text(field, kMaxServerWordLength);
-  value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
-    read(node, reading);
+  const Value plain = text(field, kMaxServerWordLength);
+  return followed_by(plain, [&field](const YamlNode& node, Reading& reading) {
     if (field.empty()) return;
     field = std::filesystem::path(field).lexically_normal();
     if (field.ends_with('/')) field.pop_back();
@@ -60,8 +55,7 @@ Value private_dir_value(std::string& field) {
       reading.refuse(node, "a folder outside /dev, /proc and /sys",
                      "; each node has its own /dev/shm already");
     }
-  };
-  return value;
+  });
 }
 
 bool has_nested_dirs(const std::vector<std::string>& dirs) {
@@ -123,15 +117,13 @@ std::string_view name_of_fault(const FaultStep& step) {
 }  // namespace
 
 Value data_file_pattern(std::string& field) {
-  Value value = text(field, node::kMaxFilePatternLength);
-  value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
-    read(node, reading);
+  const Value plain = text(field, node::kMaxFilePatternLength);
+  return followed_by(plain, [&field](const YamlNode& node, Reading& reading) {
     if (field.starts_with('/') || field.starts_with("{state}") || field.starts_with("./") ||
         field.starts_with("../") || field.ends_with('/')) {
       reading.refuse(node, R"(a pattern of files within {state}, such as "wal/*.log")");
     }
-  };
-  return value;
+  });
 }
 
 void server_fields(Form& f, NodeKind& kind) {

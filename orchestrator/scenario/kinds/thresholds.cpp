@@ -2,6 +2,7 @@
 #include "orchestrator/scenario/kinds/thresholds.h"
 
 #include <algorithm>
+#include <functional>
 #include <locale>
 
 #include <fmt/format.h>
@@ -76,7 +77,7 @@ bool is_of_version(const KindThreshold& threshold, const std::string& version) {
          (threshold.before.empty() || own < numbers_of_version(threshold.before));
 }
 
-void read_threshold(const YamlNode& entry, ServerKind& kind, Reading& reading) {
+void read_threshold(ServerKind& kind, const YamlNode& entry, Reading& reading) {
   const std::string& name = entry.key;
   const bool is_variable = is_assignment(name + '=');
   if (!needs_no_quotes(name) || name.find('=') != std::string::npos ||
@@ -98,12 +99,9 @@ void read_threshold(const YamlNode& entry, ServerKind& kind, Reading& reading) {
 void fill_threshold(std::string& text, const std::string& name, const std::string& value) {
   const std::string placeholder = '{' + name + '}';
   for (auto at = text.find(placeholder); at != text.npos; at = text.find(placeholder, at)) {
-    if (at > 0 && text[at - 1] == '$') {
-      at += placeholder.size();
-      continue;
-    }
-    text.replace(at, placeholder.size(), value);
-    at += value.size();
+    const bool is_of_shell = at > 0 && text[at - 1] == '$';
+    if (!is_of_shell) text.replace(at, placeholder.size(), value);
+    at += is_of_shell ? placeholder.size() : value.size();
   }
 }
 
@@ -129,13 +127,8 @@ bool has_variable_for(const NodeKind& kind, const std::string& flag) {
 }  // namespace
 
 void threshold_field(Form& f, ServerKind& kind) {
-  Value value{.expected = "a map from flags or variables to lists of values"};
-  value.read = [&kind, expected = value.expected](const YamlNode& node, Reading& reading) {
-    if (node.kind != YamlNode::Kind::map) return reading.refuse(node, expected);
-    for (const YamlNode& entry : node.children)
-      read_threshold(entry, kind, reading);
-  };
-  f.optional("thresholds", value);
+  f.optional("thresholds", entries_value("a map from flags or variables to lists of values",
+                                         std::bind_front(read_threshold, std::ref(kind))));
 }
 
 void fill_thresholds(NodeKind& kind) {

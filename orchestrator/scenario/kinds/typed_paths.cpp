@@ -9,6 +9,8 @@
 
 #include <fmt/format.h>
 
+#include "proxy/wire/strings.h"
+
 namespace scenario {
 namespace {
 
@@ -91,16 +93,11 @@ std::string quoted_word(const std::string& word, std::string_view special) {
   if (!word.empty() && word.find_first_of(" '\"") == std::string::npos &&
       word.find_first_of(special) == std::string::npos && !word.ends_with('\\'))
     return word;
-  std::string text = "'";
-  for (const char c : word)
-    text += c == '\'' ? std::string("'\"'\"'") : std::string(1, c);
-  return text + "'";
+  return "'" + squall::replaced(word, "'", R"('"'"')") + "'";
 }
 
 std::string with_plain_spaces(std::string path) {
-  for (auto at = path.find("\\ "); at != std::string::npos; at = path.find("\\ ", at + 1))
-    path.erase(at, 1);
-  return path;
+  return squall::replaced(std::move(path), "\\ ", " ");
 }
 
 std::vector<NodeKind::Words*> commands_to_change(NodeKind& kind) {

@@ -16,69 +16,39 @@ namespace {
 
 Value departure_value(std::string& id) {
   constexpr std::size_t kMaxIdLength = 100;
-  Value value = text(id, kMaxIdLength);
-  value.read = [&id, read = value.read](const YamlNode& node, Reading& reading) {
-    read(node, reading);
+  return followed_by(text(id, kMaxIdLength), [&id](const YamlNode& node, Reading& reading) {
     std::vector<std::string_view> ids;
     for (const checks::Rule* rule : checks::all_rules())
       if (rule->permits(checks::by::kDeparture)) ids.push_back(rule->id);
     if (!id.empty() && std::ranges::count(ids, id) == 0)
       reading.refuse(node, "the id of a rule that squall checks on the wire",
                      did_you_mean(id, ids));
-  };
-  return value;
-}
-
-Value without_default(Value value) {
-  value.write = [] { return std::nullopt; };
-  return value;
+  });
 }
 
 constexpr std::size_t kMaxRpcText = 300;
 
-// Reads a map whose keys the user chooses, or must choose among `keys`.
-void read_entries(const YamlNode& node, Reading& reading, std::string_view expected,
-                  const std::vector<std::string_view>& keys,
-                  const std::function<void(const YamlNode&)>& read) {
-  if (node.kind != YamlNode::Kind::map) return reading.refuse(node, expected);
-  for (const YamlNode& entry : node.children) {
-    if (keys.empty() || std::ranges::count(keys, entry.key) > 0) {
-      read(entry);
-      continue;
-    }
-    const std::string hint = did_you_mean(entry.key, keys);
-    reading.fail(entry.key_at,
-                 fmt::format("unknown key '{}'{}", shown(entry.key),
-                             hint.empty() ? fmt::format("; use {}", fmt::join(keys, ", ")) : hint));
-  }
-}
-
 Value texts_by_key(std::map<std::string, std::string>& field, const std::string& expected,
                    const std::vector<std::string_view>& keys = {}) {
-  return without_default(
-      {expected, [&field, expected, keys](const YamlNode& node, Reading& reading) {
-         read_entries(node, reading, expected, keys, [&](const YamlNode& entry) {
-           if (entry.kind != YamlNode::Kind::scalar || entry.text.size() > kMaxRpcText)
-             reading.refuse(entry, "a name, in quotes if it has a comma or a brace");
-           field[entry.key] = entry.text;
-         });
-       }});
+  const auto read_text = [&field](const YamlNode& entry, Reading& reading) {
+    if (entry.kind != YamlNode::Kind::scalar || entry.text.size() > kMaxRpcText)
+      reading.refuse(entry, "a name, in quotes if it has a comma or a brace");
+    field[entry.key] = entry.text;
+  };
+  return without_default(entries_value(expected, read_text, keys));
 }
 
 Value mapping_value(node::RpcSpec::Mapping& mapping) {
-  constexpr std::string_view kExpected = "a map from types of messages to their fields";
-  return without_default(
-      {std::string(kExpected), [&mapping, kExpected](const YamlNode& node, Reading& reading) {
-         constexpr auto kTypes = words_of(node::WireType{});
-         const auto& roles = node::RpcSpec::kRoles;
-         // The last two are those of etcd's read index, which no mapping can express.
-         read_entries(node, reading, kExpected, {kTypes.begin(), kTypes.end() - 2},
-                      [&](const YamlNode& type) {
-                        texts_by_key(mapping[type.key], "a map from fields to the server's names",
-                                     {roles.begin(), roles.end()})
-                            .read(type, reading);
-                      });
-       }});
+  const auto read_type = [&mapping](const YamlNode& type, Reading& reading) {
+    const auto& roles = node::RpcSpec::kRoles;
+    texts_by_key(mapping[type.key], "a map from fields to the server's names",
+                 {roles.begin(), roles.end()})
+        .read(type, reading);
+  };
+  static constexpr auto kTypes = words_of(node::WireType{});
+  // The last two are those of etcd's read index, which no mapping can express.
+  return without_default(entries_value("a map from types of messages to their fields", read_type,
+                                       {kTypes.begin(), kTypes.end() - 2}));
 }
 
 void rpc_fields(Form& f, node::RpcSpec& rpc) {
