@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The options of `squall check-history`.
+#include <optional>
+
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
@@ -10,54 +12,38 @@ namespace command_line {
 
 namespace {
 
+std::optional<linearizability::FailedCas> failed_cas_from(const std::string& text) {
+  if (text == "no-effect") return linearizability::FailedCas::no_effect;
+  if (text == "found-another") return linearizability::FailedCas::found_another;
+  return std::nullopt;
+}
+
 // The options that say how to interpret a history.
-void add_history_meaning(CLI::App* check,
-                         const std::shared_ptr<commands::CheckHistoryOptions>& options) {
-  const auto set_model = [options](const std::string& text) {
-    options->read.model = linearizability::model_from(text);
-    if (!options->read.model) {
-      throw CLI::ValidationError("--model", text + " is not " + linearizability::model_names());
-    }
+void add_history_meaning(CLI::App& check, linearizability::ReadOptions& read) {
+  const auto add_word = [&check](const char* name, auto& field, auto parse,
+                                 const std::string& words, const std::string& help) {
+    const auto set = [name, &field, parse, words](const std::string& text) {
+      field = parse(text);
+      if (!field) throw CLI::ValidationError(name, text + " is not " + words);
+    };
+    return check.add_option_function<std::string>(name, set, help);
   };
-  check
-      ->add_option_function<std::string>(
-          "--model", set_model,
-          "the data model to check against: register, cas (a register with compare-and-set), kv "
-          "(string values by key), counter, set, unique-ids or list-append (transactions)")
+  add_word("--model", read.model, linearizability::model_from, linearizability::model_names(),
+           "the data model to check against: register, cas (a register with compare-and-set), kv "
+           "(string values by key), counter, set, unique-ids or list-append (transactions)")
       ->type_name("MODEL")
       ->default_str("the simplest model that covers the history");
-  check
-      ->add_option("--initial", options->read.initial,
-                   "the value of every key before its first write")
+  check.add_option("--initial", read.initial, "the value of every key before its first write")
       ->type_name("VALUE")
       ->default_str("nil");
-  const auto set_failed_cas = [options](const std::string& text) {
-    if (text == "no-effect") {
-      options->read.failed_cas = linearizability::FailedCas::no_effect;
-    } else if (text == "found-another") {
-      options->read.failed_cas = linearizability::FailedCas::found_another;
-    } else {
-      throw CLI::ValidationError("--failed-cas", text + " is not no-effect or found-another");
-    }
-  };
-  check
-      ->add_option_function<std::string>(
-          "--failed-cas", set_failed_cas,
-          "how to read a failed compare-and-set: it had no effect (no-effect), or it saw "
-          "a value other than the expected one (found-another)")
+  add_word("--failed-cas", read.failed_cas, failed_cas_from, "no-effect or found-another",
+           "how to read a failed compare-and-set: it had no effect (no-effect), or it saw "
+           "a value other than the expected one (found-another)")
       ->type_name("MEANING")
       ->default_str("no-effect, except in Jepsen's logs before 2015");
-  const auto set_consistency = [options](const std::string& text) {
-    options->read.consistency = linearizability::consistency_from(text);
-    if (!options->read.consistency) {
-      throw CLI::ValidationError("--consistency",
-                                 text + " is not " + linearizability::consistency_names());
-    }
-  };
-  check
-      ->add_option_function<std::string>(
-          "--consistency", set_consistency,
-          "the isolation level of transactions: " + linearizability::consistency_names())
+  const std::string levels = linearizability::consistency_names();
+  add_word("--consistency", read.consistency, linearizability::consistency_from, levels,
+           "the isolation level of transactions: " + levels)
       ->type_name("LEVEL")
       ->default_str("strict-serializable, or what the kind of a run promises");
 }
@@ -72,7 +58,7 @@ Command declare_check_history(CLI::App& check) {
           "Jepsen's EDN or text, JSON, a run's folder, or - for stdin; multiple files print a "
           "table")
       ->required();
-  add_history_meaning(&check, options);
+  add_history_meaning(check, options->read);
   check
       .add_option("--budget", options->check.configurations,
                   "give up after the search has visited N configurations")

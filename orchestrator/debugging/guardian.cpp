@@ -155,8 +155,7 @@ void leave(int exit_code) {
 
 void say(std::string_view lines) {
   report::standard_output().flush();
-  report::standard_error().print(report::printable_lines(lines));
-  report::standard_error().flush();
+  report::print_error("{}", report::printable_lines(lines));
 }
 
 void prepare_user_program() noexcept {

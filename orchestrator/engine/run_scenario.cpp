@@ -169,12 +169,10 @@ void pack_kept_folder(FinishedRun& run, cluster::Interrupts& interrupts) {
 }
 
 // The run has its verdict, so a failure here is only a warning.
-void draw_failure(FinishedRun& run, report::ConsoleLog& console) {
-  try {
-    run.page = write_failure_report(run.folder);
-  } catch (const std::exception& error) {
-    console.warn(fmt::format("warning: the report was not written: {}", error.what()));
-  }
+void draw_failure(FinishedRun& run, report::ConsoleLog& console) try {
+  run.page = write_failure_report(run.folder);
+} catch (const std::exception& error) {
+  console.warn(fmt::format("warning: the report was not written: {}", error.what()));
 }
 
 // A result.json that holds an error instead of checks.
@@ -306,6 +304,12 @@ FinishedRun repeated_with_files(FinishedRun first, const ResolvedScenario& resol
 }
 
 }  // namespace
+
+std::string full_cause(const FinishedRun& run) {
+  const auto check =
+      std::ranges::find(run.result.checks, run.reason.check, &checks::CheckResult::name);
+  return check == run.result.checks.end() ? run.error : check->message;
+}
 
 bool begins_in_memory(const scenario::Scenario& scenario, const ScenarioRunOptions& options) {
   // Programs need a folder, and a library may keep state from one run to the next.

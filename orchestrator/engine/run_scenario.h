@@ -91,6 +91,9 @@ struct FinishedRun {
   bool has_finished_early = false;  // after SIGINT; `exit_code` is that of its verdict
 };
 
+// Why the run did not pass, untruncated.
+std::string full_cause(const FinishedRun& run);
+
 // Reports failures of the environment in FinishedRun::error and throws nothing for them.
 FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
                          report::ConsoleLog& console);

@@ -32,6 +32,11 @@ std::vector<Process> processes_below(pid_t keeper) {
   return processes;
 }
 
+// Of the programs of a server's node, only the driver gets requests on stdin.
+bool is_driver(const Process& first, const scenario::NodeKind& kind) {
+  return kind.speaks.has_driver && proc_link(first.pid, "fd/0").starts_with("pipe:");
+}
+
 }  // namespace
 
 std::string proc_link(pid_t process, const std::string& name) {
@@ -92,15 +97,6 @@ std::vector<Inspector::Program> Inspector::programs_of(raft::NodeId node) const 
   }
   return programs;
 }
-
-namespace {
-
-// Of the programs of a server's node, only the driver gets requests on stdin.
-bool is_driver(const Process& first, const scenario::NodeKind& kind) {
-  return kind.speaks.has_driver && proc_link(first.pid, "fd/0").starts_with("pipe:");
-}
-
-}  // namespace
 
 std::vector<Process> Inspector::driver_of(raft::NodeId node) const {
   for (const Program& program : programs_of(node))

@@ -115,22 +115,6 @@ class TrafficRecorder final : public decoders::Decoder {
   node::rpc::Piece piece_;
 };
 
-// If each node has one port on which only it was dialed, these have the same job.
-node::Port unlisted_port(const std::map<raft::NodeId, std::set<std::uint16_t>>& dialed,
-                         unsigned nodes) {
-  std::multiset<std::uint16_t> all;
-  for (const auto& [node, ports] : dialed)
-    all.insert(ports.begin(), ports.end());
-  std::vector<std::uint16_t> own;
-  for (const auto& [node, ports] : dialed) {
-    const std::size_t before = own.size();
-    std::ranges::copy_if(ports, std::back_inserter(own),
-                         [&all](std::uint16_t port) { return all.count(port) == 1; });
-    if (own.size() != before + 1) return {};
-  }
-  return own.size() == nodes ? node::Port::of_list(std::move(own)) : node::Port{};
-}
-
 bool opens_connection(const node::Packet& packet) {
   return packet.tcp && packet.tcp->has(node::Segment::kSyn) &&
          !packet.tcp->has(node::Segment::kAck);
@@ -148,7 +132,7 @@ void read_traffic(const evidence::RunFolder& folder, unsigned nodes, int first_b
   const auto capture_of = [&folder](raft::NodeId node) {
     return node::read_capture(folder.node_log(node).replace_extension("pcap"), kMaxBytesOfNode);
   };
-  std::map<raft::NodeId, std::set<std::uint16_t>> dialed;
+  PortsOfNodes dialed;
   for (raft::NodeId self{1}; self.value <= nodes; ++self) {
     for (const std::string& bytes : capture_of(self)) {
       const std::optional<node::Packet> packet = node::parse_packet(bytes);
@@ -156,7 +140,9 @@ void read_traffic(const evidence::RunFolder& folder, unsigned nodes, int first_b
         dialed[packet->dst].insert(packet->dst_port);
     }
   }
-  ports.push_back(unlisted_port(dialed, nodes));
+  // If each node has one port on which only it was dialed, these have the same job.
+  const std::vector<node::Port> unlisted = per_node_ports(dialed);
+  ports.push_back(unlisted.size() == 1 && dialed.size() == nodes ? unlisted.front() : node::Port{});
   std::size_t connections = 0;
   for (raft::NodeId self{1}; self.value <= nodes; ++self) {
     std::map<node::Port, node::WireTap> taps;

@@ -14,7 +14,6 @@ namespace {
 
 using node::LineFacts;
 using node::LineType;
-using Ports = std::vector<std::uint16_t>;
 
 constexpr std::size_t kMaxFindingsShown = 6;
 
@@ -26,13 +25,14 @@ bool is_wildcard(const std::string& address) {
   return address == "0.0.0.0" || address == "[::]";
 }
 
-// Ascending.
-Ports listening_ports(const NetworkUses& uses, raft::NodeId node) {
-  std::set<std::uint16_t> ports;
-  for (const LineFacts& use : uses.contains(node) ? uses.at(node) : std::vector<LineFacts>()) {
-    if (use.type == LineType::listens) ports.insert(static_cast<std::uint16_t>(use.number));
+PortsOfNodes listening_ports(const NetworkUses& uses, unsigned nodes) {
+  PortsOfNodes all;
+  for (raft::NodeId node{1}; node.value <= nodes; ++node) {
+    std::set<std::uint16_t>& ports = all[node];
+    for (const LineFacts& use : uses.contains(node) ? uses.at(node) : std::vector<LineFacts>())
+      if (use.type == LineType::listens) ports.insert(static_cast<std::uint16_t>(use.number));
   }
-  return {ports.begin(), ports.end()};
+  return all;
 }
 
 // A port that opens only after the first dial is no dead end.
@@ -50,29 +50,6 @@ bool leads_somewhere(const LineFacts& dial, raft::NodeId from, const NetworkUses
   });
 }
 
-// The ports that differ between the nodes. A node's lowest such port is taken to have the same job
-// as the lowest one of each other node, and so on.
-std::vector<node::Port> per_node_ports(const NetworkUses& uses, unsigned nodes) {
-  std::vector<Ports> by_node;
-  std::multiset<std::uint16_t> all;
-  for (raft::NodeId node{1}; node.value <= nodes; ++node) {
-    by_node.push_back(listening_ports(uses, node));
-    all.insert(by_node.back().begin(), by_node.back().end());
-  }
-  for (Ports& ports : by_node)
-    std::erase_if(ports, [&all](std::uint16_t port) { return all.count(port) > 1; });
-  const auto has_other_count = [&](const Ports& one) { return one.size() != by_node[0].size(); };
-  if (nodes < 2 || std::ranges::any_of(by_node, has_other_count)) return {};
-  std::vector<node::Port> found;
-  for (std::size_t job = 0; job < by_node[0].size(); ++job) {
-    Ports ports;
-    for (const Ports& own : by_node)
-      ports.push_back(own[job]);
-    found.push_back(node::Port::of_list(std::move(ports)));
-  }
-  return found;
-}
-
 // "node{number}" for "node2". Empty if the name has no digit.
 std::string pattern_of_host(const std::string& name) {
   const std::size_t begin = name.find_first_of("0123456789");
@@ -84,7 +61,9 @@ std::string pattern_of_host(const std::string& name) {
 class Diagnosis {
  public:
   Diagnosis(const NetworkUses& uses, const scenario::NodeKind& kind, unsigned nodes)
-      : spec_(kind.server().spec), nodes_(nodes), ports_(per_node_ports(uses, nodes)) {
+      : spec_(kind.server().spec),
+        nodes_(nodes),
+        ports_(per_node_ports(nodes < 2 ? PortsOfNodes() : listening_ports(uses, nodes))) {
     for (const auto& [node, facts] : uses) {
       for (const LineFacts& use : facts) {
         if (use.type == LineType::looked_up) on_lookup(node, use.detail);
@@ -220,6 +199,24 @@ class Diagnosis {
 };
 
 }  // namespace
+
+std::vector<node::Port> per_node_ports(const PortsOfNodes& used) {
+  std::multiset<std::uint16_t> all;
+  for (const auto& [node, ports] : used)
+    all.insert(ports.begin(), ports.end());
+  std::map<std::size_t, std::vector<std::uint16_t>> by_job;
+  for (const auto& [node, ports] : used) {
+    std::size_t job = 0;
+    for (const std::uint16_t port : ports)
+      if (all.count(port) == 1) by_job[job++].push_back(port);
+  }
+  std::vector<node::Port> found;
+  for (auto& [job, ports] : by_job) {
+    if (ports.size() != used.size()) return {};
+    found.push_back(node::Port::of_list(std::move(ports)));
+  }
+  return found;
+}
 
 ConnectivityDiagnosis connectivity_in(const NetworkUses& uses, const scenario::NodeKind& kind,
                                       unsigned nodes) {

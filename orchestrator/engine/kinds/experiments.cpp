@@ -139,8 +139,7 @@ scenario::ExperimentResults decide_routine_violations(const scenario::NodeKind& 
 
 bool shows_harm_of_syncs(const scenario::Scenario& scenario) {
   const auto cuts_power = [](const scenario::Step* step) {
-    const auto* fault = std::get_if<scenario::FaultStep>(&step->action);
-    const auto* kill = fault != nullptr ? std::get_if<scenario::KillFault>(&fault->fault) : nullptr;
+    const auto* kill = scenario::fault_in<scenario::KillFault>(*step);
     return kill != nullptr && kill->how.end == node::ProcessEnd::power_lost;
   };
   return scenario.checks.empty() && scenario::kinds_of(scenario).size() == 1 &&

@@ -133,6 +133,33 @@ std::optional<std::string> output_in_isolation(const std::vector<std::string>& c
   return has_succeeded ? std::optional(output) : std::nullopt;
 }
 
+// Nothing if it fails.
+std::optional<std::string> output_of_version_command(const scenario::NodeKind& kind) {
+  std::vector<std::string> command;
+  for (const std::string& word : kind.process().version_command)
+    command.push_back(scenario::with_here(word, kind));
+  command.front() = program_path(command.front(), kind);
+  if (command.front().empty()) return {};
+  std::vector<std::string> key = command;
+  for (const auto& [word, file] : files_of_kind(kind))
+    key.push_back(file.xxh64);
+  static std::map<std::vector<std::string>, std::optional<std::string>> known;
+  const auto [entry, is_new] = known.try_emplace(std::move(key));
+  if (is_new) entry->second = output_in_isolation(command, kind);
+  return entry->second;
+}
+
+// Even an image without documentation keeps these files of dpkg, which go with their package.
+bool is_package_installed(const std::string& package) {
+  std::error_code no_dpkg;
+  return std::ranges::any_of(
+      std::filesystem::directory_iterator("/var/lib/dpkg/info", no_dpkg), [&](const auto& file) {
+        const std::string name = file.path().filename();
+        return name == package + ".md5sums" ||
+               (name.starts_with(package + ':') && name.ends_with(".md5sums"));
+      });
+}
+
 }  // namespace
 
 std::map<std::string, evidence::Provenance::File> files_of_kind(const scenario::NodeKind& kind) {
@@ -179,37 +206,6 @@ std::string missing_tool(const scenario::Scenario& scenario) {
   }
   return {};
 }
-
-namespace {
-
-// Nothing if it fails.
-std::optional<std::string> output_of_version_command(const scenario::NodeKind& kind) {
-  std::vector<std::string> command;
-  for (const std::string& word : kind.process().version_command)
-    command.push_back(scenario::with_here(word, kind));
-  command.front() = program_path(command.front(), kind);
-  if (command.front().empty()) return {};
-  std::vector<std::string> key = command;
-  for (const auto& [word, file] : files_of_kind(kind))
-    key.push_back(file.xxh64);
-  static std::map<std::vector<std::string>, std::optional<std::string>> known;
-  const auto [entry, is_new] = known.try_emplace(std::move(key));
-  if (is_new) entry->second = output_in_isolation(command, kind);
-  return entry->second;
-}
-
-// Even an image without documentation keeps these files of dpkg, which go with their package.
-bool is_package_installed(const std::string& package) {
-  std::error_code no_dpkg;
-  return std::ranges::any_of(
-      std::filesystem::directory_iterator("/var/lib/dpkg/info", no_dpkg), [&](const auto& file) {
-        const std::string name = file.path().filename();
-        return name == package + ".md5sums" ||
-               (name.starts_with(package + ':') && name.ends_with(".md5sums"));
-      });
-}
-
-}  // namespace
 
 std::vector<std::string> missing_server_packages(const scenario::NodeKind& kind) {
   if (kind.process().version_command.empty() || output_of_version_command(kind)) return {};

@@ -20,10 +20,8 @@ std::string why_not_scheduled(const scenario::Scenario& scenario) {
   const auto is_scheduled = [](const scenario::NodeKind* kind) {
     return scenario::is_scheduled(*kind);
   };
-  if (!std::ranges::all_of(scenario::kinds_of(scenario), is_scheduled))
-    return "the simulator cannot mix unmodified programs with kinds that take their time from "
-           "squall";
-  return {};
+  if (std::ranges::all_of(scenario::kinds_of(scenario), is_scheduled)) return {};
+  return "the simulator cannot mix unmodified programs with kinds that take their time from squall";
 }
 
 // All at once, so that the remedy for one does not lead to the next error.

@@ -14,7 +14,7 @@
 #include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
-#include "orchestrator/evidence/look_up.h"
+#include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
@@ -88,8 +88,7 @@ void show_nodes_the_kept_paths(const evidence::Provenance& kept, const evidence:
     if (std::filesystem::exists(real, unreadable))
       text += fmt::format("  {} as {}\n", shell_quoted(real), shell_quoted(seen));
   }
-  report::standard_error().print(text);
-  report::standard_error().flush();
+  report::print_error("{}", text);
 }
 
 }  // namespace
@@ -109,9 +108,8 @@ void prepare_kinds(const scenario::Scenario& scenario) {
     }
     if (!prepared.insert(kind->file).second) continue;
     const std::vector<std::string> names = ignored_variables(*kind, node::exported_variables());
-    report::standard_error().print((names.empty() ? "" : notice_of_ignored(*kind, names)) +
-                                   notices_of_inherited_options(*kind));
-    report::standard_error().flush();
+    report::print_error("{}{}", names.empty() ? "" : notice_of_ignored(*kind, names),
+                        notices_of_inherited_options(*kind));
   }
 }
 
@@ -158,17 +156,13 @@ void compare_with_kept_run(const std::filesystem::path& file, const scenario::Sc
   if (!folder.has_scenario() || !std::filesystem::is_regular_file(folder.faults_log(), ignored))
     return;
   std::vector<std::string> found;
-  evidence::each_event<evidence::FaultEvent>(
-      folder.root, evidence::Where::kFaults, [&](const evidence::FaultEvent& first) {
-        const auto* run = std::get_if<evidence::RunStarted>(&first.detail);
-        if (run == nullptr) return false;
-        if (simulate != (run->cluster == "simulated"))
-          found.emplace_back(simulate ? "it ran on processes, and this one is simulated"
-                                      : "it was simulated, and this one lacks --simulate");
-        if (!run->commit.empty() && run->commit != commit)
-          found.push_back(fmt::format("squall's commit was {}, and is {}", run->commit, commit));
-        return false;
-      });
+  if (const auto run = run_started_in(folder.root)) {
+    if (simulate != (run->cluster == "simulated"))
+      found.emplace_back(simulate ? "it ran on processes, and this one is simulated"
+                                  : "it was simulated, and this one lacks --simulate");
+    if (!run->commit.empty() && run->commit != commit)
+      found.push_back(fmt::format("squall's commit was {}, and is {}", run->commit, commit));
+  }
   if (std::filesystem::exists(folder.provenance(), ignored)) {
     const auto kept = evidence::decode_provenance(text_of_file(folder.provenance()).value_or(""));
     // JSON replaces invalid UTF-8, so both sides pass through it.
@@ -188,8 +182,7 @@ void compare_with_kept_run(const std::filesystem::path& file, const scenario::Sc
       fmt::format("This run may not repeat the one in {}:", folder.root.string()), 0);
   for (const std::string& difference : found)
     text += report::indented(difference, 2);
-  report::standard_error().print(text);
-  report::standard_error().flush();
+  report::print_error("{}", text);
 }
 
 }  // namespace engine

@@ -140,10 +140,9 @@ WireSurvey survey_quietly(const NodeKind& kind, unsigned nodes, bool simulate) {
     const bool lacks_cluster = run.traffic.empty() && run.problems.empty() && !has_broken_off &&
                                (found.wire.uses_rpc() || !has_confirmed_write(found.samples));
     if (lacks_cluster && !std::exchange(has_watched_dials, true)) {
-      BaselineRun watched;
-      const ConnectivityDiagnosis connectivity =
-          diagnose_connectivity(kind, nodes, watched.exit_code);
-      if (passes_on_signal(watched.exit_code)) return interrupted_survey(watched.exit_code);
+      int exit_code = kPass;
+      const ConnectivityDiagnosis connectivity = diagnose_connectivity(kind, nodes, exit_code);
+      if (passes_on_signal(exit_code)) return interrupted_survey(exit_code);
       if (!connectivity.lines.empty())
         return {.questions = {"The nodes do not meet. " + connectivity.text}};
     }

@@ -7,6 +7,7 @@
 
 #include "orchestrator/checks/judge.h"
 #include "orchestrator/engine/output/known_secrets.h"
+#include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/html/page.h"
@@ -31,10 +32,8 @@ std::string result_line_of(const fs::path& folder) {
 
 // The picture of any other workload needs the whole history.
 bool has_registers(const fs::path& folder) {
-  evidence::EventReader<evidence::FaultEvent> reader(folder, evidence::Where::kFaults);
-  const evidence::FaultEvent* first = reader.next();
-  const auto* started = first ? std::get_if<evidence::RunStarted>(&first->detail) : nullptr;
-  return started != nullptr && started->workload.empty();
+  const auto started = run_started_in(folder);
+  return started && started->workload.empty();
 }
 
 // A run of hours has gigabytes of logs. Its page reads only the minutes around the first wrong

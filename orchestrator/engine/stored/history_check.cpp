@@ -140,7 +140,10 @@ std::string initial_hint(ReadHistory& read, const linearizability::HistoryResult
       report::brief(text), shell_quoted(text), helps ? "linearizable" : "undecided");
 }
 
-CheckedHistory check_one(const std::filesystem::path& path, const HistoryCheck& options) {
+}  // namespace
+
+CheckedHistory check_history_at(const std::filesystem::path& path,
+                                const HistoryCheck& options) try {
   std::optional<squall::Result<ReadHistory>> read_result;
   const auto reading = timed([&] { read_result = read_history_at(path, options); });
   if (!*read_result) return {{}, {.file = path.string(), .error = read_result->error()}};
@@ -161,20 +164,12 @@ CheckedHistory check_one(const std::filesystem::path& path, const HistoryCheck& 
   return {
       options.json ? report::history_json(result) : report::history_text(result, options.colour),
       report::history_row(result)};
-}
-
-}  // namespace
-
-CheckedHistory check_history_at(const std::filesystem::path& path, const HistoryCheck& options) {
-  try {
-    return check_one(path, options);
-  } catch (const std::bad_alloc&) {
-    const std::string error = fmt::format(
-        "{}: the history and its search do not fit into the memory of this process; give it more, "
-        "or lower --memory",
-        path.string());
-    return {{}, {.file = path.string(), .error = error}};
-  }
+} catch (const std::bad_alloc&) {
+  const std::string error = fmt::format(
+      "{}: the history and its search do not fit into the memory of this process; give it more, "
+      "or lower --memory",
+      path.string());
+  return {{}, {.file = path.string(), .error = error}};
 }
 
 }  // namespace engine

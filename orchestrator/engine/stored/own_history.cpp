@@ -10,6 +10,7 @@
 #include "node/protocol/requests.h"
 #include "orchestrator/checks/amounts.h"
 #include "orchestrator/checks/judge.h"
+#include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -68,10 +69,8 @@ std::optional<WorkloadRun> workload_run_at(const std::filesystem::path& path) {
   const evidence::RunFolder run =
       whole == beside.history_log() ? beside : evidence::RunFolder{path};
   if (path == "-" || !std::filesystem::exists(run.faults_log(), none)) return std::nullopt;
-  evidence::EventReader<evidence::FaultEvent> faults(run.root, evidence::Where::kFaults);
-  const evidence::FaultEvent* first = faults.next();
-  const auto* started = first ? std::get_if<evidence::RunStarted>(&first->detail) : nullptr;
-  if (started == nullptr || started->workload.empty()) return std::nullopt;
+  const auto started = run_started_in(run.root);
+  if (!started || started->workload.empty()) return std::nullopt;
   return WorkloadRun{run.root, started->workload};
 }
 

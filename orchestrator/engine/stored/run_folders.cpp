@@ -49,6 +49,13 @@ std::vector<fs::path> run_folders(const fs::path& runs) {
   return found;
 }
 
+std::optional<evidence::RunStarted> run_started_in(const fs::path& folder) {
+  evidence::EventReader<evidence::FaultEvent> faults(folder, evidence::Where::kFaults);
+  const evidence::FaultEvent* first = faults.next();
+  const auto* started = first ? std::get_if<evidence::RunStarted>(&first->detail) : nullptr;
+  return started != nullptr ? std::optional(*started) : std::nullopt;
+}
+
 // A folder's name begins with the time of its run.
 fs::path running_run(const fs::path& runs) {
   fs::path newest;
@@ -90,9 +97,7 @@ std::string runs_json(const std::filesystem::path& runs) {
   json.begin_array("runs");
   for (const std::filesystem::path& folder : run_folders(runs)) {
     json.begin_object().field("run", folder.lexically_relative(runs).string());
-    evidence::EventReader<evidence::FaultEvent> faults(folder, evidence::Where::kFaults);
-    const evidence::FaultEvent* first = faults.next();
-    if (const auto* run = first ? std::get_if<evidence::RunStarted>(&first->detail) : nullptr) {
+    if (const auto run = run_started_in(folder)) {
       // A number of JavaScript cannot hold every seed.
       json.field("scenario", run->scenario).field("seed", std::to_string(run->seed));
       json.field("cluster", run->cluster).field("commit", run->commit);

@@ -37,13 +37,19 @@ bool has_word(std::string_view text, std::string_view start) {
 
 bool is_wanted(const scenario::Scenario& scenario, const std::string& path,
                const RunOptions& options) {
-  const auto chosen = [&](const std::string& tag) {
-    return std::find(options.tags.begin(), options.tags.end(), tag) != options.tags.end();
-  };
-  if (!options.tags.empty() && std::none_of(scenario.tags.begin(), scenario.tags.end(), chosen)) {
-    return false;
-  }
-  return has_word(path, options.filter) || has_word(scenario.name, options.filter);
+  const bool has_tag =
+      options.tags.empty() ||
+      std::ranges::find_first_of(scenario.tags, options.tags) != scenario.tags.end();
+  return has_tag && (has_word(path, options.filter) || has_word(scenario.name, options.filter));
+}
+
+// Whether the user has named the file or its folder.
+bool is_named_by_user(const fs::path& path, const RunOptions& options) {
+  return std::ranges::any_of(options.paths, [&path](const fs::path& given) {
+    std::error_code ignored;
+    return fs::equivalent(given, path, ignored) ||
+           fs::equivalent(given, path.parent_path(), ignored);
+  });
 }
 
 // The scenarios in servers/NAME/ rely on that server's limits, ports and options. So a run of the
@@ -53,30 +59,18 @@ bool is_for_replaced_server(const scenario::Scenario& scenario, const fs::path& 
   const fs::path folder = path.parent_path();
   const bool is_for_one_server = folder.parent_path().filename() == "servers" &&
                                  std::ranges::count(scenario.tags, folder.filename().string()) > 0;
-  const auto names_it = [&](const fs::path& given) {
-    std::error_code ignored;
-    return fs::equivalent(given, path, ignored) || fs::equivalent(given, folder, ignored) ||
-           fs::equivalent(given, folder.parent_path(), ignored);
-  };
   const auto is_chosen_tag = [&](const std::string& tag) {
     return tag == "known_bug" || tag == folder.filename();
   };
-  return is_for_one_server && has_other_kind(options) &&
-         std::ranges::none_of(options.paths, names_it) &&
-         std::ranges::none_of(options.tags, is_chosen_tag);
+  return is_for_one_server && has_other_kind(options) && !is_named_by_user(path, options) &&
+         !is_named_by_user(folder, options) && std::ranges::none_of(options.tags, is_chosen_tag);
 }
 
 // For one of many scenarios. Empty if it runs.
 std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path,
                         const RunOptions& options) {
-  const auto names_it = [&path](const fs::path& given) {
-    std::error_code ignored;
-    return fs::equivalent(given, path, ignored) ||
-           fs::equivalent(given, path.parent_path(), ignored);
-  };
   if (std::ranges::count(scenario.tags, "known_bug") > 0 &&
-      std::ranges::count(options.tags, "known_bug") == 0 &&
-      std::ranges::none_of(options.paths, names_it)) {
+      std::ranges::count(options.tags, "known_bug") == 0 && !is_named_by_user(path, options)) {
     return "it is meant to fail on a known bug; name the file or its folder to run it";
   }
   // The user's own scenarios must run: skipping one would pass what was not tested.
@@ -143,18 +137,17 @@ std::vector<ScenarioFile> read_variant(const std::vector<fs::path>& paths, const
     auto& scenario = std::get<scenario::Scenario>(read);
     const std::string name = path.string();
     if (!is_wanted(scenario, name, options)) continue;
+    const auto skip = [&](const std::string& why, const char* remedy) {
+      skipped.push_back({name, scenario.name, why, topic_of(scenario.tags), remedy});
+    };
     if (is_for_replaced_server(scenario, path, options)) {
-      skipped.push_back({name, scenario.name,
-                         "it is written for one server; name the file or its folder to run it",
-                         topic_of(scenario.tags), ""});
+      skip("it is written for one server; name the file or its folder to run it", "");
       continue;
     }
     if (const std::string why = paths.size() > 1 ? why_skipped(scenario, path, options) : "";
         !why.empty()) {
       const bool is_known_bug = std::ranges::count(scenario.tags, "known_bug") > 0;
-      skipped.push_back(
-          {name, scenario.name, why, topic_of(scenario.tags),
-           is_known_bug ? "`--tag known_bug`" : "a program or a feature on this machine"});
+      skip(why, is_known_bug ? "`--tag known_bug`" : "a program or a feature on this machine");
       continue;
     }
     if (options.log_network) scenario.log_network = *options.log_network;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
+#include <functional>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -71,10 +72,8 @@ std::string signature_of(const checks::BrokenRule& broken) {
 
 void add_rules(proxy::JsonLine& line, const BrokenRules& broken, bool is_known) {
   const checks::BrokenRule first = broken.empty() ? checks::BrokenRule{} : broken.front();
-  line.field("rule", first.rule).field("detail", first.detail).begin_array("rules");
-  for (const checks::BrokenRule& one : broken)
-    line.element(one.rule);
-  line.end_array().field("known", is_known);
+  line.field("rule", first.rule).field("detail", first.detail);
+  line.array("rules", broken, std::mem_fn(&checks::BrokenRule::rule)).field("known", is_known);
 }
 
 squall::Result<void> KnownFailures::add_list(std::string_view list) {

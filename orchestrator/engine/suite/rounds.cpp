@@ -56,10 +56,8 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
       const std::string folder = shell_quoted_path(folder_text(run.folder));
       console.prose(fmt::format("all checks: {} check {}\n", program(), folder));
       if (!run.page.empty()) console.prose(fmt::format("picture: {}/report.html\n", folder));
-      if (!run.reason.where.empty()) {
-        console.prose(
-            fmt::format("timeline: {} logs {} --around {}\n", program(), folder, run.reason.where));
-      }
+      if (const std::string& where = run.reason.where; !where.empty())
+        console.prose(fmt::format("timeline: {} logs {} --around {}\n", program(), folder, where));
       if (options.simulate)
         console.prose(fmt::format("look inside: {} debug {}\n", program(), folder));
     }
@@ -291,9 +289,7 @@ class Rounds {
     record.documented = report::documented_text(report::documented_in(run.result));
     for (const checks::Growth& growth : run.result.growth)
       record.documented += growth.text + '\n';
-    const auto check =
-        std::ranges::find(run.result.checks, record.check, &checks::CheckResult::name);
-    record.message = check == run.result.checks.end() ? run.error : check->message;
+    record.message = full_cause(run);
     if (!run.folder.empty()) record.folder = folder_text(run.folder);
     return record;
   }

@@ -185,7 +185,6 @@ class RunningSuite {
     }
     if (run.figures.has_endless_step) has_stopped_time_ = true;
     if (options_.fail_fast && run.is_new_failure()) has_failed_fast_ = true;
-    passed_ += run.passed() ? 1U : 0U;
     result_.exit_code = worse(result_.exit_code, code);
     result_.runs.push_back(std::move(run));
   }
@@ -235,10 +234,11 @@ class RunningSuite {
   }
 
   std::string score() const {
+    const auto passed = std::ranges::count_if(result_.runs, &RunRecord::passed);
     const std::uint64_t known = known_among(result_.runs);
     const std::uint64_t not_run =
         has_failed_fast_ && suite_.total > started_ ? suite_.total - started_ : 0;
-    return fmt::format("{} of {} passed{}{}{}", passed_, result_.runs.size() + not_run,
+    return fmt::format("{} of {} passed{}{}{}", passed, result_.runs.size() + not_run,
                        known == 0 ? "" : ", " + evidence::count(known, "known failure"),
                        not_run == 0 ? "" : fmt::format(", {} not run", not_run),
                        suite_.skipped == 0 ? "" : fmt::format("; {} skipped", suite_.skipped));
@@ -256,7 +256,6 @@ class RunningSuite {
   SuiteProgress progress_;
   Workers workers_;
   std::uint64_t started_ = 0;
-  std::uint64_t passed_ = 0;
   SuiteResult result_;
   std::string account_;  // of the first run that did not pass
   bool has_failure_ = false;

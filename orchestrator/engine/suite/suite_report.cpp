@@ -247,11 +247,7 @@ std::uint64_t known_among(const RunRecords& runs) {
 }
 
 void add_variant(proxy::JsonLine& json, const std::vector<std::string>& varied) {
-  if (varied.empty()) return;
-  json.begin_array("variant");
-  for (const std::string& setting : varied)
-    json.element(setting);
-  json.end_array();
+  if (!varied.empty()) json.array("variant", varied);
 }
 
 std::string summary_json(const RunRecords& runs, std::size_t skipped) {
@@ -263,10 +259,7 @@ std::string summary_json(const RunRecords& runs, std::size_t skipped) {
   for (const Repetitions& same : repetitions_among(runs)) {
     json.begin_object().field("path", same.path).field("runs", same.runs);
     add_variant(json, same.varied);
-    json.begin_array("failed_seeds");
-    for (const std::uint64_t seed : same.failed_seeds)
-      json.element(seed);
-    json.end_array();
+    json.array("failed_seeds", same.failed_seeds);
     json.field("passed", same.passed()).field("failed", same.failures);
     same.seconds.write(json, "seconds");
     same.messages.write(json, "messages");

@@ -18,6 +18,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "node/process/spawn.h"
 #include "raft/assert.h"
 
 namespace engine {
@@ -66,10 +67,7 @@ Workers::~Workers() {
 }
 
 void Workers::start(std::uint64_t task) {
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) fail("pipe");
-  proxy::Descriptor read_end(ends[0], "pipe");
-  proxy::Descriptor write_end(ends[1], "pipe");
+  node::Pipe pipe;
   std::size_t slot = 0;
   while (std::ranges::find(workers_, slot, &Worker::slot) != workers_.end())
     ++slot;
@@ -82,14 +80,14 @@ void Workers::start(std::uint64_t task) {
     if (::getppid() != parent) ::_exit(1);
     // With the parent's descriptor, one worker could read the wake-up of another one's signal.
     ::dup3(::eventfd(1, EFD_NONBLOCK | EFD_CLOEXEC), interrupts_.fd(), O_CLOEXEC);
-    this_worker = {write_end.get(), slot};
+    this_worker = {pipe.writer.get(), slot};
     try {
-      write_all(write_end.get(), work_(task));
+      write_all(pipe.writer.get(), work_(task));
     } catch (...) {  // the parent sees empty output, and runs the task itself
     }
     ::_exit(0);
   }
-  workers_.push_back({task, pid, std::move(read_end), {}, slot});
+  workers_.push_back({task, pid, std::move(pipe.reader), {}, slot});
 }
 
 const Workers::Worker& Workers::worker_of(std::uint64_t task) const {

@@ -25,7 +25,4 @@ struct VerifiedServer {
 VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
                              const std::shared_ptr<KindSurveys>& surveys, Page& page);
 
-// Why the run did not pass, untruncated.
-std::string full_cause(const FinishedRun& run);
-
 }  // namespace engine

@@ -74,11 +74,8 @@ int verify_repetition(const scenario::NodeKind& kind, unsigned nodes,
     twice.log_syscalls = true;
   }
   const std::string out = make_temporary_folder("twice");
-  ScenarioRunOptions options;
-  options.simulate = true;
-  options.out = out;
-  options.is_brief = true;
-  options.surveys = surveys;
+  const ScenarioRunOptions options{
+      .simulate = true, .out = out, .run_again = "", .is_brief = true, .surveys = surveys};
   report::ConsoleLog silent({.prose = false});
   std::vector<std::filesystem::path> folders;
   while (folders.size() < 2) {

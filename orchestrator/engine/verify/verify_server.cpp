@@ -28,15 +28,19 @@ namespace {
 
 constexpr std::size_t kIndent = 9;  // of the text below a step
 
+void print_detail(Page& page, std::string_view text) {
+  page.print(report::indented(text, kIndent));
+}
+
 void explain_failure(std::string_view advice, const FinishedRun& run, const Recorder& recorder,
                      Page& page) {
-  page.print(report::indented(full_cause(run), kIndent));
+  print_detail(page, full_cause(run));
   if (run.folder.empty()) return;
   const bool is_on_wire = std::ranges::count(kChecksOfWire, run.reason.check) > 0;
   page.print((is_on_wire ? "" : recorder.quotes(kIndent)) + text_of(run.clues));
   if (const auto& replies = run.result.operations.indeterminate; !replies.empty())
-    page.print(report::indented(replies.front().text(), kIndent));
-  if (!advice.empty()) page.print(report::indented(std::string(advice), kIndent));
+    print_detail(page, replies.front().text());
+  if (!advice.empty()) print_detail(page, advice);
   page.print(fmt::format("the logs of servers and drivers: {} logs {}\n", program(),
                          shell_quoted_path(run.folder)));
 }
@@ -53,13 +57,12 @@ void demand_decoding(FinishedRun& run) {
 }
 
 void list_unjudged(const FinishedRun& run, Page& page) {
-  page.print(report::indented(run.result.operations.wire.text(), kIndent));
+  print_detail(page, run.result.operations.wire.text());
   std::vector<std::string> names;
   for (const checks::CheckResult& check : run.result.checks)
     if (check.verdict == checks::Verdict::not_applicable) names.push_back(check.name);
   if (!names.empty())
-    page.print(
-        report::indented(fmt::format("Nothing to judge for {}.", fmt::join(names, ", ")), kIndent));
+    print_detail(page, fmt::format("Nothing to judge for {}.", fmt::join(names, ", ")));
 }
 
 // `failed` has the numbers of the failed steps, each with what it should have shown.
@@ -74,11 +77,11 @@ std::string why_step_skipped(const VerifyStep& verify_step, const scenario::Node
 void print_survey(const WireSurvey& survey, std::string_view heading, Page& page) {
   for (const auto* texts : {&survey.questions, &survey.notes})
     for (const std::string& text : *texts)
-      page.print(report::indented(text, kIndent));
+      print_detail(page, text);
   const bool is_read =
       survey.wire.protocol != node::WireSpec::Protocol::none || !survey.wire.rpc.mapping.empty();
   if (!is_read) return;
-  page.print(report::indented(std::string(heading), kIndent));
+  print_detail(page, heading);
   page.print('\n' + report::printable_lines(node::rpc::yaml_of(survey.wire)) + '\n');
 }
 
@@ -149,7 +152,7 @@ class Verification {
     announce(surveyed ? "ok" : "FAILED", found != nullptr
                                              ? "the peers' calls are mapped to Raft's messages"
                                              : "the client's requests can be made");
-    if (found == nullptr) page_.print(report::indented(surveyed.error(), kIndent));
+    if (found == nullptr) print_detail(page_, surveyed.error());
     if (found != nullptr)
       print_survey(*found,
                    surveyed ? "A quiet run agrees with this mapping. To pin or change it, paste it "
@@ -178,7 +181,7 @@ class Verification {
     if (const std::string why = why_step_skipped(verify_step, kind_, simulates_, failed_);
         !why.empty()) {
       announce("skip", verify_step.title);
-      page_.print(report::indented(why, kIndent));
+      print_detail(page_, why);
       return;
     }
     Recorder recorder(out_);
@@ -211,13 +214,13 @@ class Verification {
     announce(is_ok ? "ok" : "FAILED", verify_step.title);
     if (const std::string advice = recorder.advice_on_shared_files();
         !advice.empty() && !std::exchange(has_named_shared_files_, true))
-      page_.print(report::indented(advice, kIndent));
-    if (!busy_thread.empty()) page_.print(report::indented(busy_thread, kIndent));
+      print_detail(page_, advice);
+    if (!busy_thread.empty()) print_detail(page_, busy_thread);
     if (is_ok && (verify_step.shows & (can_read(kind_) ? kServes : kForms)) != 0)
       verified_.serves = true;
     if (const auto write = confirmed_write_of(surveys_->find(kind_));
         write && is_ok && verify_step.shows == kServes)
-      page_.print(report::indented("The reply to such a write is " + *write + '.', kIndent));
+      print_detail(page_, "The reply to such a write is " + *write + '.');
     if (is_ok && verify_step.word == "wire") list_unjudged(run, page_);
     if (is_ok) return;
     fail(run.exit_code, verify_step.shows);
@@ -254,12 +257,6 @@ class Verification {
 };
 
 }  // namespace
-
-std::string full_cause(const FinishedRun& run) {
-  const auto check =
-      std::ranges::find(run.result.checks, run.reason.check, &checks::CheckResult::name);
-  return check == run.result.checks.end() ? run.error : check->message;
-}
 
 VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
                              const std::shared_ptr<KindSurveys>& surveys, Page& page) {
