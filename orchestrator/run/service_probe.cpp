@@ -5,6 +5,7 @@
 #include <set>
 
 #include "node/protocol/requests.h"
+#include "orchestrator/run/conditions/measurements.h"
 #include "orchestrator/run/run_context.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/workloads/workload.h"
@@ -25,13 +26,8 @@ bool can_be_probed(const scenario::Scenario& scenario) {
 }
 
 bool limits_outages(const scenario::Scenario& scenario) {
-  const auto has_limit = [](const scenario::Step* step) {
-    return std::ranges::any_of(scenario::conditions_of(*step), [](const auto* condition) {
-      return std::holds_alternative<scenario::GapCondition>(*condition);
-    });
-  };
   return !scenario.thresholds.availability_gap.empty() ||
-         std::ranges::any_of(scenario::all_steps(scenario.steps), has_limit);
+         has_condition<scenario::GapCondition>(scenario);
 }
 
 // A limit on outages passes only if the service was seen well within it.

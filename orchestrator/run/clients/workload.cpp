@@ -98,8 +98,8 @@ std::vector<node::Operation> Workload::reads_of_all() const {
 }
 
 bool Workload::is_finished() const {
-  return idle() && std::none_of(clients_.begin(), clients_.end(),
-                                [this](const ClientState& state) { return has_work(state); });
+  return idle() && std::ranges::none_of(
+                       clients_, [this](const ClientState& state) { return has_work(state); });
 }
 
 void Workload::draw_starts(raft::Time now) {

@@ -14,8 +14,8 @@ const node::Status* Facts::status(raft::NodeId node) const {
 }
 
 std::optional<raft::NodeId> Facts::first_without_status(const Nodes& nodes) const {
-  const auto missing = std::find_if(nodes.begin(), nodes.end(),
-                                    [&](raft::NodeId node) { return status(node) == nullptr; });
+  const auto missing =
+      std::ranges::find_if(nodes, [&](raft::NodeId node) { return status(node) == nullptr; });
   return missing == nodes.end() ? std::nullopt : std::optional(*missing);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "orchestrator/run/conditions/condition_rules.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
 namespace {
@@ -119,8 +120,8 @@ std::string clause(const scenario::DownCondition& c, const BoundCondition& bound
 
 ConditionResult judge(const scenario::DownCondition& c, const Facts& facts) {
   const Nodes& nodes = facts.nodes_of(c.nodes);
-  const auto up = std::find_if(nodes.begin(), nodes.end(),
-                               [&](raft::NodeId node) { return facts.view.is_running(node); });
+  const auto up =
+      std::ranges::find_if(nodes, [&](raft::NodeId node) { return facts.view.is_running(node); });
   if (up != nodes.end()) return {false, node::node_name(*up) + " is up"};
   return {!nodes.empty(), describe(nodes) + " is down"};
 }

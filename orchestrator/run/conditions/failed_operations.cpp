@@ -6,20 +6,13 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/run/conditions/measurements.h"
 #include "proxy/wire/seconds.h"
 
 namespace run {
 namespace {
 
 using Phase = evidence::Operation::Phase;
-
-bool counts_errors(const scenario::Scenario& scenario) {
-  for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
-    for (const scenario::Condition* condition : scenario::conditions_of(*step))
-      if (std::holds_alternative<scenario::ErrorsCondition>(*condition)) return true;
-  }
-  return false;
-}
 
 std::uint64_t number_since(const std::vector<raft::Time>& times, raft::Time from) {
   return static_cast<std::uint64_t>(times.end() - std::ranges::lower_bound(times, from));
@@ -34,7 +27,7 @@ std::string outcome_in_words(const evidence::Operation& event) {
 }  // namespace
 
 FailedOperations::FailedOperations(const scenario::Scenario& scenario)
-    : is_needed_(counts_errors(scenario)) {
+    : is_needed_(has_condition<scenario::ErrorsCondition>(scenario)) {
   if (!scenario.workload) return;
   may_change_node_ = scenario.workload->at.empty();
   if (may_change_node_) max_attempts_ = scenario.cluster.nodes;

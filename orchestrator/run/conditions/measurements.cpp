@@ -27,18 +27,12 @@ bool add_lengths(Durations& lengths, const std::vector<replay::Outage>& outages,
 }  // namespace
 
 Measurements::Measurements(const scenario::Scenario& scenario)
-    : is_needed_(scenario.thresholds.judge_times()),
+    : is_needed_(scenario.thresholds.judge_times() ||
+                 has_condition<scenario::LatencyCondition, scenario::GapCondition,
+                               scenario::ErrorsCondition>(scenario)),
       has_remote_clients_(scenario::has_remote_clients(scenario)),
       grace_(scenario::promises_of(scenario).service_grace(
-          scenario.cluster.settings.raft.election_timeout_max)) {
-  for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
-    for (const scenario::Condition* condition : scenario::conditions_of(*step)) {
-      is_needed_ = is_needed_ || std::holds_alternative<scenario::LatencyCondition>(*condition) ||
-                   std::holds_alternative<scenario::GapCondition>(*condition) ||
-                   std::holds_alternative<scenario::ErrorsCondition>(*condition);
-    }
-  }
-}
+          scenario.cluster.settings.raft.election_timeout_max)) {}
 
 void Measurements::on_history(const evidence::Operation& event) {
   if (!is_needed_) return;

@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "orchestrator/evidence/run_events.h"
@@ -16,6 +17,16 @@
 namespace run {
 
 using Durations = std::vector<raft::Duration>;
+
+// Whether any step has a condition of one of these types.
+template <class... Conditions>
+bool has_condition(const scenario::Scenario& scenario) {
+  for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
+    for (const scenario::Condition* condition : scenario::conditions_of(*step))
+      if ((std::holds_alternative<Conditions>(*condition) || ...)) return true;
+  }
+  return false;
+}
 
 class Measurements {
  public:

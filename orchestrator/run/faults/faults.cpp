@@ -64,12 +64,6 @@ bool is_round_of(std::string_view id, std::string_view id_of_step) {
          (rest[0] == '.' && rest.find_first_not_of("0123456789", 1) == std::string_view::npos);
 }
 
-void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration) {
-  const bool is_freeze = fault.machine && is_freeze_of_server(*fault.machine);
-  begin(std::move(fault), std::move(isolated), duration,
-        is_freeze ? MachineFaults::Origin::freeze : MachineFaults::Origin::step);
-}
-
 void Faults::begin_as_means(FaultStarted fault) {
   begin(std::move(fault), {}, std::nullopt, MachineFaults::Origin::means);
 }
@@ -122,6 +116,7 @@ void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Durat
   if (freezes && is_freeze_of_server(*fault.machine)) {
     fault.fault = node::SetClock::kName;
     fault.is_freeze = true;
+    if (origin == MachineFaults::Origin::step) origin = MachineFaults::Origin::freeze;
     fault.machine = kClockOfFrozenServer;
   }
   if (!fault.process.empty()) return begin_for_process(std::move(fault), duration);
@@ -249,7 +244,7 @@ bool Faults::freezes(raft::NodeId node) const {
 }
 
 bool Faults::loses_everything() const {
-  return std::any_of(active_.begin(), active_.end(), [](const auto& active) {
+  return std::ranges::any_of(active_, [](const auto& active) {
     const std::optional<proxy::Rule>& rule = active.second.fault.rule;
     const auto* loss = rule ? std::get_if<proxy::Loss>(&rule->fault) : nullptr;
     return loss && loss->percent >= 100 && rule->match == proxy::Match{};
@@ -272,9 +267,8 @@ bool Faults::disturbs(raft::NodeId one, raft::NodeId other) const {
 }
 
 bool Faults::is_settled(const std::string& id) const {
-  return std::none_of(changes_.begin(), changes_.end(), [&](const Change& change) {
-    return id.empty() || is_round_of(change.id, id);
-  });
+  return std::ranges::none_of(
+      changes_, [&](const Change& change) { return id.empty() || is_round_of(change.id, id); });
 }
 
 void Faults::on_confirmed(std::uint64_t id) {
@@ -309,11 +303,8 @@ void Faults::on_exited(raft::NodeId node) {
 
 std::optional<raft::Time> Faults::wake_at() const {
   std::optional<raft::Time> next;
-  for (const auto& [id, active] : active_) {
-    for (const std::optional<raft::Time>& at : {active.ends_at, active.changes_at}) {
-      if (at && (!next || *at < *next)) next = at;
-    }
-  }
+  for (const auto& [id, active] : active_)
+    next = earlier(next, earlier(active.ends_at, active.changes_at));
   return next;
 }
 

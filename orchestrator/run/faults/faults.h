@@ -42,7 +42,8 @@ class Faults {
   // Begins a fault. One that is active under the same id ends first. `isolated` are the nodes that
   // a partition cuts off. The fault ends by itself `duration` after its confirmed beginning.
   // A fault with neither a rule nor a machine fault is a kill; its nodes must have got the signal.
-  void begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration);
+  void begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration,
+             MachineFaults::Origin origin = MachineFaults::Origin::step);
   // The same for a fault that squall needs for a step such as `elect`. It lasts until it is healed.
   void begin_as_means(FaultStarted fault);
   // The id of an active fault on this node with which `fault` cannot combine; empty if there is
@@ -86,7 +87,9 @@ class Faults {
   // fault.
   bool is_settled(const std::string& id) const;
   bool is_paused(raft::NodeId node) const { return machines_.is_paused(node); }
-  node::SlowDisk slow_disk_of(raft::NodeId node) const { return machines_.slow_disk_of(node); }
+  node::SlowDisk slow_disk_of(raft::NodeId node) const {
+    return machines_.in_force<node::SlowDisk>(node);
+  }
 
   // `id` is that of a command to the proxy or of a change of a machine.
   void on_confirmed(std::uint64_t id);
@@ -120,8 +123,6 @@ class Faults {
     std::vector<Confirmation> awaited;
   };
 
-  void begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration,
-             MachineFaults::Origin origin);
   bool is_freeze_of_server(const node::MachineFault& fault) const;
   // Begins one phase of the duty cycle of `cpu_percent`. The other phase follows after `length`.
   void throttle(const std::string& id, bool stopped, raft::Duration length);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps that change nodes and the network: fault, restart, heal, release, sleep.
 #include <algorithm>
+#include <concepts>
 #include <map>
 
 #include <fmt/format.h>
@@ -70,9 +71,9 @@ class RunningFault final : public RunningStep {
   bool waits_for_leader(const RunContext& context) const {
     const std::vector<const scenario::Target*> targets = fault_targets(step_);
     const bool needs_one =
-        is_about_leaders(step_) ||
-        std::any_of(targets.begin(), targets.end(),
-                    [](const scenario::Target* target) { return needs_leader(*target); });
+        is_about_leaders(step_) || std::ranges::any_of(targets, [](const scenario::Target* target) {
+          return needs_leader(*target);
+        });
     const bool may_wait = !step_.may_not_match && context.now() < leader_deadline_;
     const bool lacks_one_of_group = std::ranges::any_of(
         targets, [&](const auto* target) { return lacks_group_leader(*target, context.view()); });
@@ -86,13 +87,12 @@ class RunningFault final : public RunningStep {
       targets_.insert(targets_.end(), resolved.back().begin(), resolved.back().end());
       if (!resolved.back().empty()) continue;
       targets_.clear();
-      if (lacks_group_leader(*target, context.view())) {
-        return met_nobody(fmt::format("'{}' matches a node", describe(*target)),
-                          "neither a driver's `leads` nor the wire shows one connected leader of "
-                          "that queue or group");
-      }
-      return met_nobody(fmt::format("'{}' matches a node", describe(*target)),
-                        needs_leader(*target) ? "no connected node leads" : "it matches none");
+      const char* why = needs_leader(*target) ? "no connected node leads" : "it matches none";
+      if (lacks_group_leader(*target, context.view()))
+        why =
+            "neither a driver's `leads` nor the wire shows one connected leader of that queue or "
+            "group";
+      return met_nobody(fmt::format("'{}' matches a node", describe(*target)), why);
     }
     std::sort(targets_.begin(), targets_.end());
     targets_.erase(std::unique(targets_.begin(), targets_.end()), targets_.end());
@@ -174,17 +174,10 @@ class RunningFault final : public RunningStep {
     if (kill != nullptr && context.workload()) context.workload()->read_before_next_puts();
   }
 
-  void start(const scenario::PartitionFault&, const std::vector<Nodes>& resolved,
-             RunContext& context) {
-    partition(resolved, context);
-  }
-
-  void start(const scenario::SwizzleFault&, const std::vector<Nodes>& resolved,
-             RunContext& context) {
-    partition(resolved, context);
-  }
-
-  void partition(const std::vector<Nodes>& resolved, RunContext& context) {
+  template <class Fault>
+  requires std::same_as<Fault, scenario::PartitionFault> ||
+      std::same_as<Fault, scenario::SwizzleFault>
+  void start(const Fault&, const std::vector<Nodes>& resolved, RunContext& context) {
     std::optional<Nodes> nodes = start_partition(step_, id_, resolved, number_, context);
     if (!nodes) return met_nobody("the partition cuts a link", "it cuts none");
     targets_ = std::move(*nodes);
@@ -263,28 +256,6 @@ class RunningFault final : public RunningStep {
   Nodes targets_;
 };
 
-class RunningRestart final : public RunningStep {
- public:
-  RunningRestart(Nodes nodes, RunContext& context) : nodes_(std::move(nodes)) {
-    for (raft::NodeId node : nodes_) {
-      context.start(node);
-      context.faults().restart_processes(node);
-      end_standby(node, context);
-    }
-  }
-  bool advance(RunContext& context) override {
-    return std::all_of(nodes_.begin(), nodes_.end(), [&](raft::NodeId node) {
-      const Faults& faults = context.faults();
-      const bool is_held_up = faults.is_paused(node) || faults.slow_disk_of(node).hangs();
-      return has_started(context, node) && !context.view().at(node).ending &&
-             (is_held_up || !faults.is_starting_process(node));
-    });
-  }
-
- private:
-  Nodes nodes_;
-};
-
 class RunningHeal final : public RunningStep {
  public:
   explicit RunningHeal(RunContext& context) : confirming_("", context) {}
@@ -310,44 +281,19 @@ class RunningHeal final : public RunningStep {
   ConfirmationWait confirming_;
 };
 
-// Lets held messages go. The step is over when the proxy has confirmed it.
-class RunningRelease final : public RunningStep {
- public:
-  RunningRelease(const scenario::ReleaseStep& step, RunContext& context) {
-    for (const std::string& id : context.faults().rounds_of(step.id))
-      command_ = context.command(proxy::Change{proxy::Release{id, step.order}});
-  }
-  bool advance(RunContext& context) override { return context.is_in_effect(command_); }
-
- private:
-  std::uint64_t command_ = 0;
-};
-
-class RunningSleep final : public RunningStep {
- public:
-  explicit RunningSleep(raft::Time until) : until_(until) {}
-  bool advance(RunContext& context) override { return context.now() >= until_; }
-  std::optional<raft::Time> wake_at() const override { return until_; }
-
- private:
-  raft::Time until_;
-};
-
 }  // namespace
 
-std::unique_ptr<RunningStep> begin(const scenario::FaultStep& step, int number,
-                                   RunContext& context) {
+Running begin(const scenario::FaultStep& step, int number, RunContext& context) {
   return std::make_unique<RunningFault>(step, number, context);
 }
 
-std::unique_ptr<RunningStep> begin(const scenario::RestartStep& step, int number,
-                                   RunContext& context) {
+Running begin(const scenario::RestartStep& step, int number, RunContext& context) {
   const Nodes nodes = context.resolve(step.target, number);
-  const bool all_run = std::all_of(nodes.begin(), nodes.end(), [&](raft::NodeId node) {
+  const bool all_run = std::ranges::all_of(nodes, [&](raft::NodeId node) {
     return context.view().is_running(node) && !context.faults().lacks_process(node) &&
            !stands_by(node, context);
   });
-  std::unique_ptr<RunningStep> restart = begin_restart(nodes, context);
+  Running restart = begin_restart(nodes, context);
   using Kind = scenario::Target::Kind;
   if (all_run && step.target.kind != Kind::all && step.target.kind != Kind::down) {
     restart->outcome = impossible(fmt::format("a node of '{}' is down", describe(step.target)),
@@ -356,8 +302,7 @@ std::unique_ptr<RunningStep> begin(const scenario::RestartStep& step, int number
   return restart;
 }
 
-std::unique_ptr<RunningStep> begin(const scenario::HealStep& step, int number,
-                                   RunContext& context) {
+Running begin(const scenario::HealStep& step, int number, RunContext& context) {
   if (!step.nodes) return std::make_unique<RunningHeal>(step, context);
   return begin_with_nodes(*step.nodes, number, [](const Nodes& nodes, RunContext& then) {
     then.faults().heal_nodes(nodes);
@@ -369,24 +314,39 @@ Running begin_settling(RunContext& context) {
   return std::make_unique<RunningHeal>(context);
 }
 
-std::unique_ptr<RunningStep> begin(const scenario::ReleaseStep& step, int, RunContext& context) {
-  return std::make_unique<RunningRelease>(step, context);
+// Lets held messages go. The step is over when the proxy has confirmed it.
+Running begin(const scenario::ReleaseStep& step, int, RunContext& context) {
+  std::uint64_t command = 0;
+  for (const std::string& id : context.faults().rounds_of(step.id))
+    command = context.command(proxy::Change{proxy::Release{id, step.order}});
+  return wait_until([command](RunContext& then) { return then.is_in_effect(command); });
 }
 
-std::unique_ptr<RunningStep> begin(const scenario::SleepStep& step, int number,
-                                   RunContext& context) {
+Running begin(const scenario::SleepStep& step, int number, RunContext& context) {
   raft::Duration time = step.duration;
   if (step.longest) {
     const auto range = static_cast<std::uint64_t>((*step.longest - time).count());
     time += raft::Duration(static_cast<std::int64_t>(context.random().below(range + 1)));
     context.record(evidence::Decided{number, "sleeps for " + scenario::duration_text(time)});
   }
-  return std::make_unique<RunningSleep>(context.now() + time);
+  const raft::Time until = context.now() + time;
+  return wait_until([until](RunContext& then) { return then.now() >= until; }, until);
 }
 
-std::unique_ptr<RunningStep> begin_restart(const std::vector<raft::NodeId>& nodes,
-                                           RunContext& context) {
-  return std::make_unique<RunningRestart>(nodes, context);
+Running begin_restart(const std::vector<raft::NodeId>& nodes, RunContext& context) {
+  for (const raft::NodeId node : nodes) {
+    context.start(node);
+    context.faults().restart_processes(node);
+    end_standby(node, context);
+  }
+  return wait_until([nodes](RunContext& then) {
+    return std::ranges::all_of(nodes, [&](raft::NodeId node) {
+      const Faults& faults = then.faults();
+      const bool is_held_up = faults.is_paused(node) || faults.slow_disk_of(node).hangs();
+      return has_started(then, node) && !then.view().at(node).ending &&
+             (is_held_up || !faults.is_starting_process(node));
+    });
+  });
 }
 
 }  // namespace run

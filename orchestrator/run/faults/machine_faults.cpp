@@ -49,8 +49,7 @@ std::string MachineFaults::conflict_with(const node::MachineFault& fault, raft::
 }
 
 MachineFaults::Nodes MachineFaults::end(const std::string& id) {
-  const auto found = std::find_if(active_.begin(), active_.end(),
-                                  [&](const Active& fault) { return fault.id == id; });
+  const auto found = std::ranges::find(active_, id, &Active::id);
   if (found == active_.end()) return {};
   Nodes nodes = std::move(found->nodes);
   active_.erase(found);
@@ -123,10 +122,6 @@ std::vector<node::DiskOrder> MachineFaults::update_disk(raft::NodeId node) {
     if (order && next[type] != before[type]) orders.push_back(*order);
   }
   return orders;
-}
-
-node::SlowDisk MachineFaults::slow_disk_of(raft::NodeId node) const {
-  return in_force<node::SlowDisk>(node);
 }
 
 MachineFaults::State MachineFaults::wanted(raft::NodeId node) const {

@@ -56,7 +56,6 @@ class MachineFaults {
 
   // The same for the faults of its disk, which need no process.
   std::vector<node::DiskOrder> update_disk(raft::NodeId node);
-  node::SlowDisk slow_disk_of(raft::NodeId node) const;
   template <class Fault>
   Fault in_force(raft::NodeId node) const {
     return std::get<Fault>(wanted(node)[node::MachineFault(Fault{}).index()]);

@@ -42,8 +42,8 @@ void draw_again_later(const scenario::FaultStep& step, const std::string& id, in
     std::vector<Nodes> targets;
     for (const scenario::Target* target : targets_of(fault))
       targets.push_back(then.resolve(*target, number));
-    const bool all_found = std::none_of(targets.begin(), targets.end(),
-                                        [](const Nodes& nodes) { return nodes.empty(); });
+    const bool all_found =
+        std::ranges::none_of(targets, [](const Nodes& nodes) { return nodes.empty(); });
     const Cut cut = all_found ? draw(fault, targets, then) : Cut{};
     if (!cut.links.empty()) {
       then.faults().go_on(started(step, id, cut), isolated_by(fault, cut));

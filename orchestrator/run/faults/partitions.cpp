@@ -2,6 +2,7 @@
 #include "orchestrator/run/faults/partitions.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "orchestrator/run/view.h"
@@ -15,21 +16,6 @@ using Shape = scenario::PartitionFault::Shape;
 proxy::Link link(raft::NodeId src, raft::NodeId dst) {
   return {static_cast<proxy::Address>(src.value), static_cast<proxy::Address>(dst.value)};
 }
-
-// A yes or no for each ordered pair of nodes.
-class Pairs {
- public:
-  explicit Pairs(unsigned nodes) : nodes_(nodes), yes_(std::size_t{nodes} * nodes) {}
-  void add(raft::NodeId a, raft::NodeId b) { yes_[place(a, b)] = true; }
-  bool has(raft::NodeId a, raft::NodeId b) const { return yes_[place(a, b)]; }
-
- private:
-  std::size_t place(raft::NodeId a, raft::NodeId b) const {
-    return (a.value - 1) * nodes_ + (b.value - 1);
-  }
-  std::size_t nodes_;
-  std::vector<bool> yes_;
-};
 
 Sides first_and_rest(const Nodes& order, std::size_t first) {
   const auto end = order.begin() + static_cast<std::ptrdiff_t>(first);
@@ -115,8 +101,8 @@ std::vector<proxy::Link> cut_between_groups(const std::vector<Nodes>& groups, un
   Sides sides{.groups = groups, .named = groups.front()};
   Nodes rest;
   for (raft::NodeId node{1}; node.value <= cluster_size; ++node) {
-    const bool grouped = std::any_of(groups.begin(), groups.end(),
-                                     [&](const Nodes& group) { return contains(group, node); });
+    const bool grouped =
+        std::ranges::any_of(groups, [&](const Nodes& group) { return contains(group, node); });
     if (!grouped) rest.push_back(node);
   }
   sides.groups.push_back(std::move(rest));
@@ -125,17 +111,15 @@ std::vector<proxy::Link> cut_between_groups(const std::vector<Nodes>& groups, un
 
 // `ends` are the source and the destination of each link in turn.
 std::vector<proxy::Link> links_between(const std::vector<Nodes>& ends) {
-  std::vector<proxy::Link> links;
+  std::set<proxy::Link> links;
   for (std::size_t i = 0; i + 1 < ends.size(); i += 2) {
     for (const raft::NodeId src : ends[i]) {
       for (const raft::NodeId dst : ends[i + 1]) {
-        if (src != dst) links.push_back(link(src, dst));
+        if (src != dst) links.insert(link(src, dst));
       }
     }
   }
-  std::sort(links.begin(), links.end());
-  links.erase(std::unique(links.begin(), links.end()), links.end());
-  return links;
+  return {links.begin(), links.end()};
 }
 
 }  // namespace
@@ -162,11 +146,11 @@ Sides draw_shape(Shape shape, const Population& cluster, raft::Random& random) {
 
 std::vector<proxy::Link> cut_between(const Sides& sides, unsigned cluster_size,
                                      Direction direction) {
-  Pairs together(cluster_size);
+  std::set<proxy::Link> together;
   for (const Nodes& group : sides.groups) {
     for (const raft::NodeId a : group) {
       for (const raft::NodeId b : group)
-        together.add(a, b);
+        together.insert(link(a, b));
     }
   }
   std::vector<proxy::Link> cut;
@@ -174,7 +158,8 @@ std::vector<proxy::Link> cut_between(const Sides& sides, unsigned cluster_size,
     for (raft::NodeId dst{1}; dst.value <= cluster_size; ++dst) {
       const bool is_meant = direction == Direction::both ||
                             contains(sides.named, direction == Direction::to ? dst : src);
-      if (src != dst && is_meant && !together.has(src, dst)) cut.push_back(link(src, dst));
+      if (src != dst && is_meant && !together.contains(link(src, dst)))
+        cut.push_back(link(src, dst));
     }
   }
   return cut;
@@ -237,17 +222,12 @@ std::vector<Nodes> swizzle(const Nodes& nodes, raft::Random& random) {
 
 Nodes outside_majority(const std::vector<proxy::Link>& cut, const Nodes& voters,
                        unsigned cluster_size) {
-  Pairs silent(cluster_size);
-  for (const proxy::Link& link : cut) {
-    const raft::NodeId src{static_cast<std::uint64_t>(link.src)};
-    const raft::NodeId dst{static_cast<std::uint64_t>(link.dst)};
-    silent.add(src, dst);
-    silent.add(dst, src);
-  }
+  const std::set<proxy::Link> silent(cut.begin(), cut.end());
   Nodes outside;
   for (raft::NodeId node{1}; node.value <= cluster_size; ++node) {
-    const auto heard = std::count_if(voters.begin(), voters.end(),
-                                     [&](raft::NodeId voter) { return !silent.has(node, voter); });
+    const auto heard = std::ranges::count_if(voters, [&](raft::NodeId voter) {
+      return !silent.contains(link(node, voter)) && !silent.contains(link(voter, node));
+    });
     if (static_cast<std::size_t>(heard) <= voters.size() / 2) outside.push_back(node);
   }
   return outside.size() == cluster_size ? Nodes{} : outside;

@@ -170,13 +170,12 @@ std::string words(const scenario::StartStep& s, const Vocabulary& v) {
 
 std::string words(const scenario::MembersStep& s, const Vocabulary& v) {
   const std::string nodes = v.nodes(s.nodes);
+  const std::string replaced = s.replacing ? " in place of " + v.nodes(*s.replacing) : "";
   switch (s.change) {
     case scenario::MembersStep::Change::add:
-      return v.say("add {}{}", nodes,
-                   s.replacing ? fmt::format(" in place of {}", v.nodes(*s.replacing)) : "");
+      return v.say("add {}{}", nodes, replaced);
     case scenario::MembersStep::Change::add_learner:
-      return fmt::format("add {} as a learner{}", nodes,
-                         s.replacing ? fmt::format(" in place of {}", v.nodes(*s.replacing)) : "");
+      return fmt::format("add {} as a learner{}", nodes, replaced);
     case scenario::MembersStep::Change::promote:
       return fmt::format("promote {}", nodes);
     case scenario::MembersStep::Change::demote:
@@ -258,10 +257,7 @@ std::string words(const scenario::ClientsStep& s, const Vocabulary&) {
 }  // namespace
 
 std::string describe(const std::vector<raft::NodeId>& nodes) {
-  std::string text;
-  for (raft::NodeId node : nodes)
-    text += (text.empty() ? "" : " ") + node::node_name(node);
-  return text.empty() ? "no node" : text;
+  return nodes.empty() ? "no node" : evidence::names_of_nodes(nodes);
 }
 
 std::string describe(const raft::Configuration& configuration) {

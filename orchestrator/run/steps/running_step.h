@@ -65,27 +65,17 @@ class RunningStep {
 using Running = std::unique_ptr<RunningStep>;
 
 // One overload for each kind of step; `number` is the step's number in the file.
-std::unique_ptr<RunningStep> begin(const scenario::FaultStep& step, int number,
-                                   RunContext& context);
-std::unique_ptr<RunningStep> begin(const scenario::RestartStep& step, int number,
-                                   RunContext& context);
-std::unique_ptr<RunningStep> begin(const scenario::HealStep& step, int number, RunContext& context);
-std::unique_ptr<RunningStep> begin(const scenario::ReleaseStep& step, int number,
-                                   RunContext& context);
-std::unique_ptr<RunningStep> begin(const scenario::SleepStep& step, int number,
-                                   RunContext& context);
-std::unique_ptr<RunningStep> begin(const scenario::WaitForStep& step, int number,
-                                   RunContext& context);
-std::unique_ptr<RunningStep> begin(const scenario::ExpectStep& step, int number,
-                                   RunContext& context);
-std::unique_ptr<RunningStep> begin(const scenario::AgreeStep& step, int number,
-                                   RunContext& context);
-std::unique_ptr<RunningStep> begin(const scenario::StartStep& step, int number,
-                                   RunContext& context);
-std::unique_ptr<RunningStep> begin(const scenario::MembersStep& step, int number,
-                                   RunContext& context);
-std::unique_ptr<RunningStep> begin(const scenario::TransferStep& step, int number,
-                                   RunContext& context);
+Running begin(const scenario::FaultStep& step, int number, RunContext& context);
+Running begin(const scenario::RestartStep& step, int number, RunContext& context);
+Running begin(const scenario::HealStep& step, int number, RunContext& context);
+Running begin(const scenario::ReleaseStep& step, int number, RunContext& context);
+Running begin(const scenario::SleepStep& step, int number, RunContext& context);
+Running begin(const scenario::WaitForStep& step, int number, RunContext& context);
+Running begin(const scenario::ExpectStep& step, int number, RunContext& context);
+Running begin(const scenario::AgreeStep& step, int number, RunContext& context);
+Running begin(const scenario::StartStep& step, int number, RunContext& context);
+Running begin(const scenario::MembersStep& step, int number, RunContext& context);
+Running begin(const scenario::TransferStep& step, int number, RunContext& context);
 Running begin(const scenario::RepeatStep& step, int number, RunContext& context);
 Running begin(const scenario::BlockStep& step, int number, RunContext& context);
 Running begin(const scenario::AttemptsStep& step, int number, RunContext& context);
@@ -105,6 +95,9 @@ Running begin(const scenario::RecoverStep& step, int number, RunContext& context
 Running begin_steps(std::span<const scenario::Step> steps);
 // Ends when all have ended, or when one has failed.
 Running begin_together(std::vector<Running> steps);
+// A step without an outcome that only waits. `is_over` is asked after every event and at `wake_at`.
+Running wait_until(std::function<bool(RunContext&)> is_over,
+                   std::optional<raft::Time> wake_at = {});
 // A step that is over already.
 Running ended_with(std::optional<StepResult> outcome = {});
 // Waits for a leader if the target needs one, resolves it, and runs the step that `then` returns.
@@ -119,16 +112,14 @@ Running begin_settling(RunContext& context);
 std::vector<StepResult> judge_thresholds(const RunContext& context);
 
 // Waits until the step with this `when` may begin.
-std::unique_ptr<RunningStep> begin_when(const scenario::WaitForStep& when, int number,
-                                        RunContext& context);
+Running begin_when(const scenario::WaitForStep& when, int number, RunContext& context);
 
 // The end of every scenario, after its last step: heal and restart everything, let the clients end,
 // commit a probe, read every key, and wait until all members have the same state.
-std::unique_ptr<RunningStep> begin_finish(RunContext& context);
+Running begin_finish(RunContext& context);
 
 // Starts those of `nodes` that are down, and ends when all are ready.
-std::unique_ptr<RunningStep> begin_restart(const std::vector<raft::NodeId>& nodes,
-                                           RunContext& context);
+Running begin_restart(const std::vector<raft::NodeId>& nodes, RunContext& context);
 
 // How long a step whose target depends on the leader waits for one.
 inline constexpr scenario::Duration kLeaderPatience{5'000'000};

@@ -347,15 +347,14 @@ class RunningStart final : public RunningStep {
 
 }  // namespace
 
-std::unique_ptr<RunningStep> begin(const scenario::AgreeStep& step, int, RunContext& context) {
+Running begin(const scenario::AgreeStep& step, int, RunContext& context) {
   std::vector<Running> clients;
   for (unsigned i = 0; i < step.parallel; ++i)
     clients.push_back(std::make_unique<RunningAgree>(step, context));
   return begin_together(std::move(clients));
 }
 
-std::unique_ptr<RunningStep> begin(const scenario::StartStep& step, int number,
-                                   RunContext& context) {
+Running begin(const scenario::StartStep& step, int number, RunContext& context) {
   return std::make_unique<RunningStart>(step, number, context);
 }
 

@@ -280,16 +280,17 @@ class EachNode final : public Chain {
   std::size_t next_ = 0;
 };
 
-class UntilLeader final : public RunningStep {
+class Until final : public RunningStep {
  public:
-  explicit UntilLeader(raft::Time deadline) : deadline_(deadline) {}
-  bool advance(RunContext& context) override {
-    return context.view().presumed_leader() || context.now() >= deadline_;
-  }
-  std::optional<raft::Time> wake_at() const override { return deadline_; }
+  Until(std::function<bool(RunContext&)> is_over, std::optional<raft::Time> wake_at)
+      : is_over_(std::move(is_over)), wake_at_(wake_at) {}
+
+  bool advance(RunContext& context) override { return is_over_(context); }
+  std::optional<raft::Time> wake_at() const override { return wake_at_; }
 
  private:
-  raft::Time deadline_;
+  std::function<bool(RunContext&)> is_over_;
+  std::optional<raft::Time> wake_at_;
 };
 
 class WithNodes final : public Chain {
@@ -305,7 +306,10 @@ class WithNodes final : public Chain {
       return std::exchange(then_, nullptr)(context.resolve(target_, number_), context);
     }
     if (!std::exchange(has_waited_, true)) {
-      return std::make_unique<UntilLeader>(context.now() + context.scaled(kLeaderPatience));
+      const raft::Time due = context.now() + context.scaled(kLeaderPatience);
+      return wait_until(
+          [due](RunContext& then) { return then.view().presumed_leader() || then.now() >= due; },
+          due);
     }
     return end(impossible(fmt::format("'{}' matches a node", describe(target_)),
                           "no connected node leads"));
@@ -437,6 +441,10 @@ Running begin_steps(std::span<const scenario::Step> steps) {
 
 Running begin_together(std::vector<Running> steps) {
   return std::make_unique<Together>(std::move(steps), /*race=*/false);
+}
+
+Running wait_until(std::function<bool(RunContext&)> is_over, std::optional<raft::Time> wake_at) {
+  return std::make_unique<Until>(std::move(is_over), wake_at);
 }
 
 Running ended_with(std::optional<StepResult> outcome) {

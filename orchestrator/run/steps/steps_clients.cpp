@@ -8,6 +8,7 @@
 #include "orchestrator/run/faults/partitions.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
 namespace {
@@ -86,24 +87,8 @@ class RunningOperation final : public RunningStep {
     } else if (invoked_ > 0 && (!is_as_expected() || invoked_ == times_)) {
       outcome = StepResult{is_as_expected(), describe(step_), state_of(clerk_, context),
                            Expectation::About::time, !clerk_.succeeded()};
-      if (!outcome->met && !clerk_.succeeded() && asks_in_vain(context.view())) {
-        outcome = impossible(describe(step_),
-                             "`at` names no connected leader; " + state_of(clerk_, context));
-      } else if (!outcome->met && clerk_.has_read() &&
-                 !scenario::promises_of(context.scenario()).fresh_reads) {
-        outcome = impossible(describe(step_), clerk_.state() + ", and its reads may be stale");
-      } else if (!outcome->met && !context.clerks().have_sessions() &&
-                 step_.kind == node::OpKind::cas &&
-                 clerk_.end->phase == evidence::Operation::Phase::info) {
-        outcome =
-            impossible(describe(step_), "it cannot be repeated; " + state_of(clerk_, context));
-      } else if (!outcome->met && !clerk_.succeeded() && !context.clerks().have_sessions() &&
-                 has_met_disk_error(context.view())) {
-        outcome = impossible(describe(step_),
-                             "a server may refuse clients after an error of its disk, until it is "
-                             "restarted; " +
-                                 state_of(clerk_, context));
-      }
+      const std::string excuse = outcome->met ? "" : excuse_for_failure(context);
+      if (!excuse.empty()) outcome = impossible(describe(step_), excuse);
       return true;
     }
     invoke(context);
@@ -152,6 +137,21 @@ class RunningOperation final : public RunningStep {
     conduct.deletes = deletes;
     context.with_clients(
         [&](ClientOutput& out) { clerk_.client.invoke(operation, context.now(), out, conduct); });
+  }
+
+  // Empty if the cluster is to blame.
+  std::string excuse_for_failure(const RunContext& context) const {
+    const std::string state = state_of(clerk_, context);
+    if (!clerk_.succeeded() && asks_in_vain(context.view()))
+      return "`at` names no connected leader; " + state;
+    if (clerk_.has_read() && !scenario::promises_of(context.scenario()).fresh_reads)
+      return clerk_.state() + ", and its reads may be stale";
+    if (context.clerks().have_sessions()) return {};
+    if (step_.kind == node::OpKind::cas && clerk_.end->phase == evidence::Operation::Phase::info)
+      return "it cannot be repeated; " + state;
+    if (clerk_.succeeded() || !has_met_disk_error(context.view())) return {};
+    return "a server may refuse clients after an error of its disk, until it is restarted; " +
+           state;
   }
 
   // A follower may serve a read, but no write.

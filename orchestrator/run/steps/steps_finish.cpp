@@ -356,7 +356,7 @@ class RunningFinish final : public RunningStep {
   }
 
   Phase phase_ = Phase::restarting;
-  std::unique_ptr<RunningStep> restart_;
+  Running restart_;
   raft::Time healed_by_{};
   bool healed_ = false;
   raft::Time clients_until_{};
@@ -384,7 +384,7 @@ class RunningFinish final : public RunningStep {
 
 }  // namespace
 
-std::unique_ptr<RunningStep> begin_finish(RunContext& context) {
+Running begin_finish(RunContext& context) {
   return std::make_unique<RunningFinish>(context);
 }
 

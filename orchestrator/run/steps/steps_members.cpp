@@ -87,13 +87,13 @@ class LeaderRequest : public RunningStep {
  protected:
   // If the request has not taken effect `answer_timeout` after it was sent, it is sent again.
   LeaderRequest(scenario::Duration timeout, scenario::Duration answer_timeout, bool may_fail,
-                RunContext& context)
+                bool needs_leader, RunContext& context)
       : deadline_(context.now() + timeout),
         answer_timeout_(answer_timeout),
         may_fail_(may_fail),
+        needs_leader_(needs_leader),
         next_ask_(context.now()) {}
 
-  void require_leader() { needs_leader_ = true; }
   void fail(std::string detail) {
     end(StepResult{false, expected(), std::move(detail), Expectation::About::time,
                    /*needs_quorum=*/true});
@@ -139,7 +139,7 @@ class LeaderRequest : public RunningStep {
   raft::Time deadline_;
   scenario::Duration answer_timeout_;
   bool may_fail_;
-  bool needs_leader_ = false;
+  bool needs_leader_;
   bool resolved_ = false;
   bool over_ = false;
   raft::Time next_ask_;
@@ -154,13 +154,11 @@ class LeaderRequest : public RunningStep {
 class RunningMembers final : public LeaderRequest {
  public:
   RunningMembers(const scenario::MembersStep& step, int number, RunContext& context)
-      : LeaderRequest(step.timeout, scenario::Duration(500'000), step.may_fail, context),
+      : LeaderRequest(step.timeout, scenario::Duration(500'000), step.may_fail,
+                      needs_leader(step.nodes) || (step.replacing && needs_leader(*step.replacing)),
+                      context),
         step_(step),
-        number_(number) {
-    if (needs_leader(step.nodes) || (step.replacing && needs_leader(*step.replacing))) {
-      require_leader();
-    }
-  }
+        number_(number) {}
 
  private:
   using Change = scenario::MembersStep::Change;
@@ -309,12 +307,10 @@ class RunningTransfer final : public LeaderRequest {
   // A leader aborts a transfer after an election timeout, so the step asks again after that time.
   RunningTransfer(const scenario::TransferStep& step, int number, RunContext& context)
       : LeaderRequest(step.timeout, context.scenario().cluster.settings.raft.election_timeout_max,
-                      step.may_fail, context),
+                      step.may_fail, needs_leader(step.to), context),
         step_(step),
         number_(number),
-        knows_terms_(!scenario::offers(context.scenario(), scenario::can::kLeader)) {
-    if (needs_leader(step.to)) require_leader();
-  }
+        knows_terms_(!scenario::offers(context.scenario(), scenario::can::kLeader)) {}
 
  private:
   void resolve(RunContext& context) override {
@@ -360,13 +356,11 @@ class RunningTransfer final : public LeaderRequest {
 
 }  // namespace
 
-std::unique_ptr<RunningStep> begin(const scenario::MembersStep& step, int number,
-                                   RunContext& context) {
+Running begin(const scenario::MembersStep& step, int number, RunContext& context) {
   return std::make_unique<RunningMembers>(step, number, context);
 }
 
-std::unique_ptr<RunningStep> begin(const scenario::TransferStep& step, int number,
-                                   RunContext& context) {
+Running begin(const scenario::TransferStep& step, int number, RunContext& context) {
   return std::make_unique<RunningTransfer>(step, number, context);
 }
 

@@ -11,20 +11,14 @@
 namespace run {
 namespace {
 
-class RunningMark final : public RunningStep {
- public:
-  RunningMark(const scenario::MarkStep& step, RunContext& context) : step_(step) {
-    context.request_network_totals();
-  }
-  bool advance(RunContext& context) override {
-    const auto& totals = context.view().network_totals();
-    if (totals) context.mark(step_.id).totals = *totals;
+Running mark_moment(const scenario::MarkStep& step, RunContext& context) {
+  context.request_network_totals();
+  return wait_until([&step](RunContext& then) {
+    const auto& totals = then.view().network_totals();
+    if (totals) then.mark(step.id).totals = *totals;
     return totals.has_value();
-  }
-
- private:
-  const scenario::MarkStep& step_;
-};
+  });
+}
 
 // The workload pauses: the entries of an old leader would reset the candidate's timer, and leave
 // its log behind.
@@ -76,7 +70,7 @@ class RunningElect final : public RunningStep {
 }  // namespace
 
 Running begin(const scenario::MarkStep& step, int number, RunContext& context) {
-  if (!step.nodes) return std::make_unique<RunningMark>(step, context);
+  if (!step.nodes) return mark_moment(step, context);
   return begin_with_nodes(*step.nodes, number, [&step](const Nodes& nodes, RunContext& then) {
     then.remember(step.id, nodes);
     return ended_with();

@@ -274,18 +274,15 @@ Running begin_wait(const scenario::Condition& condition, std::string leader_id,
 
 }  // namespace
 
-std::unique_ptr<RunningStep> begin(const scenario::WaitForStep& step, int number,
-                                   RunContext& context) {
+Running begin(const scenario::WaitForStep& step, int number, RunContext& context) {
   return begin_wait(step.condition, step.as, step.timeout, false, step.may_fail, number, context);
 }
 
-std::unique_ptr<RunningStep> begin_when(const scenario::WaitForStep& when, int number,
-                                        RunContext& context) {
+Running begin_when(const scenario::WaitForStep& when, int number, RunContext& context) {
   return begin_wait(when.condition, when.as, when.timeout, true, when.may_fail, number, context);
 }
 
-std::unique_ptr<RunningStep> begin(const scenario::ExpectStep& step, int number,
-                                   RunContext& context) {
+Running begin(const scenario::ExpectStep& step, int number, RunContext& context) {
   return begin_look(step.condition, number, context);
 }
 

@@ -8,20 +8,12 @@
 #include "orchestrator/run/steps/running_step.h"
 
 namespace run {
-namespace {
-
-class AwaitingTests final : public RunningStep {
- public:
-  bool advance(RunContext& context) override {
-    context.tests()->run_due();
-    return context.tests()->is_stage_over();
-  }
-};
-
-}  // namespace
 
 Running await_tests() {
-  return std::make_unique<AwaitingTests>();
+  return wait_until([](RunContext& context) {
+    context.tests()->run_due();
+    return context.tests()->is_stage_over();
+  });
 }
 
 void TestRunner::begin_first() {
