@@ -25,25 +25,31 @@ void compare_texts(std::string_view what, const std::string& kept, const std::st
                               now.empty() ? "unknown" : now));
 }
 
-template <class Value>
-Phrases keys_only_in(const std::map<std::string, Value>& one,
-                     const std::map<std::string, Value>& other) {
-  Phrases keys;
-  for (const auto& [key, value] : one) {
-    if (!other.contains(key)) keys.push_back(key);
-  }
-  return keys;
+void compare_names(std::string_view what, const std::set<std::string>& kept,
+                   const std::set<std::string>& now, Phrases& found) {
+  const auto add = [&](std::string_view who, const std::set<std::string>& one,
+                       const std::set<std::string>& other) {
+    Phrases only;
+    std::ranges::set_difference(one, other, std::back_inserter(only));
+    if (!only.empty())
+      found.push_back(fmt::format("{} that only {}: {}", what, who, fmt::join(only, ", ")));
+  };
+  add("the kept run had", kept, now);
+  add("this run has", now, kept);
 }
 
-void add_names(std::string_view what, const Phrases& names, Phrases& found) {
-  if (!names.empty()) found.push_back(fmt::format("{}: {}", what, fmt::join(names, ", ")));
+template <class Value>
+std::set<std::string> names_in(const std::map<std::string, Value>& map) {
+  std::set<std::string> names;
+  for (const auto& [name, value] : map)
+    names.insert(name);
+  return names;
 }
 
 template <class Value, class Compare>
 void compare_maps(std::string_view what, const std::map<std::string, Value>& kept,
                   const std::map<std::string, Value>& now, Phrases& found, const Compare& compare) {
-  add_names(fmt::format("{} that only the kept run had", what), keys_only_in(kept, now), found);
-  add_names(fmt::format("{} that only this run has", what), keys_only_in(now, kept), found);
+  compare_names(what, names_in(kept), names_in(now), found);
   for (const auto& [key, value] : kept) {
     if (const auto twin = now.find(key); twin != now.end()) compare(key, value, twin->second);
   }
@@ -59,12 +65,6 @@ void compare_kinds(const std::string& name, const Provenance::Kind& kept,
   const auto first = std::ranges::mismatch(kept.text, now.text).in1;
   found.push_back(fmt::format("the kind file {} has changed, first in line {}", now.path,
                               std::count(kept.text.begin(), first, '\n') + 1));
-}
-
-Phrases names_only_in(const std::set<std::string>& one, const std::set<std::string>& other) {
-  Phrases names;
-  std::ranges::set_difference(one, other, std::back_inserter(names));
-  return names;
 }
 
 }  // namespace
@@ -84,13 +84,8 @@ std::string encode_provenance(const Provenance& provenance) {
     line.begin_object().field("word", word).field("path", file.path).field("xxh64", file.xxh64);
     line.end_object();
   }
-  line.end_array().begin_array("variables");
-  for (const std::string& name : provenance.variables)
-    line.element(name);
-  line.end_array().begin_array("program_folders");
-  for (const std::string& folder : provenance.program_folders)
-    line.element(folder);
-  line.end_array().end_line();
+  line.end_array().array("variables", provenance.variables);
+  line.array("program_folders", provenance.program_folders).end_line();
   return text;
 }
 
@@ -129,10 +124,7 @@ std::vector<std::string> differences(const Provenance& kept, const Provenance& n
                  if (before.xxh64 != after.xxh64)
                    found.push_back(fmt::format("the file {} has changed", after.path));
                });
-  add_names("inherited variables that only the kept run had",
-            names_only_in(kept.variables, now.variables), found);
-  add_names("inherited variables that only this run has",
-            names_only_in(now.variables, kept.variables), found);
+  compare_names("inherited variables", kept.variables, now.variables, found);
   return found;
 }
 

@@ -15,6 +15,7 @@
 #include "node/protocol/exit_codes.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
+#include "orchestrator/evidence/reader.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/strings.h"
@@ -194,13 +195,12 @@ std::vector<std::string> server_errors(const std::filesystem::path& folder) {
   if (!wait) return {};
   ServerOutput output;
   for (const raft::NodeId node : evidence::RunFolder{folder}.logged_nodes()) {
-    evidence::each_event<evidence::NodeEvent>(folder, evidence::file_of(node),
-                                              [&](const evidence::NodeEvent& event) {
-                                                output.add(event, *wait);
-                                                return !output.is_of_programs;
-                                              });
+    evidence::EventReader<evidence::NodeEvent> lines(folder, evidence::file_of(node));
+    while (const evidence::NodeEvent* event = lines.next()) {
+      output.add(*event, *wait);
+      if (output.is_of_programs) return {};
+    }
   }
-  if (output.is_of_programs) return {};
 
   std::vector<std::string> quotes;
   if (const auto reply = output.of_drivers.most_frequent(); reply.in_wait > 0)

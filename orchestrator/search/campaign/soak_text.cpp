@@ -363,22 +363,15 @@ std::string soaked_json(std::uint64_t seed, const Trial& trial) {
     line.field(name, number);
   line.field("verdict", name_of(trial.verdict))
       .field("check", trial.check)
-      .begin_array("signatures");
-  for (const std::string& signature : trial.signatures)
-    line.element(signature);
-  line.end_array().field("seconds", trial.seconds).field("folder", trial.folder);
+      .array("signatures", trial.signatures);
+  line.field("seconds", trial.seconds).field("folder", trial.folder);
   const int exit_code = trial.signal != 0 ? engine::kSignalled + static_cast<int>(trial.signal)
                                           : exit_code_of(trial.verdict);
   engine::add_rules(line, trial.broken, trial.is_known);
   line.field("exit_code", trial.is_known ? engine::kPass : exit_code)
       .field("workload", trial.workload)
-      .begin_array("faults_before");
-  for (const std::string& fault : trial.faults)
-    line.element(fault);
-  line.end_array().begin_array("growing");
-  for (const auto& [resource, growth] : trial.growth)
-    line.element(resource);
-  line.end_array();
+      .array("faults_before", trial.faults)
+      .array("growing", trial.growth, [](const auto& one) { return one.first; });
   write_documented(line, trial.documented);
   line.end_line();
   return text;

@@ -68,8 +68,8 @@ bool ends_few(const Tree& tree, std::set<std::string>& few) {
   const bool small = is_node || few.contains(target.substr(0, target.find('+')));
   if (tree.find("id") && small) few.insert(text_at(tree, "id"));
   if (!small && ends_all_targets_at_once(tree)) return false;
-  return std::all_of(tree.children.begin(), tree.children.end(),
-                     [&](const Tree& child) { return ends_few(child, few); });
+  return std::ranges::all_of(tree.children,
+                             [&](const Tree& child) { return ends_few(child, few); });
 }
 
 void restart_before_kills(Tree& list) {

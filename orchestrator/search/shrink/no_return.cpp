@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/look_up.h"
+#include "orchestrator/evidence/reader.h"
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/steps/describe.h"
@@ -43,17 +44,16 @@ std::vector<ForkPoint> fork_points(const std::filesystem::path& folder,
                                    scenario::Duration violation) {
   std::vector<ForkPoint> points{{{}, "the cluster starts"}};
   const raft::Time start = evidence::start_of(folder);
-  evidence::each_event<evidence::FaultEvent>(
-      folder, evidence::Where::kFaults, [&](const auto& event) {
-        const scenario::Duration before = event.at - start - scenario::Duration(1);
-        const bool is_landmark = std::holds_alternative<evidence::FaultStarted>(event.detail) ||
-                                 std::holds_alternative<evidence::FaultEnded>(event.detail) ||
-                                 std::holds_alternative<evidence::NodeKilled>(event.detail);
-        constexpr scenario::Duration kSameMoment{1000};
-        if (is_landmark && before > points.back().at + kSameMoment && before < violation)
-          points.push_back({before, report::printable(report::sentence(event))});
-        return true;
-      });
+  evidence::EventReader<evidence::FaultEvent> faults(folder, evidence::Where::kFaults);
+  while (const evidence::FaultEvent* event = faults.next()) {
+    const scenario::Duration before = event->at - start - scenario::Duration(1);
+    const bool is_landmark = std::holds_alternative<evidence::FaultStarted>(event->detail) ||
+                             std::holds_alternative<evidence::FaultEnded>(event->detail) ||
+                             std::holds_alternative<evidence::NodeKilled>(event->detail);
+    constexpr scenario::Duration kSameMoment{1000};
+    if (is_landmark && before > points.back().at + kSameMoment && before < violation)
+      points.push_back({before, report::printable(report::sentence(*event))});
+  }
   points.push_back({violation, "the violation"});
   return points;
 }

@@ -151,14 +151,27 @@ Shrinker Shrinking::shrinker_for(const scenario::Scenario& failing) const {
                       }
                     });
   // Only the simulator can afford many seeds for each candidate.
-  if (engine::reproduces(failing, reruns_.is_simulated()) && may_raise_frequency())
-    shrinker.prefer_frequent_failures(finder_of_failing_seeds());
+  if (!engine::reproduces(failing, reruns_.is_simulated()) || !may_raise_frequency())
+    return shrinker;
+  shrinker.prefer_frequent_failures(
+      [this](const scenario::Scenario& candidate, unsigned seeds, unsigned least) {
+        throw_if_time_is_up();
+        try {
+          return reruns_.failing_seeds(candidate, seeds, least);
+        } catch (const evidence::HarnessError&) {
+          return std::vector<std::uint64_t>{};
+        }
+      });
   return shrinker;
 }
 
 bool Shrinking::search_with(Shrinker& shrinker) {
   inquiry_.begin(Stage::searching);
-  return within(time_for(shrinker.best()), [&] { shrinker.shrink(); });
+  // On processes, each run of a stretched scenario takes longer by its factor.
+  constexpr unsigned kMaxFactor = 10;
+  const unsigned factor = reruns_.is_simulated() ? 1 : shrinker.best().scaled_by.value_or(1);
+  return within(inquiry_.options().shrink_for.value_or(kShrinkTime * std::min(factor, kMaxFactor)),
+                [&] { shrinker.shrink(); });
 }
 
 bool Shrinking::search_by_clues(const scenario::Scenario& failing, Shrinker& shrinker) {
@@ -196,24 +209,6 @@ void Shrinking::run_result(const scenario::Scenario& shrunk) {
   final_runs_.rate = reruns_.with_other_seeds(shrunk);
   inquiry_.begin(Stage::commenting);
   final_runs_.own = reruns_.follow(shrunk);
-}
-
-FindFailures Shrinking::finder_of_failing_seeds() const {
-  return [this](const scenario::Scenario& candidate, unsigned seeds, unsigned least) {
-    throw_if_time_is_up();
-    try {
-      return reruns_.failing_seeds(candidate, seeds, least);
-    } catch (const evidence::HarnessError&) {
-      return std::vector<std::uint64_t>{};
-    }
-  };
-}
-
-// On processes, each run of a stretched scenario takes longer by its factor.
-scenario::Duration Shrinking::time_for(const scenario::Scenario& scenario) const {
-  constexpr unsigned kMaxFactor = 10;
-  const unsigned factor = reruns_.is_simulated() ? 1 : scenario.scaled_by.value_or(1);
-  return inquiry_.options().shrink_for.value_or(kShrinkTime * std::min(factor, kMaxFactor));
 }
 
 void Shrinking::throw_if_time_is_up() const {

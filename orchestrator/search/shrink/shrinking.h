@@ -37,10 +37,8 @@ class Shrinking {
   bool search_with(Shrinker& shrinker);
   bool search_by_clues(const scenario::Scenario& failing, Shrinker& shrinker);
   void run_result(const scenario::Scenario& shrunk);
-  FindFailures finder_of_failing_seeds() const;
   // A scenario that is made to miss an expectation more often may just have become unfair.
   bool may_raise_frequency() const { return inquiry_.check() != "expectations"; }
-  scenario::Duration time_for(const scenario::Scenario& scenario) const;
   void throw_if_time_is_up() const;
 
   const Reruns& reruns_;

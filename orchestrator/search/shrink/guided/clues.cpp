@@ -7,6 +7,7 @@
 
 #include "orchestrator/checks/guilty_node.h"
 #include "orchestrator/evidence/look_up.h"
+#include "orchestrator/evidence/reader.h"
 
 namespace search {
 namespace {
@@ -105,11 +106,9 @@ class StepTimeline {
 Clues read_clues(const std::filesystem::path& folder, const scenario::Scenario& scenario,
                  const checks::CheckResult& failed) {
   StepTimeline timeline(scenario, failed, checks::guilty_node(folder, failed));
-  evidence::each_event<evidence::FaultEvent>(folder, evidence::Where::kFaults,
-                                             [&](const auto& event) {
-                                               timeline.on_fault(event);
-                                               return true;
-                                             });
+  evidence::EventReader<evidence::FaultEvent> faults(folder, evidence::Where::kFaults);
+  while (const evidence::FaultEvent* event = faults.next())
+    timeline.on_fault(*event);
   const raft::Time start = evidence::start_of(folder);
   std::vector<raft::Time> times;
   for (const auto& [line, since_start] : evidence::times_of(folder, failed.lines))

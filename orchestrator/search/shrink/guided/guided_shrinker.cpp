@@ -210,16 +210,12 @@ bool GuidedShrinker::meets(Candidate& candidate, Quota quota) {
     return candidate.failures < quota.failures &&
            candidate.runs - candidate.failures <= quota.runs - quota.failures;
   };
-  if (is_open()) sample(candidate, quota.runs, is_open);
+  if (is_open()) measure(candidate, quota.runs, is_open);
   return candidate.failures >= quota.failures;
 }
 
-void GuidedShrinker::measure(Candidate& candidate, unsigned runs) {
-  sample(candidate, runs, [] { return true; });
-}
-
-void GuidedShrinker::sample(Candidate& candidate, unsigned runs,
-                            const std::function<bool()>& wants_more) {
+void GuidedShrinker::measure(Candidate& candidate, unsigned runs,
+                             const std::function<bool()>& wants_more) {
   std::vector<scenario::Scenario> tries;
   while (candidate.runs + tries.size() < runs)
     tries.emplace_back(candidate.scenario).seed = next_seed_++;
@@ -230,7 +226,7 @@ void GuidedShrinker::sample(Candidate& candidate, unsigned runs,
     candidate.cost = std::max(candidate.cost, result.cost);
     if (result.fails) ++candidate.failures;
     if (result.fails && !candidate.failing_seed) candidate.failing_seed = seed;
-    return wants_more();
+    return !wants_more || wants_more();
   });
 }
 

@@ -76,9 +76,8 @@ class GuidedShrinker {
   std::optional<Candidate> candidate_of(Draft draft) const;
   // Adds runs until the candidate has met the quota, or cannot.
   bool meets(Candidate& candidate, Quota quota);
-  // Adds runs until it has so many.
-  void measure(Candidate& candidate, unsigned runs);
-  void sample(Candidate& candidate, unsigned runs, const std::function<bool()>& wants_more);
+  // Adds runs until it has so many, or `wants_more` returns false.
+  void measure(Candidate& candidate, unsigned runs, const std::function<bool()>& wants_more = {});
   // With the seed of the best scenario, and then with so many others.
   bool fails_at_all(Candidate& candidate, unsigned other_seeds);
   void adopt(Candidate candidate);
