@@ -52,6 +52,7 @@ target_include_directories(model_pch PRIVATE ${CMAKE_SOURCE_DIR})
 
 squall_part(cluster PCH model_pch PUBLIC scenario evidence node_hosts proxy
   PRIVATE supervisor Threads::Threads)
+target_compile_definitions(cluster PRIVATE $<$<BOOL:${SQUALL_SANITIZE}>:SQUALL_SANITIZED>)
 squall_part(inspect PCH model_pch PUBLIC cluster supervisor)
 squall_part(run PCH model_pch PUBLIC cluster)
 squall_part(checks PUBLIC workloads PRIVATE scenario node_server)

@@ -133,14 +133,14 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
   // The write fails if the parent has ended before that.
   if (::write(STDIN_FILENO, &report, sizeof report) < 0) ::_exit(1);
   for (;;)
-    ::pause();
+    ::syscall(SYS_ppoll, nullptr, 0, nullptr, nullptr, 0);  // libc would mark squall's thread
 }
 
 struct SpawnPlan {
-  const node::ChildPlan& child;
+  node::ChildPlan child;
   node::Executable program;
   std::optional<node::UserChange> user;
-  const supervisor::SerialSupervisor::Enter& enter;
+  supervisor::SerialSupervisor::Enter enter;
 };
 
 [[noreturn]] void become_scheduled_program(const SpawnPlan& plan) {
@@ -262,12 +262,12 @@ Sandbox::Sandbox(const Plan& plan) {
   namespaces_ = sandbox_namespaces(setup);
   ::signal(SIGCHLD, SIG_DFL);  // if it is ignored, children leave no exit status
   node::Pipe reports;
-  first_ = clone_process(namespaces_);
+  const BlockedSignals blocked;
+  const auto become_init = [&, report_to = reports.writer.get()] {
+    become_init_process(setup, plan.has_network ? plan.node : raft::NodeId{}, paths, report_to);
+  };
+  first_ = processes_.emplace_back(LightProcess::Memory::shared, become_init).start(namespaces_);
   if (first_ < 0) refuse_sandbox("make namespaces", errno);
-  if (first_ == 0) {
-    become_init_process(setup, plan.has_network ? plan.node : raft::NodeId{}, paths,
-                        reports.writer.get());
-  }
   reports.writer = proxy::Descriptor();
   try {
     pidfd_ =
@@ -303,22 +303,29 @@ void Sandbox::end() {
 // sibling.
 pid_t Sandbox::spawn(const node::ChildPlan& plan,
                      const supervisor::SerialSupervisor::Enter& enter) const {
-  const SpawnPlan spawned{plan, node::Executable(plan.command, deterministic_environment(plan)),
-                          std::optional<node::UserChange>(plan.user), enter};
+  const std::shared_ptr<const SpawnPlan> spawned(
+      new SpawnPlan{plan, node::Executable(plan.command, deterministic_environment(plan)),
+                    std::optional<node::UserChange>(plan.user), enter});
+  // The kernel marks the memory of a process that changes its user.
+  const auto memory = plan.user ? LightProcess::Memory::copied : LightProcess::Memory::shared;
+  LightProcess& program =
+      processes_.emplace_back(memory, [spawned] { become_scheduled_program(*spawned); });
   node::Pipe reports;
-  const pid_t helper = clone_process(0);
-  if (helper < 0) refuse_sandbox("start a process", errno);
-  if (helper == 0) {
-    node::reset_signals(node::SignalMask::full);
-    pid_t pid = enter_namespaces() ? clone_process(CLONE_PARENT) : -1;
-    if (pid == 0) become_scheduled_program(spawned);
+  LightProcess helper(memory, [&, report_to = reports.writer.get()] {
+    pid_t pid = enter_namespaces() ? program.start(CLONE_PARENT) : -1;
     if (pid < 0) pid = -errno;
-    ::_exit(::write(reports.writer.get(), &pid, sizeof pid) < 0 ? 1 : 0);
-  }
+    ::_exit(::write(report_to, &pid, sizeof pid) < 0 ? 1 : 0);
+  });
+  const BlockedSignals blocked;
+  const pid_t helper_pid = helper.start(0);
+  if (helper_pid < 0) refuse_sandbox("start a process", errno);
   reports.writer = proxy::Descriptor();
   pid_t pid = -ESRCH;
   node::read_message(reports.reader.get(), &pid, sizeof pid);
-  node::await_exit(helper);
+  node::await_exit(helper_pid);
+  // The program closes this pipe just before its exec.
+  char end = 0;
+  node::read_message(reports.reader.get(), &end, sizeof end);
   if (pid < 0) refuse_sandbox("enter the namespaces", -pid);
   return pid;
 }

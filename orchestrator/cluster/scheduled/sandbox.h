@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <list>
 #include <string>
 
 #include <sys/types.h>
@@ -12,6 +13,7 @@
 #include "node/hosts/binary/lifecycle/private_dirs.h"
 #include "node/hosts/site.h"
 #include "node/process/machine_lacks.h"
+#include "orchestrator/cluster/scheduled/light_process.h"
 #include "orchestrator/supervisor/serial/serial_supervisor.h"
 
 namespace cluster {
@@ -76,6 +78,7 @@ class Sandbox {
   void end();
   proxy::Descriptor fetch(int fd, const char* name) const;
 
+  mutable std::list<LightProcess> processes_;
   pid_t first_ = 0;  // init: it only adopts orphans
   proxy::Descriptor pidfd_;
   proxy::Descriptor root_;

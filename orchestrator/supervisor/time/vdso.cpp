@@ -63,6 +63,14 @@ std::uint64_t top_word_of_stack(const Caller& caller) {
   return name + text->size() + 1;
 }
 
+// After a failed first exec, a process may still share squall's memory, and with it squall's vDSO.
+bool has_memory_of_squall(const Caller& caller) {
+  const std::uint64_t at = ::getauxval(AT_RANDOM);
+  std::uint64_t own = 0;
+  std::memcpy(&own, std::bit_cast<const void*>(at), sizeof own);
+  return caller.load<std::uint64_t>(at) == own;
+}
+
 const VdsoLayout& vdso_layout() {
   static const VdsoLayout kLayout = read_vdso_layout();
   return kLayout;
@@ -76,6 +84,7 @@ std::uint64_t clock_function_of(const Caller& caller) {
 }
 
 std::optional<Runtime> patch_vdso(const Caller& caller, ClockUse use) {
+  if (use == ClockUse::virtual_time && has_memory_of_squall(caller)) return std::nullopt;
   const VdsoLayout& layout = vdso_layout();
   const std::uint64_t base = auxiliary_value(caller, AT_SYSINFO_EHDR);
   const std::uint64_t room = base + layout.room;
