@@ -15,6 +15,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "orchestrator/supervisor/code/shared_memo.h"
 #include "orchestrator/supervisor/cpu/cpu.h"
 
 namespace supervisor {
@@ -27,13 +28,13 @@ void check_libseccomp(int result) {
 }
 
 // seccomp_load() allocates, which a child must not do between fork and exec.
-std::vector<sock_filter> exported(scmp_filter_ctx rules) {
+std::string exported(scmp_filter_ctx rules) {
   const proxy::Descriptor file(::memfd_create("filter", MFD_CLOEXEC), "memfd_create");
   check_libseccomp(::seccomp_export_bpf(rules, file.get()));
-  std::vector<sock_filter> program(BPF_MAXINSNS);
-  const ssize_t bytes = ::pread(file.get(), program.data(), BPF_MAXINSNS * sizeof(sock_filter), 0);
+  std::string program(BPF_MAXINSNS * sizeof(sock_filter), '\0');
+  const ssize_t bytes = ::pread(file.get(), program.data(), program.size(), 0);
   if (bytes < 0) check_libseccomp(-errno);
-  program.resize(static_cast<std::size_t>(bytes) / sizeof(sock_filter));
+  program.resize(static_cast<std::size_t>(bytes));
   return program;
 }
 
@@ -46,6 +47,34 @@ void add_rule(scmp_filter_ctx filter, std::uint32_t action, int number, const Ar
   const bool is_conditional = test.kind != ArgumentTest::Kind::always;
   check_libseccomp(::seccomp_rule_add_array(filter, action, number, is_conditional ? 1 : 0,
                                             is_conditional ? &comparison : nullptr));
+}
+
+std::string compiled(Modes modes) {
+  const std::unique_ptr<void, void (*)(void*)> rules(::seccomp_init(SCMP_ACT_ALLOW),
+                                                     ::seccomp_release);
+  if (!rules) check_libseccomp(-ENOMEM);
+  check_libseccomp(::seccomp_attr_set(rules.get(), SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_NOTIFY));
+  constexpr std::uint32_t kBinarySearch = 2;
+  ::seccomp_attr_set(rules.get(), SCMP_FLTATR_CTL_OPTIMIZE, kBinarySearch);
+  std::vector<bool> is_listed(kSyscallNumbers);
+  std::vector<bool> is_trapped(kSyscallNumbers);
+  for (const SyscallRule& rule : syscall_rules()) {
+    const int number = cpu::syscall_number(rule.name);
+    if (number < 0 || (rule.modes & modes) == 0) continue;
+    const auto index = static_cast<std::size_t>(number);
+    is_listed.at(index) = true;
+    if (rule.handler != Handler::none) {
+      add_rule(rules.get(), SCMP_ACT_NOTIFY, number, rule.test);
+      is_trapped[index] = true;
+    } else if (rule.policy != Policy::passed && !is_trapped[index]) {
+      add_rule(rules.get(), SCMP_ACT_ERRNO(static_cast<std::uint32_t>(rule.error)), number, {});
+    }
+  }
+  for (std::size_t number = 0; (modes & kScheduled) != 0 && number < kSyscallNumbers; ++number) {
+    if (!is_listed[number])
+      add_rule(rules.get(), SCMP_ACT_ERRNO(ENOSYS), static_cast<int>(number), {});
+  }
+  return exported(rules.get());
 }
 
 // A message of one byte, with room for one descriptor.
@@ -73,30 +102,15 @@ std::string syscall_name(int number) {
 }
 
 Filter::Filter(Modes modes) : by_number_(kSyscallNumbers), architecture_(::seccomp_arch_native()) {
-  const std::unique_ptr<void, void (*)(void*)> rules(::seccomp_init(SCMP_ACT_ALLOW),
-                                                     ::seccomp_release);
-  if (!rules) check_libseccomp(-ENOMEM);
-  check_libseccomp(::seccomp_attr_set(rules.get(), SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_NOTIFY));
-  constexpr std::uint32_t kBinarySearch = 2;
-  ::seccomp_attr_set(rules.get(), SCMP_FLTATR_CTL_OPTIMIZE, kBinarySearch);
-  std::vector<bool> is_listed(kSyscallNumbers);
   for (const SyscallRule& rule : syscall_rules()) {
-    const int number = cpu::syscall_number(rule.name);
-    if (number < 0 || (rule.modes & modes) == 0) continue;
-    const auto index = static_cast<std::size_t>(number);
-    is_listed.at(index) = true;
-    if (rule.handler != Handler::none) {
-      add_rule(rules.get(), SCMP_ACT_NOTIFY, number, rule.test);
-      by_number_[index].push_back(&rule);
-    } else if (rule.policy != Policy::passed && by_number_[index].empty()) {
-      add_rule(rules.get(), SCMP_ACT_ERRNO(static_cast<std::uint32_t>(rule.error)), number, {});
-    }
+    if (rule.handler == Handler::none || (rule.modes & modes) == 0) continue;
+    if (const int number = cpu::syscall_number(rule.name); number >= 0)
+      by_number_.at(static_cast<std::size_t>(number)).push_back(&rule);
   }
-  for (std::size_t number = 0; (modes & kScheduled) != 0 && number < kSyscallNumbers; ++number) {
-    if (!is_listed[number])
-      add_rule(rules.get(), SCMP_ACT_ERRNO(ENOSYS), static_cast<int>(number), {});
-  }
-  program_ = exported(rules.get());
+  const std::string program =
+      memoized("filter " + std::to_string(modes), [&] { return compiled(modes); });
+  program_.resize(program.size() / sizeof(sock_filter));
+  std::memcpy(program_.data(), program.data(), program.size());
 
   int ends[2] = {-1, -1};
   ::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends);

@@ -3,38 +3,38 @@
 
 #include <algorithm>
 #include <cstring>
-#include <map>
-#include <tuple>
+#include <fstream>
+#include <sstream>
 
 #include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include "orchestrator/supervisor/code/shared_memo.h"
 #include "proxy/wire/numbers.h"
 
 namespace supervisor {
 namespace {
 
-// Nothing if the code cannot be read.
-std::optional<std::vector<std::uint64_t>> offsets_in_code(const Caller& caller,
-                                                          const Mapping& mapping,
-                                                          std::string_view wanted) {
+// Separated by spaces. The file is searched, since a process may be patched already.
+std::string offsets_in_file(const Caller& caller, const Mapping& mapping, std::string_view wanted) {
   constexpr std::uint64_t kSearched = 2 << 20;
-  constexpr std::uint64_t kChunk = 1 << 16;  // a buffer for all would cost a page fault per page
-  const std::uint64_t end = std::min(mapping.to - mapping.from, kSearched);
-  std::vector<std::uint64_t> offsets;
-  std::string text;
-  for (std::uint64_t from = 0; from < end; from += kChunk) {
-    text.resize(std::min(end - from, kChunk + wanted.size() - 1));
-    if (!caller.read(mapping.from + from, text.data(), text.size())) return std::nullopt;
-    // Most bytes of code are common, so a search for the first one would be slow.
-    const auto next = [&](std::size_t at) {
-      return static_cast<const char*>(
-          ::memmem(&text[at], text.size() - at, wanted.data(), wanted.size()));
-    };
-    for (const char* at = next(0); at != nullptr;
-         at = next(static_cast<std::size_t>(at - text.data()) + 1))
-      offsets.push_back(from + static_cast<std::uint64_t>(at - text.data()));
-  }
+  std::string text(std::min(mapping.to - mapping.from, kSearched), '\0');
+  std::ifstream file(path_through_root(caller, mapping.path), std::ios::binary);
+  file.seekg(static_cast<std::streamoff>(mapping.offset));
+  // A deleted file is left only in memory.
+  if (!file) caller.read(mapping.from, text.data(), text.size());
+  file.read(text.data(), std::ssize(text));
+  std::string offsets;
+  // Most bytes of code are common, so a search for the first one would be slow.
+  const auto next = [&](std::size_t at) {
+    return static_cast<const char*>(
+        ::memmem(&text[at], text.size() - at, wanted.data(), wanted.size()));
+  };
+  for (const char* at = next(0); at != nullptr;
+       at = next(static_cast<std::size_t>(at - text.data()) + 1))
+    offsets += fmt::format("{} ", at - text.data());
   return offsets;
 }
 
@@ -42,6 +42,21 @@ std::optional<std::vector<std::uint64_t>> offsets_in_code(const Caller& caller,
 
 std::uint64_t page_bytes() {
   return static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
+}
+
+// In a chroot, the paths in /proc/PID/maps begin with the chroot's own folder.
+std::string path_through_root(const Caller& caller, std::string_view path) {
+  const std::string link = fmt::format("/proc/{}/root", caller.thread());
+  const std::string root = link_text(AT_FDCWD, link);
+  if (path.starts_with(root + '/')) path.remove_prefix(root.size());
+  return link + std::string(path);
+}
+
+std::string identity_of_file(const Caller& caller, const Mapping& mapping) {
+  FileStatus status{};
+  ::stat(path_through_root(caller, mapping.path).c_str(), &status);
+  return fmt::format("{} {} {} {} {}.{}", mapping.path, mapping.device, mapping.inode,
+                     status.st_size, status.st_mtim.tv_sec, status.st_mtim.tv_nsec);
 }
 
 std::vector<Mapping> code_mappings(const Caller& caller) {
@@ -102,28 +117,22 @@ void ProcessCode::write(std::uint64_t address, std::string_view bytes) const {
 
 std::vector<std::uint64_t> ProcessCode::addresses_of(std::string_view file,
                                                      std::string_view found) const {
-  // Each restart would search the same program again.
-  using Search = std::tuple<std::string, std::uint64_t, std::uint64_t, std::string>;
-  thread_local std::map<Search, std::vector<std::uint64_t>> known;
-  for (const Mapping& mapping : code_mappings(caller_)) {
-    if (mapping.path.find(file) == std::string::npos) continue;
-    const auto is_there = [&](std::uint64_t offset) {
-      std::string text(found.size(), '\0');
-      return caller_.read(mapping.from + offset, text.data(), text.size()) && text == found;
-    };
-    const Search search(mapping.path, mapping.inode, mapping.to - mapping.from, found);
-    const auto entry = known.find(search);
-    const bool is_known = entry != known.end() && std::ranges::all_of(entry->second, is_there);
-    const std::optional offsets =
-        is_known ? entry->second : offsets_in_code(caller_, mapping, found);
-    if (!offsets) return {};
-    known.try_emplace(search, *offsets);
-    std::vector<std::uint64_t> addresses = *offsets;
-    for (std::uint64_t& address : addresses)
-      address += mapping.from;
-    return addresses;
-  }
-  return {};
+  if (!mappings_) mappings_ = code_mappings(caller_);
+  const auto mapping = std::ranges::find_if(
+      *mappings_, [file](const Mapping& one) { return one.path.find(file) != std::string::npos; });
+  if (mapping == mappings_->end()) return {};
+  const auto is_there = [&](std::uint64_t address) {
+    std::string text(found.size(), '\0');
+    return caller_.read(address, text.data(), text.size()) && text == found;
+  };
+  const std::string key =
+      fmt::format("offsets {} {} {}", identity_of_file(caller_, *mapping), mapping->offset, found);
+  std::vector<std::uint64_t> addresses;
+  std::istringstream offsets(
+      memoized(key, [&] { return offsets_in_file(caller_, *mapping, found); }));
+  for (std::uint64_t offset = 0; offsets >> offset;)
+    if (is_there(mapping->from + offset)) addresses.push_back(mapping->from + offset);
+  return addresses;
 }
 
 bool ProcessCode::replace(std::string_view file, std::string_view found,

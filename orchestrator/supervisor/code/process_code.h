@@ -22,6 +22,11 @@ class PatchRefused : public std::runtime_error {
 
 std::uint64_t page_bytes();
 
+// How squall reaches a file that the caller has mapped.
+std::string path_through_root(const Caller& caller, std::string_view path);
+// Changes with the content of the mapped file.
+std::string identity_of_file(const Caller& caller, const Mapping& mapping);
+
 // The executable mappings of files.
 std::vector<Mapping> code_mappings(const Caller& caller);
 
@@ -50,6 +55,7 @@ class ProcessCode {
  private:
   const Caller& caller_;
   proxy::Descriptor memory_;  // unlike process_vm_writev, it can write to code pages
+  mutable std::optional<std::vector<Mapping>> mappings_;  // read at the first search
 };
 
 }  // namespace supervisor

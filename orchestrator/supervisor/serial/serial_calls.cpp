@@ -160,9 +160,13 @@ Served SerialCalls::serve_on_disk(const TimedCall& call) {
 }
 
 Answer SerialCalls::serve_new_code(Thread& thread, const TimedCall& call) {
-  const std::vector<Mapping> code = code_mappings(call.caller);
-  hide_hardware_random(call, code);
-  replace_counter_reads(call.caller, code, ClockUse::virtual_time, parts_.unmodelled,
+  // The loader closes each library that it has mapped, and later protects one after the other.
+  std::optional<std::vector<Mapping>>& code = thread.process->code;
+  const bool may_be_new = !code || call.syscall == Syscall::program_start;
+  if (may_be_new) code = code_mappings(call.caller);
+  hide_hardware_random(call, code.value());
+  if (!may_be_new) return Answer::pass();
+  replace_counter_reads(call.caller, code.value(), ClockUse::virtual_time, parts_.unmodelled,
                         [&] { return parts_.tasks.try_stop(thread); });
   return thread.tracee ? Answer::error(kRestartInAnyCase) : Answer::pass();
 }
@@ -173,6 +177,7 @@ Answer SerialCalls::serve_descriptor_change(const Thread& thread, const TimedCal
                           (call.integer(2) & O_ASYNC) != 0;
   may_signal_on_io_ = may_signal_on_io_ || sets_async || call.syscall == Syscall::signal_on_io;
   if (call.syscall == Syscall::close) parts_.sockets.note_linger(call);
+  if (call.syscall == Syscall::close) thread.process->code.reset();
   SignalFiles& signal_files = parts_.processes.signal_files();
   if (call.syscall == Syscall::epoll_ctl && !signal_files.is_empty()) {
     if (const SharedOpenFile file = call.caller.open_file(call.integer(2)))

@@ -372,6 +372,7 @@ void Tasks::after_exec(Process& process) {
   if (!runtime) return;
   process.is_go = runtime == Runtime::go;
   process.sysmon.reset();
+  process.code.reset();
   process.has_new_program = true;
   process.memory = process.pid;
   events_.on_exec(process);

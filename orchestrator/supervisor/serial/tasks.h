@@ -54,6 +54,7 @@ struct Process {
   proxy::Descriptor pidfd{};
   bool is_go = false;
   std::optional<Sysmon> sysmon{};
+  std::optional<std::vector<Mapping>> code{};  // nothing if it may have mapped more since
   bool has_ended = false;
   bool is_settled = false;                 // the others have learnt of its end
   bool has_new_program = false;            // whose first call has not been served

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/supervisor/time/cycle_counter.h"
 
-#include <map>
 #include <mutex>
 #include <set>
+#include <sstream>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -11,8 +11,10 @@
 #include <sys/syscall.h>
 
 #include "orchestrator/supervisor/code/process_code.h"
+#include "orchestrator/supervisor/code/shared_memo.h"
 #include "orchestrator/supervisor/cpu/cpu.h"
 #include "orchestrator/supervisor/time/vdso.h"
+#include "proxy/wire/base64.h"
 
 namespace supervisor {
 namespace {
@@ -35,23 +37,27 @@ FileSites sites_in_file(const std::string& path) {
   return sites;
 }
 
-// In a chroot, the paths in /proc/PID/maps begin with the chroot's own folder.
-std::string path_through_root(const Caller& caller, std::string_view path) {
-  const std::string link = fmt::format("/proc/{}/root", caller.thread());
-  const std::string root = link_text(AT_FDCWD, link);
-  if (path.starts_with(root + '/')) path.remove_prefix(root.size());
-  return link + std::string(path);
+// One site to a line, with its code in hex; "none" for nothing.
+std::string sites_as_text(const FileSites& sites) {
+  if (!sites) return "none";
+  std::string text;
+  for (const CounterSite& site : *sites)
+    text += fmt::format("{} {}\n", site.offset, squall::hex_of(site.code));
+  return text;
 }
 
-const FileSites& sites_of(const Caller& caller, const Mapping& mapping) {
-  static std::mutex mutex;  // in real time, each supervisor has a thread
-  static std::map<std::pair<std::string, std::uint64_t>, FileSites> known;
-  const std::lock_guard lock(mutex);
-  const auto [entry, is_new] = known.try_emplace({mapping.path, mapping.inode}, std::in_place);
+FileSites sites_of(const Caller& caller, const Mapping& mapping) {
+  std::vector<CounterSite> sites;
   // The loader has timed its start already, only for its statistics.
-  if (is_new && mapping.path.find("/ld-linux") == std::string::npos)
-    entry->second = sites_in_file(path_through_root(caller, mapping.path));
-  return entry->second;
+  if (mapping.path.find("/ld-linux") != std::string::npos) return sites;
+  const std::string text = memoized("counter sites " + identity_of_file(caller, mapping), [&] {
+    return sites_as_text(sites_in_file(path_through_root(caller, mapping.path)));
+  });
+  if (text == "none") return std::nullopt;
+  std::istringstream lines(text);
+  for (CounterSite site; lines >> site.offset >> site.code;)
+    sites.push_back({site.offset, squall::from_hex(site.code).value()});
+  return sites;
 }
 
 std::optional<std::uint64_t> map_near(Tracee& tracee, const Mapping& mapping, std::size_t size) {
@@ -102,7 +108,7 @@ void replace_counter_reads(const Caller& caller, std::span<const Mapping> mappin
                                           cpu::counter_name()));
       if (use == ClockUse::virtual_time) unmodelled.note_real_time("program reads the real clock");
     };
-    const FileSites& found = sites_of(caller, mapping);
+    const FileSites found = sites_of(caller, mapping);
     if (!found) {
       give_up();
       continue;
