@@ -40,7 +40,14 @@ target_link_libraries(squall-node PRIVATE node_loop)
 squall_use_pch(standard_pch squall-node)
 
 add_executable(squall-client client_main.cpp)
-target_link_libraries(squall-client PRIVATE node_client)
+target_link_libraries(squall-client PRIVATE node_client node_rpc node_decoders proxy_wire)
+# Each start of a node starts one, and loading these libraries would take most of that time.
+foreach(library protobuf nghttp2 http_parser utf8proc)
+  find_library(STATIC_${library} lib${library}.a)
+  target_link_libraries(squall-client PRIVATE $<$<BOOL:${STATIC_${library}}>:${STATIC_${library}}>)
+endforeach()
+# Otherwise they would take its templates from objects that need further libraries.
+target_link_libraries(squall-client PRIVATE stdc++)
 target_link_options(squall-client PRIVATE LINKER:--as-needed)
 squall_use_pch(standard_pch squall-client)
 

@@ -22,7 +22,7 @@ using proxy::Descriptor;
 // Appends what can be read now. Returns false at the end of the stream, and after a reset, which
 // leaves errno set.
 bool read_available(int fd, std::string& bytes) {
-  std::array<char, 16384> part{};
+  std::array<char, 65536> part;
   errno = 0;
   const ssize_t size = ::read(fd, part.data(), part.size());
   if (size > 0) decoders::append_bounded(bytes, {part.data(), static_cast<std::size_t>(size)});
@@ -37,7 +37,9 @@ class SocketAttempt final : public Attempt {
  public:
   SocketAttempt(const RequestTemplates& client, const Request& request,
                 std::optional<std::uint16_t> reply_port)
-      : socket_(new_socket()),
+      : client_(client),
+        protocol_(request.protocol),
+        socket_(new_socket()),
         exchange_(exchange_for(request.protocol, client)),
         port_(request.port) {
     const int yes = 1;
@@ -88,16 +90,18 @@ class SocketAttempt final : public Attempt {
     return reply;
   }
 
-  // The server may have closed the connection, or have announced that, since the last reply.
-  bool reuse_for(const Request& request) override {
-    if (request.method == nullptr || request.port != port_ || !exchange_->is_reusable())
-      return false;
-    std::string bytes;
-    if (!read_available(socket_.get(), bytes) || !bytes.empty()) return false;
+  bool is_reusable() const override { return unsent_.empty() && exchange_->is_reusable(); }
+
+  bool can_take(const Request& request) const override {
+    return request.protocol == protocol_ && request.port == port_ && is_reusable();
+  }
+
+  void reuse_for(const Request& request) override {
+    // Only HTTP/2 has state that outlives a request.
+    if (protocol_ != Request::Protocol::grpc) exchange_ = exchange_for(protocol_, client_);
     has_sent_ = false;
     exchange_->begin(request);
     send_output();
-    return true;
   }
 
  private:
@@ -117,9 +121,11 @@ class SocketAttempt final : public Attempt {
     unsent_.erase(0, static_cast<std::size_t>(size));
   }
 
+  const RequestTemplates& client_;
+  const Request::Protocol protocol_;
   Descriptor socket_;
   Descriptor listener_;
-  const std::unique_ptr<Exchange> exchange_;
+  std::unique_ptr<Exchange> exchange_;
   const std::uint16_t port_;
   std::string unsent_;
   bool has_sent_ = false;

@@ -8,6 +8,7 @@
 #include <poll.h>
 
 #include "node/client/exchange.h"
+#include "raft/assert.h"
 
 namespace node::client {
 
@@ -25,8 +26,11 @@ class Attempt {
   // Does what it can without blocking. Returns the reply once it is whole. Throws Unsent, or
   // another std::runtime_error if the request may have taken effect.
   virtual std::optional<Reply> advance() = 0;
-  // After a reply: whether it can make this request too. If so, it has begun that.
-  virtual bool reuse_for(const Request& /*request*/) { return false; }
+  // After a reply: whether its connection can take this request.
+  virtual bool can_take(const Request& /*request*/) const { return false; }
+  virtual bool is_reusable() const { return false; }
+  // Precondition: can_take(). Throws as advance() does.
+  virtual void reuse_for(const Request& /*request*/) { RAFT_ASSERT(false); }
 };
 
 // Throws as advance() does. With `reply_port`, the server answers by connecting to that.

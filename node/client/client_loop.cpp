@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "node/client/attempt.h"
+#include "node/client/connection_trial.h"
 #include "node/client/operation.h"
 #include "proxy/edge/descriptor.h"
 
@@ -17,7 +18,10 @@ namespace {
 class ClientLoop {
  public:
   explicit ClientLoop(const Config& config)
-      : client_(config), is_survey_(config.is_survey()), shapes_(config.samples) {}
+      : client_(config),
+        is_survey_(config.is_survey()),
+        shapes_(config.samples),
+        keeps_connections_(shapes_.first(kKeptConnection, Meaning::refuted) != nullptr) {}
 
   void run() {
     for (std::string unread;;) {
@@ -25,8 +29,17 @@ class ClientLoop {
       for (const Open& one : open_)
         std::ranges::copy(one.begins_at ? kNoWaits : one.attempt->waits(),
                           std::back_inserter(waits));
+      const std::size_t first_idle = waits.size();
+      for (const auto& idle : idle_)
+        waits.push_back(idle->waits()[0]);
+      if (trial_) waits.push_back(trial_->waits()[0]);
       ::poll(waits.data(), waits.size(), milliseconds_to_deadline());
       const std::chrono::microseconds now = proxy::monotonic_now();
+      // The server has closed such a connection, or announces that.
+      for (std::size_t at = idle_.size(); at-- > 0;)
+        if (waits[first_idle + at].revents != 0)
+          idle_.erase(idle_.begin() + static_cast<std::ptrdiff_t>(at));
+      if (trial_) advance_trial(waits.back().revents != 0, now);
       auto wait = waits.begin() + 1;
       for (Open& one : open_) {
         if (wait[0].revents != 0 || wait[1].revents != 0) advance(one);
@@ -50,8 +63,8 @@ class ClientLoop {
   static constexpr std::array<pollfd, 2> kNoWaits{{{-1, 0, 0}, {-1, 0, 0}}};
 
   int milliseconds_to_deadline() const {
-    if (open_.empty()) return -1;
-    auto next = std::chrono::microseconds::max();
+    if (open_.empty() && !trial_) return -1;
+    auto next = trial_ ? trial_->deadline() : std::chrono::microseconds::max();
     for (const Open& one : open_)
       next = std::min({next, one.deadline, one.begins_at.value_or(next)});
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(next - proxy::monotonic_now());
@@ -59,11 +72,12 @@ class ClientLoop {
   }
 
   bool read_requests(std::string& unread) {
-    std::array<char, 16384> part{};
+    std::array<char, 65536> part;
     const ssize_t size = ::read(STDIN_FILENO, part.data(), part.size());
     if (size <= 0) return size < 0 && errno == EINTR;
+    std::size_t end = unread.size();
     unread.append(part.data(), static_cast<std::size_t>(size));
-    for (std::size_t end = 0; (end = unread.find('\n')) != std::string::npos;) {
+    for (; (end = unread.find('\n', end)) != std::string::npos; end = 0) {
       const Tree line = rpc::parse_json(std::string_view(unread).substr(0, end));
       unread.erase(0, end + 1);
       const std::chrono::microseconds now = proxy::monotonic_now();
@@ -116,26 +130,60 @@ class ClientLoop {
       one.operation.values()["reply_port"] = Tree::of_number(*reply_port);
     }
     guarded(one.operation, [&] {
-      const Request request = client_.request(*described, one.operation.values());
-      while (!idle_.empty()) {
-        one.attempt = std::move(idle_.back());
-        idle_.pop_back();
-        if (one.attempt->reuse_for(request)) return;
+      const Request request =
+          client_.request(*described, one.operation.values(), connection_of(*described));
+      const auto idle =
+          std::ranges::find_if(idle_, [&](const auto& kept) { return kept->can_take(request); });
+      if (idle == idle_.end() || reply_port) {
+        one.attempt = begin_attempt(client_, request, reply_port);
+        return;
       }
-      one.attempt = begin_attempt(client_, request, reply_port);
+      one.attempt = std::move(*idle);
+      idle_.erase(idle);
+      one.attempt->reuse_for(request);
     });
   }
 
+  // The trial has shown only what the port of reads does.
+  Connection connection_of(const Tree& described) const {
+    const bool is_tried =
+        keeps_connections_ && client_.port_of(described) == client_.port_of(*client_.find("read"));
+    const bool is_kept =
+        described.find("grpc") != nullptr || (is_tried && !is_answered_by_call(described));
+    return is_kept ? Connection::kept : Connection::closed;
+  }
+
+  void begin_trial(std::chrono::microseconds now) {
+    const Tree& read = *client_.find("read");
+    if (shapes_.first("write", Meaning::done) == nullptr || read.find("grpc") != nullptr ||
+        read.find("command") != nullptr || is_answered_by_call(read))
+      return;
+    if (trial_.emplace(client_, now).state() != ConnectionTrial::State::open) trial_.reset();
+  }
+
+  void advance_trial(bool is_ready, std::chrono::microseconds now) {
+    ConnectionTrial& trial = trial_.value();
+    trial.advance(is_ready, now);
+    if (trial.state() == ConnectionTrial::State::passed)
+      report({std::string(kKeptConnection), Meaning::refuted, Reply(false, {}, ""), {}});
+    if (trial.state() != ConnectionTrial::State::open) trial_.reset();
+  }
+
+  static void report(const ReplyShapes::Sample& sample) {
+    std::fputs((std::string(kSampleMark) + sample.word() + '\n').c_str(), stderr);
+  }
+
   void advance(Open& one) {
-    constexpr std::size_t kMaxIdle = 16;
     guarded(one.operation, [&] {
       const std::optional<Reply> reply = one.attempt->advance();
       if (!reply) return;
-      if (one.operation.described()->find("grpc") != nullptr && idle_.size() < kMaxIdle)
+      if (connection_of(*one.operation.described()) == Connection::kept &&
+          one.attempt->is_reusable() && idle_.size() < kMaxIdleConnections)
         idle_.push_back(std::move(one.attempt));
       const std::chrono::microseconds now = proxy::monotonic_now();
       const bool was_probing = one.operation.is_probing();
       one.operation.on_reply(*reply);
+      if (was_probing && !one.operation.is_probing()) begin_trial(now);
       const std::chrono::milliseconds pause = one.operation.pause();
       if (was_probing) one.deadline = now + pause + client_.timeout();  // each request's own
       if (pause.count() == 0 || one.operation.described() == nullptr) return begin(one);
@@ -149,7 +197,7 @@ class ClientLoop {
       if (one.operation.has_voided_samples())
         std::fputs((std::string(kSampleMark) + '\n').c_str(), stderr);
       for (const ReplyShapes::Sample& sample : one.operation.take_samples())
-        std::fputs((std::string(kSampleMark) + sample.word() + '\n').c_str(), stderr);
+        report(sample);
     }
     std::string lines;
     std::erase_if(open_, [&lines](const Open& one) {
@@ -163,6 +211,8 @@ class ClientLoop {
   const RequestTemplates client_;
   const bool is_survey_;
   ReplyShapes shapes_;
+  const bool keeps_connections_;
+  std::optional<ConnectionTrial> trial_;
   Tree addresses_;
   std::int64_t node_number_ = 0;
   std::int64_t last_tick_ = 0;

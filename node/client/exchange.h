@@ -19,7 +19,7 @@ class Exchange {
   // Both return the reply once it is whole.
   virtual std::optional<Reply> on_bytes(std::string_view bytes) = 0;
   virtual std::optional<Reply> on_close() { return std::nullopt; }
-  // Whether the connection can take the next request.
+  // After a reply: whether its end is certain, so that the connection can take another request.
   virtual bool is_reusable() const { return false; }
 
  private:

@@ -138,11 +138,10 @@ std::optional<std::string> RequestTemplates::packed(const Tree& body, const Valu
 }
 
 std::string RequestTemplates::http_request(const Tree& described, const Values& values,
-                                           std::uint16_t port) const {
+                                           std::uint16_t port, Connection connection) const {
   std::string head = escaped(described.text_at("http"), values, percent_encoded) + " HTTP/1.1\r\n";
-  // A server with one thread would serve nobody else while a connection stays open.
-  std::map<std::string, std::string> headers{{"Host", fmt::format("{}:{}", host(), port)},
-                                             {"Connection", "close"}};
+  std::map<std::string, std::string> headers{{"Host", fmt::format("{}:{}", host(), port)}};
+  if (connection == Connection::closed) headers["Connection"] = "close";
   const Tree* stated = setting(described, "headers");
   std::string content;
   if (uses_msgpack()) headers["Accept"] = "application/msgpack";
@@ -169,10 +168,12 @@ std::string RequestTemplates::http_request(const Tree& described, const Values& 
   return head + "\r\n" + content;
 }
 
-Request RequestTemplates::request(const Tree& described, const Values& values) const {
+Request RequestTemplates::request(const Tree& described, const Values& values,
+                                  Connection connection) const {
   using enum Request::Protocol;
   const std::uint16_t port = port_of(described);
-  if (described.find("http") != nullptr) return {http, port, http_request(described, values, port)};
+  if (described.find("http") != nullptr)
+    return {http, port, http_request(described, values, port, connection)};
   if (const Tree* text = described.find("line")) {
     if (const auto bytes = packed(*text, values)) return {msgpack_stream, port, *bytes};
     return {line, port, text_of_body(*text, values, within_line) + '\n'};

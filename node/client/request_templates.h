@@ -24,6 +24,9 @@ struct Request {
   std::map<std::string, std::string> metadata{};  // of gRPC
 };
 
+// What becomes of a connection after the reply. gRPC keeps it in any case.
+enum class Connection : std::uint8_t { closed, kept };
+
 // The functions throw rpc::Undecodable.
 class RequestTemplates {
  public:
@@ -39,9 +42,11 @@ class RequestTemplates {
   // Of the survey that runs it.
   std::int64_t time_scale() const { return time_scale_; }
   std::chrono::microseconds timeout() const;
+  std::uint16_t port_of(const Tree& described) const;
   bool uses_msgpack() const { return keys_.text_at("encoding") == "msgpack"; }
 
-  Request request(const Tree& described, const Values& values) const;
+  Request request(const Tree& described, const Values& values,
+                  Connection connection = Connection::closed) const;
   // Makes each request once, so that a wrong method or field shows before any run.
   void try_all() const;
 
@@ -52,10 +57,10 @@ class RequestTemplates {
 
  private:
   bool embeds_any(std::initializer_list<std::string_view> placeholders) const;
-  std::uint16_t port_of(const Tree& described) const;
   // Nothing if the body is sent as a text.
   std::optional<std::string> packed(const Tree& body, const Values& values) const;
-  std::string http_request(const Tree& described, const Values& values, std::uint16_t port) const;
+  std::string http_request(const Tree& described, const Values& values, std::uint16_t port,
+                           Connection connection) const;
 
   Tree keys_;
   rpc::Schema schema_;
