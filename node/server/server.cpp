@@ -71,7 +71,7 @@ std::uint32_t envelope_entries(const raft::Message& message) {
 
 Sizes sizes_of(const raft::Log& log, const std::optional<raft::Snapshot>& snapshot,
                const Store& store) {
-  Sizes sizes{.state_bytes = store.save().size(),
+  Sizes sizes{.state_bytes = store.state_bytes(),
               .snapshot_bytes = snapshot ? snapshot->data->size() : 0};
   for (Index i = log.first_index(); i <= log.last_index(); ++i) {
     const raft::Entry& entry = log.at(i);

@@ -7,16 +7,9 @@
 #include "node/encoding/little_endian.h"
 
 namespace node {
-namespace {
-
-void append_text(std::string& out, std::string_view text) {
-  append_u64(out, text.size());
-  out += text;
-}
-
-}  // namespace
 
 Applied Store::apply(raft::Index index, const ClientRequest& request) {
+  summary_.reset();
   auto found = sessions_.find(request.client);
   if (found == sessions_.end()) {
     if (request.since < expired_up_to_) return {{}, Effect::expired};
@@ -67,27 +60,51 @@ OpResult Store::execute(const Operation& operation) {
   }
 }
 
-std::uint64_t Store::state_digest() const {
-  const std::string bytes = save();
-  return XXH64(bytes.data(), bytes.size(), 0);
+// `put` gets the bytes of save() in pieces. A long value is a piece of its own, and is not copied.
+template <class Put>
+void Store::write_to(const Put& put) const {
+  constexpr std::size_t kPieceBytes = 4096;
+  std::string out;
+  const auto add_text = [&](std::string_view text) {
+    append_u64(out, text.size());
+    if (out.size() + text.size() < kPieceBytes) return static_cast<void>(out += text);
+    put(out);
+    put(text);
+    out.clear();
+  };
+  append_u64(out, values_.size());
+  for (const auto& [key, value] : values_) {
+    add_text(key);
+    add_text(value);
+  }
+  append_u64(out, sessions_.size());
+  for (const auto& [client, session] : sessions_) {
+    add_text(client);
+    append_u64(out, session.last_request);
+    append_u64(out, session.last_index.value);
+    add_text(session.last_result.value);
+    append_u8(out, session.last_result.swapped ? 1 : 0);
+  }
+  append_u64(out, expired_up_to_.value);
+  put(out);
+}
+
+const Store::Summary& Store::summary() const {
+  if (summary_) return *summary_;
+  XXH64_state_t hash;
+  XXH64_reset(&hash, 0);
+  std::uint64_t bytes = 0;
+  write_to([&](std::string_view piece) {
+    XXH64_update(&hash, piece.data(), piece.size());
+    bytes += piece.size();
+  });
+  return summary_.emplace(Summary{XXH64_digest(&hash), bytes});
 }
 
 std::string Store::save() const {
   std::string out;
-  append_u64(out, values_.size());
-  for (const auto& [key, value] : values_) {
-    append_text(out, key);
-    append_text(out, value);
-  }
-  append_u64(out, sessions_.size());
-  for (const auto& [client, session] : sessions_) {
-    append_text(out, client);
-    append_u64(out, session.last_request);
-    append_u64(out, session.last_index.value);
-    append_text(out, session.last_result.value);
-    append_u8(out, session.last_result.swapped ? 1 : 0);
-  }
-  append_u64(out, expired_up_to_.value);
+  out.reserve(state_bytes());
+  write_to([&out](std::string_view piece) { out += piece; });
   return out;
 }
 

@@ -18,6 +18,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -48,8 +49,9 @@ class Store {
   // The result of a get.
   OpResult get(const std::string& key) const;
 
-  // XXH64 (seed 0) of save().
-  std::uint64_t state_digest() const;
+  // XXH64 (seed 0) of save(), and its size. Both are kept until the next change.
+  std::uint64_t state_digest() const { return summary().digest; }
+  std::uint64_t state_bytes() const { return summary().bytes; }
 
   // The whole state as bytes:
   //
@@ -73,6 +75,14 @@ class Store {
     OpResult last_result;
   };
 
+  struct Summary {
+    std::uint64_t digest = 0;
+    std::uint64_t bytes = 0;
+  };
+
+  template <class Put>
+  void write_to(const Put& put) const;
+  const Summary& summary() const;
   OpResult execute(const Operation& operation);
   void expire_oldest_session();
 
@@ -82,6 +92,7 @@ class Store {
   std::map<std::string, Session> sessions_;
   std::map<raft::Index, std::string> by_last_use_;  // client by the log index of its last command
   raft::Index expired_up_to_;  // no expired session has a command after this index
+  mutable std::optional<Summary> summary_;
 };
 
 }  // namespace node
