@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <limits>
 #include <numeric>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -179,18 +180,22 @@ void drop_results(Reducer& reducer, std::vector<Operation>& operations, bool of_
   }
 }
 
-// True if the mutation may have written a value, or a part of one, that the other operation
-// observed.
-bool may_have_produced(const Operation& mutation, const Operation& other,
+// The values that the completed operations have observed.
+std::set<Value> seen_by(const std::vector<Operation>& operations) {
+  std::set<Value> seen;
+  for (const Operation& operation : operations)
+    if (operation.completed()) seen.insert({operation.output, operation.expected});
+  return seen;
+}
+
+// True if the mutation may have written one of these values, or a part of one.
+bool may_have_produced(const Operation& mutation, const std::set<Value>& seen,
                        const StringPool& values) {
-  for (const Value seen : {other.output, other.expected}) {
-    if (mutation.argument == seen) return true;
-    if (mutation.kind == Kind::append && mutation.argument != kNil &&
-        values.at(seen).find(values.at(mutation.argument)) != std::string_view::npos) {
-      return true;
-    }
-  }
-  return false;
+  if (seen.contains(mutation.argument)) return true;
+  if (mutation.kind != Kind::append || mutation.argument == kNil) return false;
+  return std::ranges::any_of(seen, [&](Value one) {
+    return values.at(one).find(values.at(mutation.argument)) != std::string_view::npos;
+  });
 }
 
 }  // namespace
@@ -202,14 +207,16 @@ Counterexample minimize_counterexample(const History& history, std::span<const O
   if (result.end != kNever) {
     kept = failing_prefix(reducer, result.end);
   } else {
+    const std::set<OpIndex> reported(result.operations.begin(), result.operations.end());
     std::vector<bool> named;
     for (const OpIndex index : operations)
-      named.push_back(std::count(result.operations.begin(), result.operations.end(), index) > 0);
+      named.push_back(reported.contains(index));
     kept = reduce_to_named(reducer, named);
   }
   drop_results(reducer, kept, false);
   drop_results(reducer, kept, true);
 
+  const std::set<Value> seen = seen_by(kept);
   Counterexample counterexample;
   std::size_t completed = 0;
   std::size_t others = 0;
@@ -221,13 +228,11 @@ Counterexample minimize_counterexample(const History& history, std::span<const O
     } else if (!operation.mutates()) {
       continue;
     } else {
-      const bool wrote = std::any_of(kept.begin(), kept.end(), [&](const Operation& other) {
-        return other.completed() && may_have_produced(operation, other, reducer.values());
-      });
-      if (!wrote || ++writers > kMostWriters) {
+      if (writers == kMostWriters || !may_have_produced(operation, seen, reducer.values())) {
         ++others;
         continue;
       }
+      ++writers;
     }
     counterexample.operations.push_back(operations[i]);
   }
