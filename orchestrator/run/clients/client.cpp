@@ -190,6 +190,10 @@ void Client::on_error(raft::NodeId from, const node::ClientReply& reply, raft::T
     set_target(reply.leader);
     return send_request(now, out);
   }
+  if (attempts_ == 1 && conduct_.second != raft::NodeId{} && conduct_.second != from) {
+    set_target(conduct_.second);
+    return send_request(now, out);
+  }
   if (!busy) target_next_node();
   back_off(now);
 }

@@ -45,6 +45,7 @@ struct Conduct {
   // The node is asked to delete the key. The history has a put of the empty value, since that is
   // how it shows a missing key.
   bool deletes = false;
+  raft::NodeId second{};  // it asks this node at once if the first refuses, and names no leader
 };
 
 class Client {

@@ -124,7 +124,8 @@ std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
   }
   unanswered_ = {};
   if (is_answered) {
-    answering_.insert(reader_.ok()->node);
+    last_answering_ = reader_.ok()->node;
+    answering_.insert(last_answering_);
     key_is_read_ = true;
     note_answer(context);
     next_node();
@@ -224,6 +225,7 @@ void FinalReads::read(RunContext& context) {
   insists_ = can_answer && owing_.contains(node_) && !has_lost_a_node(context);
   Conduct conduct;
   if (insists_) conduct.only = {node_};
+  if (!insists_ && can_answer) conduct.second = last_answering_;
   reader_.invoke(reads_[key_], context, std::move(conduct));
 }
 

@@ -70,6 +70,7 @@ class FinalReads {
   std::set<raft::NodeId> gone_;    // those of them that no longer serve
   std::set<raft::NodeId> behind_;  // nodes that never showed the probe
   std::set<raft::NodeId> answering_;
+  raft::NodeId last_answering_;
 };
 
 }  // namespace run
