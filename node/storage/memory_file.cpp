@@ -26,7 +26,7 @@ class MemoryDirectory::OpenFile final : public File {
   std::uint64_t size() override { return medium_.size(*id_); }
   std::string read_all() override {
     folder_.require(DiskCall::read, "read", name_);
-    return medium_.contents.at(*id_);
+    return medium_.contents.at(*id_).read_all();
   }
 
   void write_at(std::uint64_t offset, std::string_view bytes) override {

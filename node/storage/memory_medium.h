@@ -7,6 +7,7 @@
 #include <string>
 
 #include "node/disk/medium.h"
+#include "node/storage/file_bytes.h"
 
 namespace node {
 
@@ -15,13 +16,10 @@ struct MemoryMedium final : Medium {
 
   std::uint64_t size(FileId file) override { return contents.at(file).size(); }
   std::string read(FileId file, std::uint64_t offset, std::uint64_t length) override {
-    const std::string& content = contents.at(file);
-    return offset < content.size() ? content.substr(offset, length) : std::string();
+    return contents.at(file).read(offset, length);
   }
   void write(FileId file, std::uint64_t offset, std::string_view bytes) override {
-    std::string& content = contents.at(file);
-    if (content.size() < offset + bytes.size()) content.resize(offset + bytes.size());
-    content.replace(offset, bytes.size(), bytes);
+    contents.at(file).write(offset, bytes);
   }
   void resize(FileId file, std::uint64_t size) override { contents.at(file).resize(size); }
 
@@ -42,7 +40,7 @@ struct MemoryMedium final : Medium {
   }
 
   std::map<std::string, FileId, std::less<>> names;
-  std::map<FileId, std::string> contents;
+  std::map<FileId, FileBytes> contents;
   FileId last_id = kFolder;
 };
 

@@ -87,7 +87,7 @@ void SimulatedDisk::copy_to(const std::filesystem::path& folder) {
   std::error_code error;
   std::filesystem::create_directories(folder, error);
   for (const auto& [name, file] : folder_.medium().names) {
-    const std::string& bytes = folder_.medium().contents.at(file);
+    const std::string bytes = folder_.medium().contents.at(file).read_all();
     // Space that the log has allocated in advance becomes a hole in the file.
     const std::size_t written = bytes.find_last_not_of('\0') + 1;
     std::ofstream out(folder / name, std::ios::binary | std::ios::trunc);

@@ -69,7 +69,7 @@ std::int64_t Inspector::simulated_disk_use(raft::NodeId node) const {
   const node::MemoryMedium& files = simulated_->node_at(node).disk.files();
   std::int64_t bytes = 0;
   for (const auto& [name, file] : files.names)
-    bytes += std::ssize(files.contents.at(file));
+    bytes += static_cast<std::int64_t>(files.contents.at(file).size());
   return bytes;
 }
 
