@@ -298,6 +298,19 @@ Document parse_within(std::size_t growth, std::string_view text, std::string_vie
   return document;
 }
 
+// A suite reads its includes, its kind and its files with parts hundreds of times. Only errors name
+// the file.
+Document parse_once(std::size_t growth, const std::string& text, std::string_view file) {
+  constexpr std::size_t kMaxKept = 128;
+  constexpr std::size_t kMaxKeptBytes = 16 << 10;
+  thread_local std::map<std::string, Document> parsed;
+  if (const auto known = parsed.find(text); known != parsed.end()) return known->second;
+  Document document = parse_within(growth, text, file);
+  if (parsed.size() == kMaxKept) parsed.clear();
+  if (document.errors.empty() && text.size() <= kMaxKeptBytes) parsed.emplace(text, document);
+  return document;
+}
+
 // For each private file that was read, the innermost part of its path that keeps other users out.
 struct Barriers {
   std::mutex mutex;
@@ -380,7 +393,7 @@ Document parse_yaml_file(const std::string& path) {
   }
   if (text.size() > most) return parse_within(growth, text, path);
   const squall::Result<std::string> lines = as_utf8_lines(std::move(text));
-  return lines ? parse_within(growth, *lines, path) : failed(path, lines.error());
+  return lines ? parse_once(growth, *lines, path) : failed(path, lines.error());
 }
 
 }  // namespace scenario
