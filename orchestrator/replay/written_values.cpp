@@ -7,17 +7,19 @@
 
 namespace replay {
 
+constexpr std::hash<std::string_view> kHashOfValue{};
+
 void WrittenValues::written(const std::string& value) {
   if (value.empty()) return;
   if (written_.size() >= kRemembered) written_before_ = std::exchange(written_, {});
-  ++written_[value];
+  ++written_[kHashOfValue(value)];
   sizes_.insert(value.size());
 }
 
 unsigned WrittenValues::writes_of(std::string_view value) const {
   unsigned writes = 0;
   for (const Writes* some : {&written_, &written_before_}) {
-    const auto found = some->find(value);
+    const auto found = some->find(kHashOfValue(value));
     if (found != some->end()) writes += found->second;
   }
   return writes;
@@ -42,11 +44,9 @@ std::optional<std::string> WrittenValues::repeated(const std::string& key,
       known = {};
       return std::nullopt;
     }
-    std::string value(part);
-    const bool once = writes_of(value) == 1;
-    if (!known.parts.insert(value).second && once) {
+    if (!known.parts.insert(kHashOfValue(part)).second && writes_of(part) == 1) {
       known = {};
-      return value;
+      return std::string(part);
     }
     rest.remove_prefix(part.size());
   }

@@ -25,16 +25,10 @@ class WrittenValues {
  private:
   struct Text {
     std::string value;  // as last read
-    std::unordered_set<std::string> parts;
+    std::unordered_set<std::size_t> parts;
   };
-  struct Hash {
-    using is_transparent = void;
-    std::size_t operator()(std::string_view text) const {
-      return std::hash<std::string_view>()(text);
-    }
-  };
-  // The number of writes, by value.
-  using Writes = std::unordered_map<std::string, unsigned, Hash, std::equal_to<>>;
+  // The number of writes, by the hash of a value, which may be large.
+  using Writes = std::unordered_map<std::size_t, unsigned>;
 
   unsigned writes_of(std::string_view value) const;
   std::string_view longest_at(std::string_view text) const;

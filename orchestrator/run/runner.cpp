@@ -180,6 +180,10 @@ void Runner::perform(Output output, raft::Time now) {
   record(events, now);
   journal_.record(output.history, now);
   interpreter_.resources().on_history(output.history);
+  // Large values would pile up in memory before the checks get them.
+  constexpr std::size_t kBytesPerEvent = 1024;
+  for (const evidence::Operation& operation : output.history)
+    events_since_written_ += static_cast<unsigned>(operation.value.size() / kBytesPerEvent);
   for (Action& action : output.actions)
     std::visit([&](auto& detail) { act(detail); }, action);
 }

@@ -32,7 +32,9 @@ class ServiceMetFaults final : public Check {
 
   void on_operation(const evidence::Operation& event) override {
     using Phase = evidence::Operation::Phase;
-    const bool is_read = node::only_reads({event.op, {}, event.value, {}});
+    const bool is_read = node::is_of_register(event.op)
+                             ? event.op == node::OpKind::get
+                             : node::only_reads({event.op, {}, event.value, {}});
     if (event.phase == Phase::invoke && !first_invoked_) first_invoked_ = event.at;
     if (event.phase == Phase::invoke && !is_read && !first_attempt_) first_attempt_ = event.at;
     const bool is_ok = event.phase == Phase::ok;
