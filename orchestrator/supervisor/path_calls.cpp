@@ -157,13 +157,14 @@ Answer serve_open(Call& call, int folder, std::size_t path, int flags, std::size
   const mode_t rights = masked_mode(call, mode);
   proxy::Descriptor opened;
   const Answer answer = create_name(call, name, rights, [&](int parent, const char* last) {
-    const int fd = ::openat(parent, last, flags | O_EXCL | O_CLOEXEC, rights);
+    // An outsider can win every round. Its file then counts as the caller's own.
+    const int once = is_exclusive || lookups < kMaxLookups ? O_EXCL : O_NOFOLLOW;
+    const int fd = ::openat(parent, last, flags | once | O_CLOEXEC, rights);
     if (fd >= 0) opened = proxy::Descriptor(fd, "open");
     return fd;
   });
   const bool was_overtaken = !is_exclusive && answer.value == -EEXIST;
-  if (was_overtaken && lookups < kMaxLookups)
-    return serve_open(call, folder, path, flags, mode, lookups + 1);
+  if (was_overtaken) return serve_open(call, folder, path, flags, mode, lookups + 1);
   return opened.get() < 0 ? answer : inject_fd(call, opened, flags);
 }
 
