@@ -26,7 +26,7 @@ steps:
       - restart: n2
       - {wait_for: {event: {type: disk_call, by: n3}}, premise: true, if_supported: true}
       - {wait_for: {event: {type: vote_granted, by: n3}}, premise: true, if_supported: true}
-  - sleep: 15ms
+  - sleep: 30ms
   - {fault: partition, id: cut, isolate: n2}
   - {fault: freeze_timers, target: n2}
   - {fault: power_loss, target: n3, loses: all}
