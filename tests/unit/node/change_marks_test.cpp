@@ -104,13 +104,13 @@ TEST_F(ChangeMarksTest, marks_go_on_after_a_wipe) {
 }
 
 TEST_F(ChangeMarksTest, a_synchronous_write_covers_only_its_pages) {
-  medium_.contents[kLog].write(0, std::string(kPageBytes, 'o'));
+  medium_.contents[kLog] = std::string(kPageBytes, 'o');
   write(kLog, kPageBytes - 1, std::string(kPageBytes + 2, 'a'));
   write(kLog, 2 * kPageBytes + 1, "s");
   undo_.pages_synced(medium_, kLog, {2 * kPageBytes + 1, 2 * kPageBytes + 2});
   write(kLog, 2 * kPageBytes + 2, "late");
   make_crash_image(medium_, undo_.release(), {.loses = Loses::all}, 1);
-  EXPECT_EQ(medium_.contents[kLog].read_all(),
+  EXPECT_EQ(medium_.contents[kLog],
             std::string(kPageBytes, 'o') + std::string(kPageBytes, '\0') + "as");
 }
 

@@ -85,6 +85,7 @@ steps:
       steps:
         - heal: all
         - sleep: 50s
+      required: false
 finish: {converge: true, timeout: 10s}
 checks: all
 time_limit: 120s
