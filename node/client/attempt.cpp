@@ -22,7 +22,7 @@ using proxy::Descriptor;
 // Appends what can be read now. Returns false at the end of the stream, and after a reset, which
 // leaves errno set.
 bool read_available(int fd, std::string& bytes) {
-  std::array<char, 65536> part;
+  std::array<char, 65536> part{};
   errno = 0;
   const ssize_t size = ::read(fd, part.data(), part.size());
   if (size > 0) decoders::append_bounded(bytes, {part.data(), static_cast<std::size_t>(size)});

@@ -72,7 +72,7 @@ class ClientLoop {
   }
 
   bool read_requests(std::string& unread) {
-    std::array<char, 65536> part;
+    std::array<char, 65536> part{};
     const ssize_t size = ::read(STDIN_FILENO, part.data(), part.size());
     if (size <= 0) return size < 0 && errno == EINTR;
     std::size_t end = unread.size();

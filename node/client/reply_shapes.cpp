@@ -71,7 +71,7 @@ std::string without_numbers(std::string_view text) {
 std::string with_placeholders(std::string text, const Values& values) {
   for (const std::string name : {"key", "value", "from"})
     if (values.contains(name) && !values.at(name).text.empty())
-      text = squall::replaced(std::move(text), values.at(name).text, '{' + name + '}');
+      text = squall::replaced(std::move(text), values.at(name).text, fmt::format("{{{}}}", name));
   return text;
 }
 

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cctype>
 #include <deque>
-#include <map>
 #include <set>
 
 namespace node::rpc {
@@ -29,19 +28,6 @@ std::string spaced_words(std::string_view name) {
 
 bool has_part(std::string_view text, WordList parts) {
   return std::ranges::any_of(parts, [text](auto part) { return text.find(part) != text.npos; });
-}
-
-Family family_by_words(std::string_view name) {
-  const std::string letters = letters_of(name);
-  const std::string words = spaced_words(name);
-  if (has_part(letters, {"prevote"})) return Family::pre_vote;
-  if (has_part(letters, {"vote"}) || has_part(words, {" rv "})) return Family::vote;
-  if (has_part(letters, {"snap"})) return Family::snapshot;
-  if (has_part(letters, {"timeoutnow"})) return Family::timeout_now;
-  if (has_part(letters, {"append", "entries", "replicate", "logrequest", "logresponse"}) ||
-      has_part(words, {" ae ", " msg app "}))
-    return Family::append;
-  return has_part(letters, {"heartbeat"}) ? Family::heartbeat : Family::none;
 }
 
 bool leaf_is(std::string_view path, WordList names) {
@@ -79,16 +65,17 @@ std::string letters_of(std::string_view name) {
   return letters;
 }
 
-// Each message asks this for several of its names. A server has few, unless its keys are among
-// them.
 Family family_of(std::string_view name) {
-  constexpr std::size_t kMaxKnown = 256;
-  constexpr std::size_t kMaxNameBytes = 64;
-  thread_local std::map<std::string, Family, std::less<>> known;
-  if (const auto found = known.find(name); found != known.end()) return found->second;
-  const Family family = family_by_words(name);
-  if (known.size() < kMaxKnown && name.size() <= kMaxNameBytes) known.emplace(name, family);
-  return family;
+  const std::string letters = letters_of(name);
+  const std::string words = spaced_words(name);
+  if (has_part(letters, {"prevote"})) return Family::pre_vote;
+  if (has_part(letters, {"vote"}) || has_part(words, {" rv "})) return Family::vote;
+  if (has_part(letters, {"snap"})) return Family::snapshot;
+  if (has_part(letters, {"timeoutnow"})) return Family::timeout_now;
+  if (has_part(letters, {"append", "entries", "replicate", "logrequest", "logresponse"}) ||
+      has_part(words, {" ae ", " msg app "}))
+    return Family::append;
+  return has_part(letters, {"heartbeat"}) ? Family::heartbeat : Family::none;
 }
 
 bool names_a_reply(std::string_view name) {
