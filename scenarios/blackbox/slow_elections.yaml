@@ -10,7 +10,7 @@ steps:
   - include: parts/served.yml
   - {fault: delay, latency: 40ms, distribution: exponential}
   - repeat:
-      times: 4
+      times: 5
       steps:
         - {fault: partition, isolate: leader, duration: 500ms}
-        - sleep: 800ms
+        - sleep: 650ms

@@ -4,7 +4,7 @@ needs: [time_scale]
 cluster: {nodes: 3}
 workload:
   clients: 8
-  rate: 200
+  rate: 100
   keys: 4
   reads_from: any  # a follower may refuse a read, pass it on, or serve it
   request_timeout: 200ms

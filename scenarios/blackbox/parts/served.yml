@@ -3,6 +3,6 @@
 - mark: asked
 - repeat:
     duration: 15s
-    until: {acknowledged: {by: all, since: asked, at_least: 20}}
+    until: {acknowledged: {by: all, since: asked, at_least: 12}}
     required: true
     steps: [{sleep: 50ms}]

@@ -1,5 +1,5 @@
 # Three clients submit commands while nodes are isolated, killed and brought back at random.
-- parallel:
+- race:
     - {include: churn_client.yml, with: {offer: offer1, pause: 79ms}}
     - {include: churn_client.yml, with: {offer: offer2, pause: 96ms}}
     - {include: churn_client.yml, with: {offer: offer3, pause: 113ms}}
@@ -11,7 +11,7 @@
             - include: ../../parts/not_on_a_server.yml
             - repeat: {times: 12, steps: [include: churn_round.yml]}
         - sleep: 1s
-        - heal: all
-        - restart: all
+- heal: all
+- restart: all
 - sleep: 1s
 - agree: {nodes: 5}
