@@ -31,7 +31,7 @@ class ClientLoop {
                           std::back_inserter(waits));
       const std::size_t first_idle = waits.size();
       for (const auto& idle : idle_)
-        waits.push_back(idle->waits()[0]);
+        waits.push_back(idle.attempt->waits()[0]);
       if (trial_) waits.push_back(trial_->waits()[0]);
       ::poll(waits.data(), waits.size(), milliseconds_to_deadline());
       const std::chrono::microseconds now = proxy::monotonic_now();
@@ -45,7 +45,7 @@ class ClientLoop {
         if (wait[0].revents != 0 || wait[1].revents != 0) advance(one);
         if (one.begins_at && now >= *one.begins_at) begin(one);
         if (one.operation.described() != nullptr && now >= one.deadline)
-          one.operation.on_lost("no reply within the client's `timeout`");
+          lose(one, "no reply within the client's `timeout`");
         wait += 2;
       }
       if (waits.front().revents != 0 && !read_requests(unread)) return;
@@ -59,6 +59,11 @@ class ClientLoop {
     std::chrono::microseconds deadline;
     std::unique_ptr<Attempt> attempt{};
     std::optional<std::chrono::microseconds> begins_at{};  // its next request, after a pause
+    std::size_t requests = 0;                              // that its connection has carried
+  };
+  struct Idle {
+    std::unique_ptr<Attempt> attempt;
+    std::size_t requests;
   };
   static constexpr std::array<pollfd, 2> kNoWaits{{{-1, 0, 0}, {-1, 0, 0}}};
 
@@ -100,14 +105,23 @@ class ClientLoop {
     return 1000 * last_tick_ + node_number_;
   }
 
+  void lose(Open& one, const char* cause) {
+    // gRPC announces the end of a connection.
+    const Tree* described = one.operation.described();
+    if (described != nullptr && described->find("grpc") == nullptr)
+      reuse_.on_unanswered(one.requests);
+    std::erase_if(idle_, [this](const Idle& idle) { return !reuse_.allows_more(idle.requests); });
+    one.operation.on_lost(cause);
+  }
+
   template <class Work>
-  static void guarded(Operation& operation, const Work& work) {
+  void guarded(Open& one, const Work& work) {
     try {
       work();
     } catch (const Attempt::Unsent& error) {
-      operation.on_unsent(error.what());
+      one.operation.on_unsent(error.what());
     } catch (const std::runtime_error& error) {
-      operation.on_lost(error.what());
+      lose(one, error.what());
     }
   }
 
@@ -119,6 +133,7 @@ class ClientLoop {
     constexpr std::uint16_t kReplyPorts = 10'000;
     const Tree* described = one.operation.described();
     one.begins_at.reset();
+    one.requests = 1;
     if (described == nullptr) return;
     const Tree* shared_id = one.operation.request_id();
     one.operation.values()["id"] =
@@ -129,16 +144,17 @@ class ClientLoop {
       reply_port = static_cast<std::uint16_t>(kFirstReplyPort + turn_ % kReplyPorts);
       one.operation.values()["reply_port"] = Tree::of_number(*reply_port);
     }
-    guarded(one.operation, [&] {
+    guarded(one, [&] {
       const Request request =
           client_.request(*described, one.operation.values(), connection_of(*described));
-      const auto idle =
-          std::ranges::find_if(idle_, [&](const auto& kept) { return kept->can_take(request); });
+      const auto idle = std::ranges::find_if(
+          idle_, [&](const Idle& kept) { return kept.attempt->can_take(request); });
       if (idle == idle_.end() || reply_port) {
         one.attempt = begin_attempt(client_, request, reply_port);
         return;
       }
-      one.attempt = std::move(*idle);
+      one.attempt = std::move(idle->attempt);
+      one.requests += idle->requests;
       idle_.erase(idle);
       one.attempt->reuse_for(request);
     });
@@ -174,12 +190,13 @@ class ClientLoop {
   }
 
   void advance(Open& one) {
-    guarded(one.operation, [&] {
+    guarded(one, [&] {
       const std::optional<Reply> reply = one.attempt->advance();
       if (!reply) return;
       if (connection_of(*one.operation.described()) == Connection::kept &&
-          one.attempt->is_reusable() && idle_.size() < kMaxIdleConnections)
-        idle_.push_back(std::move(one.attempt));
+          one.attempt->is_reusable() && reuse_.allows_more(one.requests) &&
+          idle_.size() < kMaxIdleConnections)
+        idle_.push_back({std::move(one.attempt), one.requests});
       const std::chrono::microseconds now = proxy::monotonic_now();
       const bool was_probing = one.operation.is_probing();
       one.operation.on_reply(*reply);
@@ -217,7 +234,8 @@ class ClientLoop {
   std::int64_t node_number_ = 0;
   std::int64_t last_tick_ = 0;
   std::list<Open> open_;
-  std::vector<std::unique_ptr<Attempt>> idle_;
+  std::vector<Idle> idle_;
+  ReuseLimit reuse_;
   std::int64_t turn_ = 0;
 };
 

@@ -4,6 +4,8 @@
 // while one is open. So this reads twice on each of several connections, and holds them all.
 #pragma once
 
+#include <algorithm>
+#include <limits>
 #include <memory>
 #include <vector>
 
@@ -14,6 +16,20 @@ namespace node::client {
 // The `request` of the sample that reports a success.
 inline constexpr std::string_view kKeptConnection = "connection";
 inline constexpr std::size_t kMaxIdleConnections = 4;
+
+// The trial does not show how many requests a server answers on one connection. So after a request
+// has had no reply, no later connection carries as many. A fault costs only some speed that way.
+class ReuseLimit {
+ public:
+  bool allows_more(std::size_t requests) const { return requests + 1 < first_unanswered_; }
+  // `request` counts from 1 on its connection. The loss of the first says nothing about reuse.
+  void on_unanswered(std::size_t request) {
+    if (request > 1) first_unanswered_ = std::min(first_unanswered_, request);
+  }
+
+ private:
+  std::size_t first_unanswered_ = std::numeric_limits<std::size_t>::max();
+};
 
 class ConnectionTrial {
  public:

@@ -82,5 +82,17 @@ TEST(ConnectionTrial, fails_replies_whose_end_is_uncertain) {
   EXPECT_EQ(trial_with({.reply = "{\"a\":1}\n{\"b\":2}\n"}, kLineRead), failed);
 }
 
+TEST(ConnectionTrial, no_connection_is_reused_up_to_a_request_that_had_no_reply) {
+  ReuseLimit limit;
+  limit.on_unanswered(1);
+  EXPECT_TRUE(limit.allows_more(1000));
+  limit.on_unanswered(4);
+  limit.on_unanswered(90);
+  EXPECT_TRUE(limit.allows_more(2));
+  EXPECT_FALSE(limit.allows_more(3));
+  limit.on_unanswered(2);
+  EXPECT_FALSE(limit.allows_more(1));
+}
+
 }  // namespace
 }  // namespace node::client
