@@ -126,8 +126,7 @@ int play(const ResolvedScenario& resolved, const ScenarioRunOptions& options,
   ResourceRecorder resources(*cluster, scaled, folder);
   runner.measure_with(resources);
   if (options.player) {
-    options.player->begin(run.folder);
-    runner.hand_over_to(*options.player);
+    runner.hand_over_to(*options.player, run.folder);
   }
   watcher.report_to(options.progress, runner.view());
   if (options.finishes_on_sigint) runner.finish_on_sigint();

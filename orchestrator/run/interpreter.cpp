@@ -49,6 +49,17 @@ void Interpreter::keep_open(bool open) {
   context_.failed_operations().set_needed();
 }
 
+bool Interpreter::is_moot(const scenario::Step& step) {
+  if (const auto* heal = std::get_if<scenario::HealStep>(&step.action))
+    return !heal->id.empty() && context_.faults().rounds_of(heal->id).empty();
+  const auto* restart = std::get_if<scenario::RestartStep>(&step.action);
+  const auto is_up = [this](raft::NodeId node) {
+    return context_.view().is_running(node) && !context_.faults().lacks_process(node);
+  };
+  return restart != nullptr && restart->target.kind == scenario::Target::Kind::nodes &&
+         std::ranges::all_of(restart->target.nodes, is_up);
+}
+
 void Interpreter::add_steps(const std::vector<scenario::Step>& steps) {
   context_.number_steps(steps);
   running_ = begin_steps(steps);

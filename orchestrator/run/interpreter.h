@@ -41,6 +41,8 @@ class Interpreter {
   void keep_open(bool open);
   // Since when it waits; nullopt while a step runs.
   std::optional<raft::Time> idle_since() const { return idle_since_; }
+  // Whether the step restarts nodes that are up, or heals a fault that has ended.
+  bool is_moot(const scenario::Step& step);
   // The steps begin with the next event. Precondition: the run is idle; `steps` outlives it.
   void add_steps(const std::vector<scenario::Step>& steps);
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -19,8 +20,9 @@ class Player {
   };
 
   virtual ~Player() = default;
-  // Called once, with the folder of the run.
-  virtual void begin(const std::filesystem::path& folder) = 0;
+  using IsMoot = std::function<bool(const scenario::Step&)>;
+  // Called once, with the folder of the run. `is_moot` may be called during a turn.
+  virtual void begin(const std::filesystem::path& folder, IsMoot is_moot) = 0;
   // All evidence so far is in the files. `idle_since` is the end of the last step, or nullopt while
   // a step runs; the move must then have no steps. The call may block to stop virtual time.
   virtual Move turn(raft::Time now, std::optional<raft::Time> idle_since) = 0;

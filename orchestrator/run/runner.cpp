@@ -122,7 +122,8 @@ void Runner::handle_next_event() {
   observer_.on_progress(interpreter_.counts(), now - began_);
 }
 
-void Runner::hand_over_to(Player& player) {
+void Runner::hand_over_to(Player& player, const std::filesystem::path& folder) {
+  player.begin(folder, [this](const scenario::Step& step) { return interpreter_.is_moot(step); });
   player_ = &player;
   next_turn_ = cluster_.now();
   interpreter_.keep_open(true);

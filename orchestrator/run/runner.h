@@ -54,7 +54,7 @@ class Runner {
          evidence::MemoryLogs* memory = nullptr);
 
   // Call it before run(). `player` must outlive the runner.
-  void hand_over_to(Player& player);
+  void hand_over_to(Player& player, const std::filesystem::path& folder);
   // The same for `meter`. A run without one has no samples.
   void measure_with(ResourceMeter& meter) { meter_ = &meter; }
   // SIGINT then ends only the steps: the run goes through its finish, and can pass.

@@ -41,7 +41,8 @@ class BrowserPlayer final : public run::Player {
         played_(options),
         as_run_(*played_.read()) {}
 
-  void begin(const fs::path& folder) override {
+  void begin(const fs::path& folder, IsMoot is_moot) override {
+    is_moot_ = std::move(is_moot);
     report::Merge::Files files;
     for (raft::NodeId node{1}; node.value <= options_.nodes; ++node)
       files.nodes.push_back(node);
@@ -65,6 +66,9 @@ class BrowserPlayer final : public run::Player {
     if (is_signalled()) return {};
     Move move{.next_turn = now + stride()};
     if (!idle_since || now < *idle_since + PlayScript::kShortestPause) return move;
+    // The page lags behind the run. A scenario would end at such a step, as `unknown`.
+    while (!waiting_.empty() && is_next_moot())
+      waiting_.pop_front();
     if (waiting_.empty()) return finishing_ ? Move{.finish = true} : move;
     save_pause();
     const squall::Result<scenario::Step> step = played_.add(waiting_.front());
@@ -133,6 +137,11 @@ class BrowserPlayer final : public run::Player {
 
   bool is_busy() const { return !idle_since_ || !waiting_.empty(); }
 
+  bool is_next_moot() const {
+    const squall::Result<scenario::Step> step = PlayScript(played_).add(waiting_.front());
+    return step && is_moot_(*step);
+  }
+
   // Leaves the signal for the cluster, which ends the run.
   bool is_signalled() const { return proxy::is_readable(interrupts_.fd()); }
 
@@ -168,6 +177,7 @@ class BrowserPlayer final : public run::Player {
   const PlayOptions& options_;
   const fs::path file_;
   cluster::Interrupts interrupts_;
+  IsMoot is_moot_;
   std::mutex mutex_;  // guards all members below
   std::condition_variable changed_;
   PlayScript accepted_;        // has the waiting steps, which later ones may name

@@ -246,6 +246,16 @@ class Play(InFolder):
         self.squall("run", "--simulate", "runs/play-1.yaml")
         self.assertEqual(self.squall("logs", "--just", "leader,vote,log,commit,client"), played)
 
+    def test_a_repeated_restart_or_heal_does_nothing(self):
+        self.start("play", "--simulate")
+        for step in ("{fault: kill, target: n1}", "restart: n1", "restart: n1",
+                     "{fault: loss, percent: 1, id: lossy}", "heal: lossy", "heal: lossy"):
+            self.act("do", step)
+        self.act("finish")
+        state = self.until(lambda state: state["verdict"])
+        self.assertEqual(state["verdict"], "pass")
+        self.assertEqual([state["scenario"].count(word) for word in ("restart:", "heal:")], [1, 1])
+
     def test_it_plays_on_processes_and_logs_follows(self):
         self.start("play")
         self.act("speed", "0", 422)
