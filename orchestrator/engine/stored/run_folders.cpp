@@ -101,6 +101,7 @@ std::string runs_json(const std::filesystem::path& runs) {
       // A number of JavaScript cannot hold every seed.
       json.field("scenario", run->scenario).field("seed", std::to_string(run->seed));
       json.field("cluster", run->cluster).field("commit", run->commit);
+      json.field("kind", run->kind);
     }
     if (const auto readable = evidence::format_of(folder).readable(); !readable) {
       json.field("verdict", "error").field("check", readable.error());

@@ -17,16 +17,19 @@ const kClusterSteps = {
 };
 const setText = (box, text) => box.textContent === text || fill(box, text);
 
+// After the first click of a double click, another button may have taken the place of this one.
+const stepButton = (text, act, step, attributes = {}) => button(text, ({detail}) => detail > 1 || act("do", step), {title: step, ...attributes});
+
 // Returns the card, and the function that updates it.
 function nodeCard(node, act) {
   const name = `n${node}`;
-  const action = (text, step) => button(text, () => act("do", step), {title: step, "aria-label": `${text} ${name}`});
+  const action = (text, step) => stepButton(text, act, step, {"aria-label": `${text} ${name}`});
   const ofRunning = [action("Kill", fault(`kill, target: ${name}`)), action("Isolate", fault(`partition, isolate: ${name}`)),
     action("Pause", fault(`pause, target: ${name}, duration: 1s`)), action("Lead", `transfer: {to: ${name}, timeout: 1s, may_fail: true}`)];
   const [restart, state] = [action("Restart", `restart: ${name}`), element("span")];
   const box = element("div.card.node", element("p", element("b", name), " ", state), element("p.tools", ofRunning, restart));
   return {box, update(run) {
-    const {life, role, term} = run.stateOf(node, run.duration);
+    const {life, role, term} = run.stateOf(node, run.ended);
     const doing = life ? kRoles[role] ?? "up" : "down";
     box.dataset.role = doing;
     setText(state, role !== undefined && (term > 0 || run.hasEntries) ? `${doing}, term ${term}` : doing);
@@ -63,7 +66,7 @@ class Play {
         state.simulated && element("span.tools", this.toggle, button("Step", () => act("step"), {title: "Go on until the next event"}), speed),
         button("Finish and judge", () => act("finish"))),
       element("div.nodes", this.cards.map(({box}) => box)),
-      element("form.tools", {onsubmit}, Object.entries(kClusterSteps).map(([text, step]) => button(text, () => act("do", step), {title: step})),
+      element("form.tools", {onsubmit}, Object.entries(kClusterSteps).map(([text, step]) => stepButton(text, act, step)),
         input, element("button", "Do it")), this.faults);
     main.append(this.controls, this.error, this.end);
     this.panel = new Panel(run, main, true);
@@ -111,7 +114,7 @@ class Play {
     setText(this.toggle, state.speed ? "Pause" : "Play");
     setText(this.script, state.scenario);
     const lasting = run.faults.filter(({to}) => to === Infinity);
-    const heals = element("span.tools", lasting.length ? lasting.map(({id, text}) => button(`Heal ${text}`, () => this.#act("do", `heal: ${id}`)))
+    const heals = element("span.tools", lasting.length ? lasting.map(({id, text}) => stepButton(`Heal ${text}`, this.#act.bind(this), `heal: ${id}`))
       : element("span.soft", "No fault is in force."));
     if (!heals.isEqualNode(this.faults.firstChild)) fill(this.faults, heals);
     if (!state.verdict) return;

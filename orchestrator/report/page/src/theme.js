@@ -2,6 +2,8 @@
 // The colours of style.css, for the canvases. They follow the palette of Okabe and Ito, and shapes or
 // words repeat whatever they mean.
 
+import {chosenTheme} from "./memory.js";
+
 export const kFont = "Inter, system-ui, sans-serif";
 export const colours = {};
 const kNames = ["ink", "soft", "line", "card", "lane", "candidate", "leader", "bad", "late", "good"];
@@ -17,7 +19,11 @@ export const onTheme = (listener) => listeners.push(listener);
 
 export function startTheme(toggle) {
   const system = matchMedia("(prefers-color-scheme: dark)");
-  system.addEventListener("change", () => setTheme(system.matches));
-  toggle.addEventListener("click", () => setTheme(document.documentElement.dataset.theme !== "dark"));
-  setTheme(system.matches);
+  const follow = () => setTheme((chosenTheme.read() ?? (system.matches ? "dark" : "light")) === "dark");
+  system.addEventListener("change", follow);
+  toggle.addEventListener("click", () => {
+    setTheme(document.documentElement.dataset.theme !== "dark");
+    chosenTheme.write(document.documentElement.dataset.theme);
+  });
+  follow();
 }
