@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs of squall in a temporary folder, and one Chromium for all tests.
+// Runs of squall in a temporary folder, and one browser for all tests: Chromium, or Firefox if SQUALL_BROWSER says so.
 import assert from "node:assert/strict";
 import {spawn, spawnSync} from "node:child_process";
 import {once} from "node:events";
 import {existsSync, mkdtempSync, realpathSync, rmSync} from "node:fs";
 import {createRequire} from "node:module";
 import {tmpdir} from "node:os";
+import {resolve} from "node:path";
 import test from "node:test";
 import {fileURLToPath} from "node:url";
 
@@ -16,8 +17,12 @@ export const program = `${process.env.SQUALL_BUILD}/bin/squall`;
 process.on("exit", () => rmSync(folder, {recursive: true}));
 
 const require = createRequire(`${root}orchestrator/report/page/`);
-export const browser = await require("playwright-core").chromium.launch({
-  executablePath: ["/usr/bin/chromium", "/usr/bin/chromium-browser"].find(existsSync), args: ["--disable-gpu", "--disable-lcd-text"]});
+const playwright = require("playwright-core");
+const installed = (...names) => names.map((name) => `/usr/bin/${name}`).find(existsSync);
+// A distribution's Firefox lacks Playwright's own protocol, and speaks WebDriver BiDi.
+export const browser = await (process.env.SQUALL_BROWSER === "firefox"
+  ? playwright._bidiFirefox.launch({channel: "moz-firefox", executablePath: installed("firefox-esr", "firefox")})
+  : playwright.chromium.launch({executablePath: installed("chromium", "chromium-browser"), args: ["--disable-gpu", "--disable-lcd-text"]}));
 
 export function execute(file, words, exitCode = 0) {
   const {status, stdout, stderr} = spawnSync(file, words, {cwd: folder, encoding: "utf8", maxBuffer: 1 << 28});
@@ -29,7 +34,7 @@ export function simulate(scenario, {by = program, exitCode = 0, seed = 1} = {}) 
   execute(by, ["run", "--simulate", "--seed", seed, root + scenario], exitCode);
   return latest();
 }
-export const report = (...runs) => `file://${execute(program, ["report", ...runs])}`;
+export const report = (...runs) => `file://${resolve(folder, execute(program, ["report", ...runs]))}`;
 
 // A test with a page of its own. It fails on any error in the console, and on any request other than
 // to the address that it has opened.

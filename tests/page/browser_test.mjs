@@ -90,7 +90,7 @@ await pageTest("pointer and filter: a timeout leads to the lost message and its 
   const drawn = ({run, timeline}) => timeline.frame.segments.filter((one) => one[4].table === "messages").map((one) => run.fateOf(one[4].row).fate);
   for (const fate of ["dropped", "delayed", "duplicated", "held", "corrupted"]) {
     await t.page.getByRole("searchbox").fill(fate);
-    await t.page.keyboard.press("Enter");
+    await t.page.keyboard.press("Escape");
     assert.deepEqual([...new Set(await t.panel(drawn))], [fate]);
   }
   await t.page.getByRole("searchbox").fill("term:1 timed_out 'cut'");
@@ -112,7 +112,6 @@ await pageTest("pointer and filter: a timeout leads to the lost message and its 
 
 await pageTest("two runs are aligned at their first difference", async (t) => {
   await t.open(report(failing, passing));
-  await t.picture("comparison");
   assert.match((await t.texts(".difference .halves p")).join("\n"), /grants its vote.*\n.*denies its vote/);
   await t.accessible();
   await t.open(report(passing));

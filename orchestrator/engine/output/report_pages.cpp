@@ -83,6 +83,7 @@ std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
       quotes.push_back(traceback.sentence);
     std::ranges::copy(report::server_errors(folder), std::back_inserter(quotes));
     data.quote(quotes);
+    if (runs.size() > 1) data.label(fs::proximate(folder).string());
     data.plot(evidence::read_resources(folder));
     const report::Secrets secrets = secrets_of_run(folder);
     data.mask_tables(secrets);

@@ -336,6 +336,7 @@ std::string PageData::json(const std::vector<std::string>& damage) const {
   proxy::JsonLine line(out);
   line.field("squall", 1).raw("result", result_).field("nodes", nodes_).field("duration", duration);
   line.field("system", system_);
+  if (!folder_.empty()) line.field("folder", printable(folder_));
   if (limit_ != INT64_MAX) line.field("events_until", limit_);
   line.begin_array("details")
       .element(details_from_)

@@ -49,6 +49,8 @@ class PageData {
   void extend_to(raft::Time now);
   // Sentences for the head of the page, see server_errors.h.
   void quote(std::vector<std::string> server_errors) { server_errors_ = std::move(server_errors); }
+  // Tells the run from the other one of a comparison.
+  void label(std::string folder) { folder_ = std::move(folder); }
   void plot(evidence::ResourceSamples resources) { resources_ = std::move(resources); }
   // Large tables are packed, so nobody can mask their texts in the result of json().
   void mask_tables(const Secrets& secrets);
@@ -100,6 +102,7 @@ class PageData {
 
   PageOptions options_;
   std::string result_ = "null";
+  std::string folder_;
   std::vector<std::string> server_errors_;
   std::set<evidence::Where> proof_;        // the lines that the checks name
   std::set<evidence::Where> wrong_steps_;  // the first line of each

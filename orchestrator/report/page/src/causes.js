@@ -6,9 +6,11 @@
 
 import {item, kLeader, kOk, same} from "./model.js";
 import {lowerBound} from "./table.js";
+import {causeOfRole, causeOfWireMessage, lastWordOfLeader} from "./wire_causes.js";
 
 const kReach = 2000;  // rows that a search looks at
 const [kTimer, kRequest, kMessage] = [1, 2, 5];
+const kPacket = "message";  // of a server, and not decoded
 const kVotes = ["vote_granted", "vote_denied"];
 
 // The node's events at or before `time`, the latest first, back to its start.
@@ -44,6 +46,7 @@ function election(run, node, time) {
 }
 
 function senderOf(run, row) {
+  if (run.isOfWire(row)) return causeOfWireMessage(run, row, campaignOf(run));
   const [src, dst, at, index, entries, commit, granted] =
     ["src", "dst", "at", "log_index", "entries", "commit_index", "granted"].map((name) => run.messages[name][row]);
   const answers = (event) => run.messages.src[run.events.message[event]] === dst;
@@ -68,8 +71,7 @@ function senderOf(run, row) {
 
 // Why a timer ran out. A follower's leader was down or hindered, or its message did not come. A
 // candidate's request or an answer did not come, or the answer was no.
-function silence(run, row) {
-  const [node, at, waited, term, role] = ["node", "at", "took", "term", "role"].map((name) => run.events[name][row]);
+function silence(run, [node, at, waited, term, role]) {
   const reignOf = (one) => run.roles[one].find((span) => span.role === kLeader && span.term === term);
   const leader = role === 0 && run.nodes.find((one) => one !== node && reignOf(one));
   const death = leader && run.lives[leader].find(({to}) => to === reignOf(leader).to && to <= at);
@@ -78,7 +80,7 @@ function silence(run, row) {
   const first = lowerBound(sent, at - waited);
   for (let i = first; sent[i] < at && i < first + 50 * kReach; i++) {
     const matters = role === 0 ? src[i] === leader && dst[i] === node
-      : run.typeOf(i).includes("vote") && (run.typeOf(i).endsWith("reply") ? dst[i] : src[i]) === node;
+      : (run.typeOf(i).includes("vote") || run.typeOf(i) === kPacket) && (run.typeOf(i).endsWith("reply") ? dst[i] : src[i]) === node;
     if (matters && run.fateOf(i).rule && (run.isLost(i) || run.endOf("messages", i) > at)) return item("messages", i);
   }
   const deniesIt = (event) => run.events.at[event] >= at - waited && src[run.events.message[event]] === node;
@@ -89,6 +91,19 @@ function silence(run, row) {
   return item("marks", run.faults.findLast(hinders)?.row);
 }
 
+// A server does not say how long it has waited: at most since its leader's last word, or its last change of role.
+const campaignOf = (run) => (node, at) => {
+  const life = run.lives[node].findLast(({from}) => from <= at);
+  const span = run.roles[node].findLast(({from}) => from < at && from >= life?.from);
+  const word = lastWordOfLeader(run, node, at);
+  const hasLed = run.roles[node].some(({from, role}) => role === kLeader && from < at && from >= life?.from);
+  const start = word || hasLed ? null : item("marks", life?.row);  // it has known no leader since
+  if (!span && !word) return start;
+  const heard = word ? run.endOf("messages", word.row) : -1;
+  const [since, term, role] = heard >= (span?.from ?? 0) ? [heard, run.messages.term[word.row], 0] : [span.from, span.term, span.role];
+  return silence(run, [node, at, at - since, term, role]) ?? start;
+};
+
 function causeOfEvent(run, row) {
   const [node, at, cause, message, took] = ["node", "at", "cause", "message", "took"].map((name) => run.events[name][row]);
   const earlier = (kinds, time = at) => lastOf(run, node, time, kinds, (other) => other < row);
@@ -96,7 +111,11 @@ function causeOfEvent(run, row) {
   switch (run.kindOf(row)) {
     case "started": case "recovered": return item("marks", run.lives[node].findLast(({from}) => from <= at)?.row);
     case "stalled": case "stopped": case "printed": case "sent": return null;
-    case "timed_out": return silence(run, row);
+    case "timed_out": return silence(run, ["node", "at", "took", "term", "role"].map((name) => run.events[name][row]));
+    case "wire_message": return message >= 0 && run.messages.src[message] === node ? senderOf(run, message) : item("messages", message);
+    case "role_changed":
+      if (run.data.system && !cause) return causeOfRole(run, row, campaignOf(run));
+      break;
     case "persisted": return earlier(["entries_appended", "vote_granted", "term_advanced", "snapshot_taken", "snapshot_installed"], at - Math.max(0, took));
     case "applied": return earlier(["commit_advanced"]);
     case "restored": return earlier(["snapshot_installed"]);
@@ -144,7 +163,7 @@ export function effectsOf(run, one, most = 8) {
   const candidates = [
     ...near("events", lowerBound(run.events.at, arrival), 300).filter(({row}) => run.kindOf(row) !== "timed_out"),
     ...run.notable.filter((row) => run.events.at[row] >= at && run.kindOf(row) === "timed_out").slice(0, 20).map((row) => item("events", row)),
-    ...near("messages", lowerBound(run.messages.at, at), 200),
+    ...near("messages", lowerBound(run.messages.at, arrival), 200),
     ...run.byClient.slice(0, 64).map((rows) => item("operations", rows[lowerBound(rows, lowerBound(run.operations.at, at + 1)) - 1])),
   ];
   return candidates.filter((other) => other && same(causeOf(run, other), one)).sort((a, b) => run.timeOf(a) - run.timeOf(b)).slice(0, most);

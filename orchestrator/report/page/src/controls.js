@@ -25,10 +25,14 @@ export function addControls(panels, onFilter = () => {}) {
     panel.timeline.canvas.focus();
   };
   const failing = () => [panel, ...panels].find(({violation}) => violation);
+  function showWrongStep() {
+    failing()?.showViolation();
+    failing()?.reveal();
+  }
   const keys = {
     ArrowLeft: () => panel.view.pan(-0.2), ArrowRight: () => panel.view.pan(0.2), "+": () => panel.view.zoom(0.5), "=": () => panel.view.zoom(0.5),
     "-": () => panel.view.zoom(2), 0: () => panel.view.fit(), n: () => panel.step(1), p: () => panel.step(-1), b: () => panel.back(),
-    f: () => panel.forth(), z: () => panel.closeUp(), w: () => failing()?.showViolation(), "/": () => input.focus(), Escape: () => panel.select(null),
+    f: () => panel.forth(), z: () => panel.closeUp(), w: showWrongStep, "/": () => input.focus(), Escape: () => panel.select(null),
   };
   document.addEventListener("keydown", (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.target.matches("input, select, .scroll") || !keys[event.key]) return;

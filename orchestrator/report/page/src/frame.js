@@ -62,8 +62,11 @@ export class Frame {
     this.c.fillRect(x, y, width, height);
     this.c.globalAlpha = 1;
   }
-  line(colour, [x1, y1, x2, y2], width = 1, dash = []) {
+  line(colour, ends, width = 1, dash = []) {
     const {c} = this;
+    const visible = clipped(ends, -width, this.width + width);
+    if (!visible) return;
+    const [x1, y1, x2, y2] = visible;
     Object.assign(c, {strokeStyle: colours[colour], lineWidth: width}).setLineDash(dash);
     c.beginPath();
     c.moveTo(x1, y1);
@@ -111,6 +114,15 @@ export class Frame {
     return nearest(near, (point) => Math.round(Math.hypot(point[0] - x, point[1] - y) / 3)) ??
       nearest(this.segments, (segment) => fromSegment(segment, x, y)) ?? null;
   }
+}
+
+// The part of a line between two verticals, or null. A browser computes each dash, even far beyond the canvas.
+export function clipped([x1, y1, x2, y2], left, right) {
+  if (Math.max(x1, x2) < left || Math.min(x1, x2) > right) return null;
+  return [[x1, y1], [x2, y2]].flatMap(([x, y]) => {
+    const inside = Math.max(left, Math.min(right, x));
+    return [inside, inside === x ? y : y1 + (y2 - y1) * (inside - x1) / (x2 - x1)];
+  });
 }
 
 function fromSegment([x1, y1, x2, y2], x, y) {

@@ -53,9 +53,9 @@ export function inspector(panel) {
   const list = (name, title, items, select = (one) => panel.select(one)) => [element("h3", title),
     element(`ol.items.${name}`, items.map((one) => itemLine(run, one, () => select(now(one)), same(one, selected))))];
   if (!selected) {
-    const found = filter.text ? filter.find(0, 1, kMost + 1) : turningPoints(run);
+    const found = filter.text ? filter.first(kMost + 1) : turningPoints(run);
     if (panel.live) found.reverse();
-    const title = filter.text ? `Events that match: ${found.length > kMost ? "many" : found.length}` : "Elections and faults";
+    const title = filter.text ? `Matches: ${found.length > kMost ? "many" : found.length}` : "Elections and faults";
     return [list("found", title, found.slice(0, kMost)),
       element("p.soft", found.length > kMost ? `The list ends after ${kMost}. Try a filter: term:40.` : "Select anything to see why it happened.")];
   }

@@ -10,6 +10,7 @@ export const kRoles = ["follower", "pre-candidate", "candidate", "leader"];
 export const kLeader = 3;
 export const kOk = 1;
 const kOutcomes = ["no answer", "ok", "failed", "outcome unknown"];
+const kFirstWireId = 1e9;
 const kOutputReach = 20000;  // rows that the search for printed lines looks at
 
 // Events that are shown at any zoom.
@@ -47,6 +48,8 @@ export class Run {
   typeOf(message) { return this.data.types[this.messages.type[message]]; }
   fateOf(message) { return this.data.fates[this.messages.fate[message]]; }
   isLost(message) { return ["dropped", "corrupted"].includes(this.fateOf(message).fate); }
+  // Whether squall has decoded the message from a server's traffic.
+  isOfWire(message) { return this.messages.msg_id[message] >= kFirstWireId; }
   // When a message arrived or an operation had its outcome.
   endOf(table, row) { return this[table].took[row] < 0 ? this.duration : this[table].at[row] + this[table].took[row]; }
 
@@ -75,7 +78,8 @@ export class Run {
   }
   sentenceOf(one) { return `${this.subjectOf(one)} ${this.textOf(one)}`.trim(); }
 
-  #messageText(row) {
+  // Its type and fields.
+  contentOf(row) {
     const [term, index, itsTerm, entries, commit, granted] =
       ["term", "log_index", "log_term", "entries", "commit_index", "granted"].map((name) => this.messages[name][row]);
     const fields = [`term ${term}`];
@@ -83,10 +87,13 @@ export class Run {
     if (entries >= 0) fields.push(`${entries} ${entries === 1 ? "entry" : "entries"} after ${index} of term ${itsTerm}`, `commit ${commit}`);
     else if (itsTerm >= 0) fields.push(`last entry ${index} of term ${itsTerm}`);
     else if (index >= 0) fields.push(`index ${index}`);
+    return this.typeOf(row) + (term >= 0 ? ` (${fields.join(", ")})` : "");
+  }
+  #messageText(row) {
     const {fate, reason, rule} = this.fateOf(row);
     const end = fate === "delivered" ? "" : fate === "dropped" ? `: lost, ${reason.replaceAll("_", " ")}${rule && ` '${rule}'`}`
       : `: ${fate} by '${rule}', ${duration(this.endOf("messages", row) - this.messages.at[row])} under way`;
-    return this.typeOf(row) + (term >= 0 ? ` (${fields.join(", ")})` : "") + end;
+    return this.contentOf(row) + end;
   }
 
   // The line of the evidence, as `squall logs --around` takes it; of a message its id.

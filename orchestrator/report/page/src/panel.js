@@ -9,7 +9,6 @@ import {inspector} from "./inspector.js";
 import {same} from "./model.js";
 import {faultEffects, Plots} from "./plots.js";
 import {resourcePlots} from "./resources.js";
-import {lowerBound} from "./table.js";
 import {Timeline} from "./timeline.js";
 import {checksOf, testsOf, verdictOf} from "./verdict.js";
 import {View} from "./view.js";
@@ -54,8 +53,13 @@ export class Panel {
     if (one) this.view.show(this.run.spanOf(one).to);
     this.status.textContent = one ? this.run.sentenceOf(one) : "";
     this.#show();
+    const line = this.inspector.querySelector("[aria-current=true]")?.getBoundingClientRect();
+    const {top, bottom} = this.inspector.getBoundingClientRect();
+    if (line && (line.top < top || line.bottom > bottom)) this.inspector.scrollTop += line.top - (top + bottom) / 2;
     this.onSelect();
   }
+  // For controls that lie far from the timeline.
+  reveal() { this.timeline.canvas.parentNode.scrollIntoView({block: "nearest"}); }
   back() {
     const cause = this.selected && causeOf(this.run, this.selected);
     if (!cause) return;
@@ -67,12 +71,10 @@ export class Panel {
     if (at > 0) this.walkTo(this.chain[at - 1]);
     else if (at === 0) this.select(effectsOf(this.run, this.selected)[0] ?? this.selected);
   }
-  // To the next or previous event that the filter keeps.
+  // To the next or previous item that the filter keeps.
   step(direction) {
-    const {run, selected, view} = this;
-    const from = selected?.table === "events" ? selected.row + direction
-      : lowerBound(run.events.at, selected ? run.timeOf(selected) : direction > 0 ? view.from : view.to) - (direction > 0 ? 0 : 1);
-    this.select(this.filter.find(from, direction, 1)[0] ?? selected);
+    const {selected, view} = this;
+    this.select(this.filter.next(selected, direction > 0 ? view.from : view.to, direction) ?? selected);
   }
   // Shows the selected item with the part of its chain that is close in time.
   closeUp() {

@@ -3,7 +3,7 @@
 
 import {firstDifference} from "./compare.js";
 import {addControls} from "./controls.js";
-import {button, element, whenQuiet} from "./dom.js";
+import {badge, button, element, whenQuiet} from "./dom.js";
 import {Panel} from "./panel.js";
 import {clock} from "./view.js";
 
@@ -37,8 +37,12 @@ function compare(panels, main) {
     panels[0].view.centre(times[0], 8e5);
     panels.forEach((panel, i) => panel.select(items[i]));
   }
-  main.prepend(element("div.card.difference", element("p.tools", element("b", "The runs are aligned at their first difference"), button("Show it", show)),
-    element("div.halves", panels.map(({run}, i) => element("p", element("time", clock(times[i])), " ", items[i] ? run.sentenceOf(items[i]) : "The run ends.")))));
+  main.prepend(element("div.card.difference", element("p.tools", element("b", "The runs are aligned at their first difference"), button("Show it", () => {
+    show();
+    panels[0].reveal();
+  })),
+    element("div.halves", panels.map(({run}, i) => element("div", element("div", badge(run.result.verdict), " ", element("code", run.data.folder)),
+      element("p", element("time", clock(times[i])), " ", items[i] ? run.sentenceOf(items[i]) : "Nothing follows here."))))));
   return show;
 }
 

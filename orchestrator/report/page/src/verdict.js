@@ -27,7 +27,10 @@ function violationCard(panel) {
     fill(body, element("div", element("p.finding", finding), violation.rule && element("p.soft", "Rule ", element("code", violation.rule)),
       rule && element("blockquote", rule),
       drawing && element("details", element("summary", "The operations in their order"), scrolling("Operations", element("pre", drawing)))),
-    element(`ol.items.proof${violation.proof.some(({clue}) => clue) ? ".clues" : ""}`, violation.proof.map((one) => itemLine(run, one, () => panel.select(one)))));
+    element(`ol.items.proof${violation.proof.some(({clue}) => clue) ? ".clues" : ""}`, violation.proof.map((one) => itemLine(run, one, () => {
+      panel.select(one);
+      panel.reveal();
+    }))));
   }
   show(run.violations[0]);
   return element("div.card.violation",
@@ -87,7 +90,7 @@ export function verdictOf(panel) {
     data.details[1] - data.details[0] < data.duration && `The run is long. The page has ${data.events_until ? "roles, " : ""}messages and entries from ${clock(data.details[0], 1)} s ` +
       `to ${clock(data.details[1], 1)} s; squall report --around TIME chooses another span.`,
     capped && `The proxy stopped logging deliveries at ${clock(capped.at, 1)} s. Later messages appear if a fault or their receiver logged them.`];
-  return [element("div",
+  return [element("div", data.folder && element("p.label", element("code", data.folder)),
     element("div.title", badge(result.verdict), element("h2", result.scenario), element("span.soft", facts.filter(Boolean).join(" · ")),
       result.run_again && copyButton("Copy command", () => result.run_again)),
     notes.filter(Boolean).map((text) => element("p.note", text)), !violations.length && glanceAt(panel.run)), violations.length > 0 && violationCard(panel)];

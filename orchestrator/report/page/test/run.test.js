@@ -8,6 +8,7 @@ import {firstDifference} from "../src/compare.js";
 import {Density} from "../src/density.js";
 import {indexesOf, termAt} from "../src/film.js";
 import {Filter} from "../src/filter.js";
+import {clipped} from "../src/frame.js";
 import {debugCommand, outputBefore} from "../src/inspector.js";
 import {item, kLeader, Run} from "../src/model.js";
 import {labelOf} from "../src/paint.js";
@@ -88,7 +89,7 @@ test("the film strip has the state at any time, and the ends of all logs", () =>
   assert.deepEqual(states.map((state) => termAt(state, 50)), [2, 1]);
 });
 test("the filter takes nodes, terms, types and words", () => {
-  assert.deepEqual(new Filter(run, "n2 term:1 appends").find(0, 1, 9), [item("events", 3)]);
+  assert.deepEqual(new Filter(run, "n2 term:1 appends").first(9), [item("events", 3)]);
   const kept = (text) => [0, 1, 2].filter((row) => new Filter(run, text).message(row));
   assert.deepEqual(["lost", "type:append_entries_reply", "term:2", "n3", "n2"].map(kept), [[2], [1], [], [], [0, 1, 2]]);
 });
@@ -105,6 +106,24 @@ test("a message that only a failure cites is no difference", () => {
   failed.events.count += 1;
   failed.events.kind[0] = failed.kinds.push("wire_message") - 1;
   assert.equal(firstDifference([run, new Run(failed)]), null);
+});
+test("output is the first difference only if nothing else differs", () => {
+  const printing = () => {
+    const other = data();
+    for (const column of Object.values(other.events).filter(Array.isArray)) column.unshift(column[0]);
+    other.events.count += 1;
+    other.events.kind[0] = other.kinds.push("printed") - 1;
+    other.events.text[0] = "prints: here";
+    return other;
+  };
+  assert.deepEqual(firstDifference([run, new Run(printing())]), [item("events", 0), item("events", 0)]);
+  const changed = printing();
+  changed.events.text[6] = "commits 2";
+  assert.deepEqual(firstDifference([run, new Run(changed)]), [item("events", 5), item("events", 6)]);
+});
+test("a line keeps its slope when it is clipped", () => {
+  assert.deepEqual(clipped([-1e9, 0, 1e9, 2e9], 0, 100), [0, 1e9, 100, 1e9 + 100]);
+  assert.deepEqual([clipped([5, 0, 5, 9], 0, 100), clipped([101, 0, 200, 9], 0, 100)], [[5, 0, 5, 9], null]);
 });
 test("diagrams escape the signs of their languages", () => {
   assert.match(mermaid(run, story(run, timeout)), /cut#59; n1 #60;-#62; n2\n {2}n1-xn2/);
