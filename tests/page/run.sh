@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Tests the page: its bundle is up to date, its unit tests pass, and it works in headless Chromium.
+# Tests the page: its bundle is up to date, its unit tests pass, and it works in headless browsers.
 #   run.sh BUILD [PATTERN]     PATTERN chooses browser tests by their names
 #   run.sh BUILD million       the benchmark: also fails if the page is too slow
 # SQUALL_REWRITE=1 also writes the pictures in docs/pictures/.
@@ -14,3 +14,8 @@ node build.mjs --check
 node --test test/*.test.js
 export SQUALL_PAGE_TESTS=${2:-.}
 node --test-name-pattern="$SQUALL_PAGE_TESTS" "$here/browser_test.mjs"
+for browser in chromium firefox; do
+  for file in controls server suite; do
+    SQUALL_BROWSER=$browser node --test-name-pattern="$SQUALL_PAGE_TESTS" "$here/${file}_test.mjs"
+  done
+done
