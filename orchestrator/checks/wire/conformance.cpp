@@ -184,8 +184,8 @@ class VotesAndReads final : public Matches {
           : has_restarted && may_blame_restart ? ". It has restarted since, and may have read "
                                                  "back another log than it had"
                                                : "";
-      return fmt::format("although it had vouched for {} by {}{}", entry_text(own.last),
-                         clock(own.acknowledged.at), since);
+      return fmt::format("although it had acknowledged or committed {} by {}{}",
+                         entry_text(own.last), clock(own.acknowledged.at), since);
     };
     Lines proof{own.acknowledged.where};
     if (own.late_append) proof.push_back(own.late_append->first.where);
@@ -201,7 +201,8 @@ class VotesAndReads final : public Matches {
       broke(rule, Cited(step),
             fmt::format("asked for {} in term {} with a log that ends at {}, {}",
                         asks ? "votes" : "entries", message.term, entry_text(last.value()),
-                        states_nothing ? "so it may not fill in those fields. It had vouched for " +
+                        states_nothing ? "so it may not fill in those fields. It had acknowledged "
+                                         "or committed " +
                                              entry_text(own.last)
                                        : although()),
             proof);
