@@ -94,16 +94,25 @@ std::string cell_of(const Sample& sample, int digits) {
   return fmt::format("{0:.{2}f} ± {1:.{2}f}", sample.mean(), sample.deviation(), digits);
 }
 
-std::vector<std::string> figures_of(const Repetitions& one, std::string label) {
-  const std::size_t undecided = one.failed_seeds.size() - one.failures;
-  std::vector<std::string> row{
-      std::move(label), fmt::format("{}{}/{}/{}", has_runs_cut_short(one) ? "*" : "", one.passed(),
-                                    one.failures, undecided)};
+Comparison::Setting setting_of(const Repetitions& one, std::string label) {
+  Comparison::Setting setting{std::move(label), one.runs, one.failures};
   for (const Column& column : kComparedColumns) {
     const Sample& sample = one.*column.sample;
     const bool is_bound = &sample == &one.outage && one.has_unended_outage;
-    row.push_back((is_bound ? ">" : "") + cell_of(sample, column.digits));
+    setting.values.push_back({sample.empty() ? std::nullopt : std::optional(sample.mean()),
+                              sample.deviation(),
+                              (is_bound ? ">" : "") + cell_of(sample, column.digits)});
   }
+  return setting;
+}
+
+std::vector<std::string> figures_of(const Repetitions& one, const Comparison::Setting& setting) {
+  const std::size_t undecided = one.failed_seeds.size() - one.failures;
+  std::vector<std::string> row{
+      setting.label, fmt::format("{}{}/{}/{}", has_runs_cut_short(one) ? "*" : "", one.passed(),
+                                 one.failures, undecided)};
+  for (const Comparison::Value& value : setting.values)
+    row.push_back(value.text);
   return row;
 }
 
@@ -207,12 +216,15 @@ Comparison comparison_of(const RunRecords& runs) {
   });
   if (all.empty()) return {};
   Comparison table{{{heading_of_labels(all), "verdicts"}}, {}};
-  for (const Column& column : kComparedColumns)
+  for (const Column& column : kComparedColumns) {
     table.rows.front().emplace_back(column.heading);
+    table.figures.emplace_back(column.heading);
+  }
   bool has_changes = false;
   const Repetitions* first = nullptr;  // of the same scenario
   for (const Repetitions& one : all) {
-    table.rows.push_back(figures_of(one, label_of(one, all)));
+    table.settings.push_back(setting_of(one, label_of(one, all)));
+    table.rows.push_back(figures_of(one, table.settings.back()));
     if (first == nullptr || first->path != one.path) {
       first = &one;
     } else if (std::min(one.runs, first->runs) >= kRunsForDifference) {

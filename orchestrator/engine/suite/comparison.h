@@ -2,6 +2,7 @@
 // What clients have seen in several runs of a scenario, side by side for its variants. Pure.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -50,6 +51,21 @@ std::vector<Repetitions> repetitions_among(const RunRecords& runs);
 struct Comparison {
   std::vector<std::vector<std::string>> rows;
   std::vector<std::string> notes;
+
+  // The same as numbers, for a plot.
+  struct Value {
+    std::optional<double> mean{};  // nothing if no run has the figure
+    double deviation = 0;
+    std::string text{};  // its cell
+  };
+  struct Setting {
+    std::string label;
+    std::size_t runs = 0;
+    std::size_t failures = 0;
+    std::vector<Value> values{};  // one for each of `figures`
+  };
+  std::vector<std::string> figures{};  // their headings
+  std::vector<Setting> settings{};
 };
 Comparison comparison_of(const RunRecords& runs);
 std::string text_of(const Comparison& comparison);
