@@ -83,6 +83,18 @@ set_source_files_properties(report/html/page.cpp TARGET_DIRECTORY report PROPERT
 
 squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster inspect supervisor
   node_client cereal::cereal PkgConfig::PROTOBUF Threads::Threads)
+# The style and the scripts of suite.html.
+foreach(name style.css theme.js view.js)
+  set(asset ${CMAKE_CURRENT_SOURCE_DIR}/engine/suite/page/${name})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${asset})
+  string(MAKE_C_IDENTIFIER ${name} variable)
+  file(READ ${asset} ${variable})
+endforeach()
+set(assets ${CMAKE_CURRENT_BINARY_DIR}/suite_page_assets.cpp)
+configure_file(engine/suite/page/assets.cpp.in ${assets} @ONLY)
+target_sources(engine PRIVATE ${assets})
+set_source_files_properties(${assets} PROPERTIES ${small_source})
+
 squall_part(debugging PCH model_pch PUBLIC engine inspect PRIVATE cluster)
 
 squall_part(search PCH model_pch PUBLIC engine PRIVATE nlohmann_json::nlohmann_json)

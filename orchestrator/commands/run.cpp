@@ -12,6 +12,7 @@
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/stored/as_written.h"
 #include "orchestrator/engine/suite/commands_again.h"
+#include "orchestrator/engine/suite/page/summary_page.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -172,6 +173,26 @@ void print_summary(const engine::SuiteSummary& summary, const engine::RunOptions
                       std::string_view(word).size() + 2)));
 }
 
+// A few plain scenarios get none, because the console says all about them.
+void write_page(const engine::SuiteSummary& summary, const std::vector<engine::ScenarioFile>& files,
+                bool is_suite, std::chrono::system_clock::time_point began,
+                const engine::RunOptions& options, report::ConsoleLog& console) {
+  const auto background = engine::suite_page::background_of(summary, files, options);
+  const bool has_variants = !files.front().variant.varied.empty();
+  if (!is_suite && !has_variants && background.combined.empty()) return;
+  const fs::path page = options.out / "suite.html";
+  engine::make_folder_among_runs(page, options.out);
+  const std::chrono::duration<double> took = std::chrono::system_clock::now() - began;
+  const std::string html = engine::summary_page(
+      summary, background,
+      {engine::setting_text("", options.simulate), options.commit, began, took.count()});
+  if (!engine::write_output(page, engine::for_sharing(html)) || options.quiet) return;
+  const char* content = has_variants ? "the table as a plot"
+                        : is_suite   ? "all rules and scenarios"
+                                     : "the combinations as a grid";
+  console.prose(fmt::format("{}: {}\n", content, report::printable(page.string())));
+}
+
 // Returns the exit code.
 int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioFile>& files,
                  const std::vector<engine::SkippedScenario>& skipped,
@@ -194,16 +215,8 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
   if (!is_suite) console.prose(engine::run_failures_line(summary));
   for (const std::string& note : summary.notes)
     console.prose(report::indented(note, 0));
-  if (const fs::path page = options.out / "suite.html";
-      (is_suite || has_variants) && options.keep != engine::Keep::never) {
-    engine::make_folder_among_runs(page, options.out);
-    const std::chrono::duration<double> took = std::chrono::system_clock::now() - began;
-    const std::string html = engine::summary_page(
-        summary, options.out,
-        {engine::setting_text("", options.simulate), options.commit, began, took.count()});
-    if (engine::write_output(page, engine::for_sharing(html)) && !options.quiet)
-      console.prose("all rules and scenarios: " + report::printable(page.string()) + '\n');
-  }
+  if (options.keep != engine::Keep::never)
+    write_page(summary, files, is_suite, began, options, console);
   if (!options.markdown.empty()) {
     engine::make_folder_among_runs(options.markdown, options.out);
     const squall::Result<void> written = engine::write_output(

@@ -21,6 +21,9 @@ constexpr std::array<std::string_view, 10> kTopics{
 Case case_of(const RunRecord& run) {
   Case one{run.path, run.title(), run.topic, SuiteSummary::kPassed, run.documented, run.folder};
   one.seconds = run.figures.wall_seconds;
+  one.run_again = run.run_again;
+  one.named = run.figures.named;
+  one.reached = run.figures.reached;
   if (run.passed()) return one;
   one.outcome = run.figures.is_skipped ? SuiteSummary::kSkipped : SuiteSummary::kUndecided;
   if (run.figures.is_not_reached) one.outcome = SuiteSummary::kNotReached;

@@ -3,8 +3,6 @@
 #pragma once
 
 #include <array>
-#include <chrono>
-#include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
@@ -38,6 +36,9 @@ struct SuiteSummary {
     std::vector<std::string> rules{};  // that it has broken, the cause first
     std::optional<double> seconds{};   // of wall time, of that run
     bool has_run = false;
+    std::string run_again{};
+    checks::PointCounts named{};  // as in the figures of that run
+    checks::PointCounts reached{};
   };
   struct RuleRow {
     const checks::RaftRule* rule = nullptr;
@@ -103,15 +104,5 @@ std::string summary_text(const SuiteSummary& summary, bool is_brief);
 std::string summary_markdown(const SuiteSummary& summary);
 // Plain text in HTML and in Markdown.
 std::string markup_escaped(std::string_view raw);
-
-struct RunMetadata {
-  std::string setting;  // "simulated" or "on processes"
-  std::string commit;
-  std::chrono::system_clock::time_point began{};
-  double seconds = 0;  // of wall time
-};
-// The page in `out`, with links to the pages of its runs.
-std::string summary_page(const SuiteSummary& summary, const std::filesystem::path& out,
-                         const RunMetadata& metadata);
 
 }  // namespace engine

@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/engine/suite/summary.h"
 
-#include <filesystem>
-#include <fstream>
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-
-#include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
 namespace engine {
 namespace {
@@ -122,27 +117,6 @@ TEST(SuiteSummary, skips_are_folded_by_key_and_those_without_one_come_last) {
   EXPECT_THAT(SuiteSummary({}, skipped, kPass).skips,
               ElementsAre(Field(&Skips::keys, "`fixed`"), Field(&Skips::keys, "`wire`"),
                           Field(&Skips::count, 3)));
-}
-
-TEST(SuiteSummary, the_page_keeps_the_text_of_users_inert_and_links_only_to_pages) {
-  const cluster::TemporaryFolder out;
-  RunRecord run = run_that_breaks("<b>a", {"no_crash.crashed", "no_crash.hung"});
-  run.system = run.broken[0].detail = run.broken[1].detail = "<img src=x>";
-  run.exceptions = {run.system};
-  run.folder = out.path() / "a \"b\"";
-  std::filesystem::create_directory(run.folder);
-  std::ofstream(run.folder + "/report.html") << '\n';
-  RunRecord passed = run_that_breaks("c", {});
-  passed.folder = out.path() / "<img>";
-  SuiteSummary summary({run, passed}, {}, kFail);
-  summary.run_failures = run.run_again;
-  const std::string page = summary_page(summary, out.path(), {"simulated", "c"});
-  EXPECT_THAT(page, Not(HasSubstr("<img")));
-  EXPECT_THAT(page, Not(HasSubstr("<b>a")));
-  EXPECT_THAT(page, HasSubstr(R"(href="./a%20%22b%22/report.html")"));
-  EXPECT_THAT(page, Not(HasSubstr(R"(href="./%3C)")));
-  EXPECT_THAT(page, HasSubstr("1970-01-01"));
-  EXPECT_LT(page.find(R"(<tr data-status="failed")"), page.find(R"(<tr data-status="passed")"));
 }
 
 }  // namespace
