@@ -17,6 +17,7 @@ constexpr double kPercentForBars = 66;
 
 // The label is HTML, because SVG cannot wrap a long one.
 std::string bar_of(const Comparison::Setting& setting, const Comparison::Value& value, double end) {
+  const double mean = value.mean.value_or(0);
   const auto place = [end](double number) { return kPercentForBars * std::max(number, 0.0) / end; };
   const std::string failures =
       setting.failures == 0
@@ -25,13 +26,12 @@ std::string bar_of(const Comparison::Setting& setting, const Comparison::Value& 
   std::string html = fmt::format(
       R"(<div>{}{}</div><svg height="16"><rect class="track" width="{}%" height="16"/>)",
       markup_escaped(setting.label), failures, kPercentForBars);
-  if (value.mean)
-    html += fmt::format(R"(<rect class="mean" width="{:.1f}%" height="16"/>)", place(*value.mean));
-  if (value.mean && value.deviation > 0) {
+  html += fmt::format(R"(<rect class="mean" width="{:.1f}%" height="16"/>)", place(mean));
+  if (value.deviation > 0) {
     html += fmt::format(R"(<line x1="{0:.1f}%" x2="{1:.1f}%" y1="8" y2="8"/>)"
                         R"(<line x1="{0:.1f}%" x2="{0:.1f}%" y1="4" y2="12"/>)"
                         R"(<line x1="{1:.1f}%" x2="{1:.1f}%" y1="4" y2="12"/>)",
-                        place(*value.mean - value.deviation), place(*value.mean + value.deviation));
+                        place(mean - value.deviation), place(mean + value.deviation));
   }
   return html + fmt::format(R"(<text x="100%" y="12" text-anchor="end">{}</text></svg>)",
                             markup_escaped(value.text));
@@ -48,8 +48,10 @@ std::string plot_of(const Comparison& comparison, std::size_t figure) {
   const double end = end_of_axis(largest);
   std::string html = fmt::format(R"(<figure class="card"><figcaption>{}</figcaption>)",
                                  comparison.figures.at(figure));
-  for (const Comparison::Setting& setting : comparison.settings)
-    html += bar_of(setting, setting.values.at(figure), end) + '\n';
+  for (const Comparison::Setting& setting : comparison.settings) {
+    const Comparison::Value& value = setting.values.at(figure);
+    if (value.mean) html += bar_of(setting, value, end) + '\n';
+  }
   return html + fmt::format(R"(<svg class="axis" height="16"><text y="13">0</text>)"
                             R"(<text x="{}%" y="13" text-anchor="middle">{:g}</text>)"
                             R"(<text x="{}%" y="13" text-anchor="end">{:g}</text></svg></figure>)",

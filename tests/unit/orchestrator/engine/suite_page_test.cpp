@@ -98,7 +98,7 @@ TEST(SuitePage, a_plot_has_the_numbers_of_the_table_and_only_figures_that_were_m
   runs[2].variant = 1;
   EXPECT_THAT(side_by_side(comparison_of(runs)).html,
               AllOf(HasSubstr(">2.00 ± 1.41</text>"), HasSubstr("<td>2.00 ± 1.41"),
-                    HasSubstr(R"(class="mean" width="33.0%")"), HasSubstr(">-</text>"),
+                    HasSubstr(R"(class="mean" width="33.0%")"), Not(HasSubstr("<div>other")),
                     Not(HasSubstr("<figcaption>outage")), Not(HasSubstr("<img"))));
 }
 
