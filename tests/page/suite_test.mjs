@@ -122,6 +122,8 @@ await pageTest("suite: the grid shows which part fails, and leads to each run", 
   await goBack(t);
   await t.page.locator("button[value=failed][aria-pressed=true]").waitFor();
   assert.equal((await shown(t)).length, 2);
+  await t.open(`${suite}#rules`);
+  assert.ok(await t.page.evaluate(() => scrollY > 0));
 });
 
 await pageTest("suite: the theme outlasts a reload, and needs no storage", async (t) => {

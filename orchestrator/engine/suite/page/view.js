@@ -45,7 +45,9 @@ function save() {
   if (outcome) state.set("status", outcome);
   for (const {details, id, wasOpen} of folds)
     if (details.open !== wasOpen) state.append(details.open ? "open" : "shut", id);
-  history.replaceState({scroll: scroller.scrollTop}, "", `#${state}`);
+  const url = new URL(location.href);
+  url.hash = `${state}`;  // drops an empty one, since a bare "#" would scroll to the top
+  history.replaceState({scroll: scroller.scrollTop}, "", url);
 }
 
 function restore() {
