@@ -67,18 +67,22 @@ class MissedWrite {
     if (sent_ == nullptr) {
       text += "No leader had sent a new entry since the request.";
     } else {
-      std::set<NodeId> holders;
+      std::map<NodeId, std::uint64_t> acknowledged;
       for (const Message& m : group_.messages) {
         if (m.at <= write_.ended.at && m.reached(sent_->node) && m.term == sent_->term &&
             m.acknowledges() && m.end.index >= first_)
-          holders.insert(m.peer);
+          acknowledged[m.peer] = std::max(acknowledged[m.peer], m.end.index);
       }
-      text += fmt::format(
-          "Since the request, {} had sent {} as the leader of term {}, and had {} of index {}.",
-          name(sent_->node),
-          first_ == last_ ? fmt::format("entry {}", first_)
-                          : fmt::format("entries {} to {}", first_, last_),
-          sent_->term, holders.empty() ? "no ack" : "acks from " + names(holders), first_);
+      std::string acks;
+      for (const auto& [peer, index] : acknowledged)
+        acks += fmt::format("{} from {} up to index {}", acks.empty() ? "acks" : ",", name(peer),
+                            index);
+      text +=
+          fmt::format("Since the request, {} had sent {} as the leader of term {}, and had {}.",
+                      name(sent_->node),
+                      first_ == last_ ? fmt::format("entry {}", first_)
+                                      : fmt::format("entries {} to {}", first_, last_),
+                      sent_->term, acks.empty() ? fmt::format("no ack of index {}", first_) : acks);
     }
     clues_.push_back({"write", write_.ended.node, write_.ended.at, write_.ended.where, text});
   }

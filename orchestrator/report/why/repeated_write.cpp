@@ -9,10 +9,15 @@ namespace report::why {
 
 Clues explain_repeated_write(const Trace& trace, const Group& group,
                              const std::vector<evidence::Where>& cited) {
+  const auto is_cited = [&cited](const Call& call) {
+    return std::ranges::count(cited, call.ended.where) > 0 ||
+           std::ranges::count(cited, call.invoked.where) > 0;
+  };
+  // A second entry may explain why a read has found a write, but not why it has missed one.
+  const bool cites_read = std::ranges::any_of(
+      trace.calls, [&is_cited](const Call& call) { return call.reads && is_cited(call); });
   for (const Call& call : trace.calls) {
-    const bool is_cited = std::ranges::count(cited, call.ended.where) > 0 ||
-                          std::ranges::count(cited, call.invoked.where) > 0;
-    if (!is_cited) continue;
+    if (!is_cited(call) || (cites_read && !call.reads)) continue;
     const std::string& value = call.reads ? call.ended.value : call.invoked.value;
     const auto entries = group.entries_of_write.find(node::write_named_in(value));
     if (entries == group.entries_of_write.end() || entries->second.size() < 2) continue;

@@ -126,6 +126,12 @@ TEST_F(WhyServer, one_request_is_in_two_entries) {
   }
   EXPECT_EQ(ids_of(explain_repeated_write(trace_, trace_.groups.at(""), {write})),
             "repeated_write n1;");
+  for (const std::string found : {"", "c1.7 "}) {
+    call(node::OpKind::get, invoke, 3, "");
+    const evidence::Where read = call(node::OpKind::get, ok, 3, found);
+    EXPECT_EQ(ids_of(explain_repeated_write(trace_, trace_.groups.at(""), {write, read})),
+              found.empty() ? "" : "repeated_write n1;");
+  }
 }
 
 TEST_F(WhyServer, only_a_node_that_runs_can_lag) {
