@@ -62,6 +62,9 @@ class RunningAgree final : public RunningStep {
     if (outcome && outcome->needs_quorum && context.view().connected().size() < step_.nodes) {
       outcome->observed += fmt::format("; only {} connected",
                                        evidence::count(context.view().connected().size(), "node"));
+      for (const raft::NodeId node : context.view().all())
+        if (!context.view().is_running(node))
+          outcome->observed += fmt::format("; n{} is down", node.value);
       outcome->about = Expectation::About::scenario;
     }
     if (!outcome)
