@@ -16,7 +16,7 @@ void add_suite_options(CLI::App& run, engine::RunOptions& options) {
   run.add_option("--jobs", options.jobs, "number of parallel runs")
       ->check(whole_number(1, 256))
       ->type_name("N");
-  run.add_flag("--quiet", options.quiet, "print only the runs that do not pass, and the summary");
+  run.add_flag("--quiet", options.quiet, "print only the runs that do not pass, and their summary");
   run.add_option("--junit", options.junit, "write a JUnit report to FILE")->type_name("FILE");
   run.add_option("--markdown", options.markdown, "write the suite's summary to FILE")
       ->type_name("FILE");
