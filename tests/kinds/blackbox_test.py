@@ -24,7 +24,8 @@ class Simulated(Case):
         self.squall(PASS, "run", "--simulate", "--kind", kind, BLACKBOX, "--junit", "j.xml",
                     says=r"a failover \d\.\d+ s. So the time scale is [1-9]\d")
         scenarios = [path.read_text() for path in BLACKBOX.glob("*.yaml")]
-        for_servers = sum("workload: {type: " in text for text in scenarios)
+        for_servers = sum("workload: {type: " in text or "needs: [time_scale]" in text
+                          for text in scenarios)
         self.assertEqual((self.folder / "j.xml").read_text().count("<skipped"), for_servers)
         self.assertGreaterEqual(len(scenarios) - for_servers, 15)
 

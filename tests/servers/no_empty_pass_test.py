@@ -105,7 +105,7 @@ class OneNode(Case):
                        f"put: {{key: x}}, {POWER_LOSS}, get: {{key: x, timeout: 700ms}}")
 
     def test_a_pause_that_the_finish_ends_at_once_tests_nothing(self):
-        self.run_steps(UNKNOWN, [], "put: {key: x}, {fault: pause, target: n1, duration: 1s}",
+        self.run_steps(UNKNOWN, [], "put: {key: x}, {fault: pause, target: n1}",
                        says="add a `sleep`")
 
     def test_a_refused_cas_of_an_absent_key_is_judged(self):

@@ -80,7 +80,7 @@ class Words(Operations):
         self.play(PASS, "remove: n3, add: {nodes: n3, as: learner}, put: {key: x, at: n1}", "etcd")
 
     def test_the_refusal_names_the_key_that_is_missing(self):
-        self.play(USAGE, "elect: n1", KIND + " WIRE=off", says="`wire`")
+        self.play(USAGE, "agree: {nodes: 3}", KIND + " WIRE=off", says="`wire`")
 
 
 class Points(Operations):
