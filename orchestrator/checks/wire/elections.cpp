@@ -250,8 +250,9 @@ class Elections final : public WireCheck {
     const bool are_both_binding = !may_be_undone(first, step) && !may_be_undone(vote, step);
     if (first.candidate != vote.candidate && are_both_binding) {
       broke(kTwoVotes, vote,
-            fmt::format("voted for {} in term {} at {}, and for {} at {}",
+            fmt::format("voted for {} in term {} at {}, and{} for {} at {}",
                         node::node_name(first.candidate), step.message.term, clock(first.at),
+                        first.incarnation == vote.incarnation ? "" : ", after a restart,",
                         node::node_name(vote.candidate), clock(vote.at)),
             {first.where});
     }
