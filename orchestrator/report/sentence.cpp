@@ -38,7 +38,8 @@ struct NodeSentence {
   const NodeContext& context;
 
   std::string operator()(const evidence::Started& e) const {
-    return fmt::format("starts, incarnation {}, pid {}", event.incarnation, e.pid);
+    const std::string text = fmt::format("starts, incarnation {}", event.incarnation);
+    return e.pid == 0 ? text : fmt::format("{}, pid {}", text, e.pid);  // 0: it is simulated
   }
   std::string operator()(const evidence::Recovered& e) const {
     std::string text = fmt::format("recovers term {}, {}, log up to {}", event.term.value,
