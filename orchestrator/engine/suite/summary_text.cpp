@@ -79,26 +79,30 @@ std::string topic_rows(const SuiteSummary& summary, fmt::string_view layout) {
   return text;
 }
 
-std::string unknown_lines(const SuiteSummary& summary) {
+// The first few scenarios whose runs ended so, each with its reason.
+std::string reasons_for(const SuiteSummary& summary, SuiteSummary::Outcome outcome) {
   constexpr std::size_t kShown = 4;
+  const std::string_view word = SuiteSummary::kOutcomeNames.at(outcome);
   std::string text;
   std::size_t count = 0;
   for (const SuiteSummary::Case& one : summary.cases) {
-    if (one.outcome != SuiteSummary::kUndecided || ++count > kShown) continue;
-    text += "unknown  " + report::printable(one.path) + '\n';
-    text += first_lines(one.reason, 2);
+    if (one.outcome != outcome || ++count > kShown) continue;
+    text += fmt::format("{}  {}\n", word, report::printable(one.path));
+    text += first_lines(one.reason, 3);
   }
-  return count > kShown ? text + fmt::format("and {} more that are unknown\n", count - kShown)
+  return count > kShown ? text + fmt::format("and {} more that are {}\n", count - kShown, word)
                         : text;
 }
 
-std::string line_of_runs(const SuiteSummary& summary, SuiteSummary::Outcome outcome,
-                         const std::string& heading) {
+std::string skipped_midway_lines(const SuiteSummary& summary) {
   std::vector<std::string> names;
-  for (const SuiteSummary::Case& one : summary.cases)
-    if (one.has_run && one.outcome == outcome) names.push_back(report::printable(one.name));
+  for (const SuiteSummary::Case& one : summary.cases) {
+    if (one.has_run && one.outcome == SuiteSummary::kSkipped)
+      names.push_back(report::printable(one.name));
+  }
   if (names.empty()) return {};
-  return heading + ":\n" + first_lines(fmt::format("{}", fmt::join(names, ", ")), 2);
+  return "skipped midway, since no run met their situation; a legal design may avoid it:\n" +
+         first_lines(fmt::format("{}", fmt::join(names, ", ")), 2);
 }
 
 std::string footnote_of(const std::vector<SuiteSummary::RuleRow>& rules) {
@@ -179,17 +183,14 @@ std::string summary_text(const SuiteSummary& summary, bool is_brief) {
   for (const FailureCause& cause : summary.causes)
     parts.back() += text_of_failure(cause);
   if (is_brief) {
-    parts.push_back(unknown_lines(summary));
+    parts.push_back(reasons_for(summary, SuiteSummary::kUndecided));
   } else {
     constexpr const char* kRow = "{:<14}{:>9}{:>9}{:>9}{:>9}\n";
     parts.push_back(fmt::format(kRow, "topic", "passed", "failed", "unknown", "skipped") +
                     topic_rows(summary, kRow));
   }
-  parts.push_back(
-      line_of_runs(summary, SuiteSummary::kNotReached,
-                   "not reached, which a legal design may cause") +
-      line_of_runs(summary, SuiteSummary::kSkipped,
-                   "skipped midway, since no run reached the situation that they test"));
+  parts.push_back(reasons_for(summary, SuiteSummary::kNotReached));
+  parts.push_back(skipped_midway_lines(summary));
   parts.push_back(rules_in_two_columns(summary.rules));
   parts.push_back(skip_lines(summary.skips));
   // Whoever has a failure to fix needs no more of them yet.

@@ -62,9 +62,12 @@ class RunningAgree final : public RunningStep {
     if (outcome && outcome->needs_quorum && context.view().connected().size() < step_.nodes) {
       outcome->observed += fmt::format("; only {} connected",
                                        evidence::count(context.view().connected().size(), "node"));
-      for (const raft::NodeId node : context.view().all())
-        if (!context.view().is_running(node))
-          outcome->observed += fmt::format("; n{} is down", node.value);
+      for (const raft::NodeId node : context.view().all()) {
+        if (context.view().is_running(node)) continue;
+        const bool has_refused = context.view().at(node).stopped_by == node::DiskExcuse::damage;
+        outcome->observed += fmt::format("; n{} {}", node.value,
+                                         has_refused ? "stopped on its damaged files" : "is down");
+      }
       outcome->about = Expectation::About::scenario;
     }
     if (!outcome)

@@ -100,6 +100,15 @@ TEST(SuiteSummary, a_missed_point_matters_only_if_no_run_exercises_its_rule) {
   EXPECT_EQ(whole.totals[SuiteSummary::kPassed], 1U);
 }
 
+TEST(SuiteSummary, a_scenario_that_was_not_reached_comes_with_its_reason) {
+  RunRecord missed = run_that_breaks("a", {});
+  missed.figures.exit_code = kUnknown;
+  missed.figures.is_not_reached = true;
+  missed.message = "REASON";
+  for (const bool is_brief : {false, true})
+    EXPECT_THAT(summary_text(SuiteSummary({missed}, {}, kPass), is_brief), HasSubstr("REASON"));
+}
+
 TEST(SuiteSummary, the_total_has_each_scenario_that_was_to_run) {
   RunRecord refused = run_that_breaks("b", {});
   refused.figures.exit_code = kUnknown;
