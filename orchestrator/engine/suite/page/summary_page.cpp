@@ -63,7 +63,16 @@ std::string verdict_of(const SuiteSummary& summary, const std::string& title,
   return html;
 }
 
-std::string rule_row(const SuiteSummary::RuleRow& row, const checks::PointCounts& reached) {
+// The summary does not count the points of a run whose failure no rule of Raft explains.
+std::string times_reached(checks::Point point, const SuiteSummary& summary) {
+  if (summary.reached[point] > 0) return evidence::grouped(summary.reached[point]);
+  const auto has_reached = [point](const SuiteSummary::Case& one) {
+    return one.reached[point] > 0;
+  };
+  return std::ranges::any_of(summary.cases, has_reached) ? "only in failed runs" : "never";
+}
+
+std::string rule_row(const SuiteSummary::RuleRow& row, const SuiteSummary& summary) {
   const std::string_view style = row.violations > 0  ? "fail"
                                  : row.is_in_doubt() ? "unknown"
                                  : row.has_held()    ? "pass"
@@ -77,10 +86,10 @@ std::string rule_row(const SuiteSummary::RuleRow& row, const checks::PointCounts
                   ids, row.rule->title, row.rule->source, markup_escaped(row.rule->statement),
                   badge(style, row.status()));
   for (const checks::Situation& situation : row.rule->situations) {
-    const std::uint64_t times = reached[situation.point];
     html += fmt::format(R"(<span class="point{}" title="{}"><code>{}</code> {}</span> )",
-                        times > 0 ? " reached" : "", markup_escaped(situation.text), situation.id,
-                        times > 0 ? evidence::grouped(times) : "never");
+                        summary.reached[situation.point] > 0 ? " reached" : "",
+                        markup_escaped(situation.text), situation.id,
+                        times_reached(situation.point, summary));
   }
   return html + '\n';
 }
@@ -89,7 +98,7 @@ Section rules_of(const SuiteSummary& summary) {
   Section section{"rules", "Raft's rules", ""};
   std::string rows;
   for (const SuiteSummary::RuleRow& row : summary.rules)
-    rows += rule_row(row, summary.reached);
+    rows += rule_row(row, summary);
   if (!rows.empty()) section.html = table({"rule", "result", "coverage points"}, rows);
   if (std::ranges::any_of(summary.rules, &SuiteSummary::RuleRow::is_in_doubt))
     section.html += remarks({std::string(SuiteSummary::kDoubt)});

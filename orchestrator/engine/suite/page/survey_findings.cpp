@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/engine/suite/page/survey_findings.h"
 
+#include <algorithm>
 #include <set>
 #include <tuple>
+#include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -44,11 +46,20 @@ std::string deciding_field_of(const Reply& reply) {
 }
 
 std::string replies_of(const WireSurvey& survey) {
+  const std::vector<Reply> replies(survey.samples.begin(), survey.samples.end());
+  // A delete may have the same reply whether or not its key exists.
+  const auto is_also_done = [&replies](const Reply& reply) {
+    return std::ranges::any_of(replies, [&reply](const Reply& other) {
+      return other.meaning == Meaning::done && other.request == reply.request &&
+             other.condition == reply.condition;
+    });
+  };
   // Samples differ in fields that the page does not show.
   std::set<std::tuple<std::string, Meaning, std::string>> distinct;
-  for (const std::string& word : survey.samples) {
-    const Reply reply(word);
+  for (const Reply& reply : replies) {
     if (reply.request == node::client::kKeptConnection) continue;
+    if (reply.request == "delete" && reply.meaning == Meaning::unmatched && is_also_done(reply))
+      continue;
     distinct.emplace(reply.request, reply.meaning,
                      code(reply.condition) + "<td>" + meaning_of(reply) + deciding_field_of(reply));
   }

@@ -102,6 +102,30 @@ TEST(SuitePage, a_plot_has_the_numbers_of_the_table_and_only_figures_that_were_m
                     Not(HasSubstr("<figcaption>outage")), Not(HasSubstr("<img"))));
 }
 
+TEST(SuitePage, a_point_that_only_a_failed_run_has_reached_is_not_called_unreached) {
+  RunRecord failed = run_of("a", kFail);
+  failed.figures.reached[checks::Point::vote_after_restart] = 1;
+  EXPECT_THAT(page_of(SuiteSummary({failed}, {}, kFail)),
+              AllOf(Not(HasSubstr("<code>vote.after_restart</code> never")),
+                    HasSubstr("<code>vote.rival</code> never")));
+}
+
+TEST(SuitePage, a_delete_that_has_one_reply_for_any_key_has_one_row) {
+  using node::client::Meaning;
+  const auto rows_for = [](const char* condition_without_key) {
+    node::client::ReplyShapes::Sample done("delete", Meaning::done, {true, {}, "ok"}, {});
+    auto unmatched = done;
+    done.condition = "ok";
+    unmatched.meaning = Meaning::unmatched;
+    unmatched.condition = condition_without_key;
+    const std::string html =
+        survey_findings({{"kind", {.samples = {done.word(), unmatched.word()}}}}).html;
+    return html.find("<td>delete") == html.rfind("<td>delete") ? 1 : 2;
+  };
+  EXPECT_EQ(rows_for("ok"), 1);
+  EXPECT_EQ(rows_for("absent"), 2);
+}
+
 TEST(SuitePage, a_survey_shows_what_its_controls_have_decided) {
   node::client::ReplyShapes::Sample reply("write", node::client::Meaning::done, {true, {}, "ok"},
                                           {});
