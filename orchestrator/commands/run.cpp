@@ -7,6 +7,9 @@
 #include <set>
 #include <tuple>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "orchestrator/engine/kinds/ignored_keys.h"
 #include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
@@ -173,13 +176,16 @@ void print_summary(const engine::SuiteSummary& summary, const engine::RunOptions
                       std::string_view(word).size() + 2)));
 }
 
+bool has_variants(const std::vector<engine::ScenarioFile>& files) {
+  return !files.front().variant.varied.empty();
+}
+
 // A few plain scenarios get none, because the console says all about them.
 void write_page(const engine::SuiteSummary& summary, const std::vector<engine::ScenarioFile>& files,
                 bool is_suite, std::chrono::system_clock::time_point began,
                 const engine::RunOptions& options, report::ConsoleLog& console) {
   const auto background = engine::suite_page::background_of(summary, files, options);
-  const bool has_variants = !files.front().variant.varied.empty();
-  if (!is_suite && !has_variants && background.combined.empty()) return;
+  if (!is_suite && !has_variants(files) && background.combined.empty()) return;
   const fs::path page = options.out / "suite.html";
   engine::make_folder_among_runs(page, options.out);
   const std::chrono::duration<double> took = std::chrono::system_clock::now() - began;
@@ -187,9 +193,9 @@ void write_page(const engine::SuiteSummary& summary, const std::vector<engine::S
       summary, background,
       {engine::setting_text("", options.simulate), options.commit, began, took.count()});
   if (!engine::write_output(page, engine::for_sharing(html)) || options.quiet) return;
-  const char* content = has_variants ? "the table as a plot"
-                        : is_suite   ? "all rules and scenarios"
-                                     : "the combinations as a grid";
+  const char* content = has_variants(files) ? "the table as a plot"
+                        : is_suite          ? "all rules and scenarios"
+                                            : "the combinations as a grid";
   console.prose(fmt::format("{}: {}\n", content, report::printable(page.string())));
 }
 
@@ -205,10 +211,12 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
     return std::ranges::count(result.runs, file.path, &engine::RunRecord::path) == 0;
   }));
   summary.notes.insert(summary.notes.end(), notes.begin(), notes.end());
-  const bool has_variants = !files.front().variant.varied.empty();
-  if (engine::has_other_kind(options) && !has_variants)
-    summary.missing_lines =
-        scenario::missing_lines(scenario::kind_of(files.front().scenario.cluster.settings));
+  if (engine::has_other_kind(options) && !has_variants(files)) {
+    const scenario::NodeKind& kind = scenario::kind_of(files.front().scenario.cluster.settings);
+    summary.missing_lines = scenario::missing_lines(kind);
+    if (!summary.system.empty() && !kind.server().chosen.empty())
+      summary.system += fmt::format(" ({})", fmt::join(kind.server().chosen, " "));
+  }
   if (files.size() + skipped.size() > 1)
     summary.run_failures = engine::command_for_failures(options, result.runs);
   if (is_suite) print_summary(summary, options, console);
