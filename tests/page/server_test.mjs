@@ -52,6 +52,17 @@ await pageTest("the wrong vote leads back to its request and the restart", async
     /is leader.*\n.*request_vote_reply \(term 3, yes.*\n.*request_vote \(term 3.*\n.*is candidate.*\n.*lost/);
 });
 
+await pageTest("a node's last output has none of its driver's errors", async (t) => {
+  await t.open(failure);
+  const [all, output] = await t.panel(({run}) => [
+    Array.from(run.events.kind, (_, row) => run.textOf({table: "events", row})),
+    run.nodes.flatMap((node) => run.outputOf(node, run.duration, 1000)).map((one) => run.textOf(one)),
+  ]);
+  const isError = (text) => /driver: .* failed/.test(text);
+  assert.ok(all.some(isError));
+  assert.deepEqual(output.filter(isError), []);
+});
+
 await pageTest("no line is drawn far beyond the canvas, at any zoom", async (t) => {
   await t.open(failure);
   const farthest = await t.page.evaluate(async () => {

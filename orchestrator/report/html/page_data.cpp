@@ -153,7 +153,12 @@ void PageData::on(const evidence::NodeEvent& event) {
   row.terms = static_cast<std::uint32_t>(picture.terms().size() - 1);
   row.node = static_cast<std::uint32_t>(event.node.value);
   row.line = event.where.line;
-  row.kind = kinds_.number(event.name);
+  // A node's last output is what the node itself has printed.
+  const auto* printed = std::get_if<Printed>(&event.detail);
+  const bool is_of_driver =
+      printed && (printed->facts.type == node::LineType::driver_error ||
+                  printed->facts.type == node::LineType::driver_errors_omitted);
+  row.kind = kinds_.number(is_of_driver ? "driver_error" : event.name);
   row.role = event.role;
   row.cause = static_cast<std::uint8_t>(event.cause.index());
   row.text = narrator_.describe(&event).text;

@@ -110,7 +110,7 @@ function causeOfEvent(run, row) {
   const inStep = (one) => one && run.timeOf(one) === at ? one : null;
   switch (run.kindOf(row)) {
     case "started": case "recovered": return item("marks", run.lives[node].findLast(({from}) => from <= at)?.row);
-    case "stalled": case "stopped": case "printed": case "sent": return null;
+    case "stalled": case "stopped": case "printed": case "driver_error": case "sent": return null;
     case "timed_out": return silence(run, ["node", "at", "took", "term", "role"].map((name) => run.events[name][row]));
     case "wire_message": return message >= 0 && run.messages.src[message] === node ? senderOf(run, message) : item("messages", message);
     case "role_changed":

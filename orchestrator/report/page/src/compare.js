@@ -36,7 +36,7 @@ function firstUnequalStep(runs, ignored) {
 export function firstDifference(runs) {
   const exact = runs.every(({result, data}) => result.cluster === "simulated" && result.seed === runs[0].result.seed && data.details[0] === 0);
   // An author adds output while looking for a bug, so output counts only if nothing else differs.
-  if (exact) return firstUnequalStep(runs, [...kOnlyIfCited, "printed"]) ?? firstUnequalStep(runs, kOnlyIfCited);
+  if (exact) return firstUnequalStep(runs, [...kOnlyIfCited, "printed", "driver_error"]) ?? firstUnequalStep(runs, kOnlyIfCited);
   const isOfElection = (run, row) => run.events.term[row] > 0 && !run.kindOf(row).startsWith("vote") && run.kindOf(row) !== "term_advanced";
   return firstUnequal(runs, runs.map((run) => run.notable.filter((row) => isOfElection(run, row)).map((row) => item("events", row))),
     (run, {row}) => [run.events.node[row], run.kindOf(row), run.events.role[row], run.events.term[row]].join());
