@@ -281,12 +281,21 @@ Validation survey_with_controls(const RpcSpec& given, const Validation& first,
   const Reading reading = read_as(spec, traffic);
   if (!is_readable(reading)) return first;
   const ShownByValues shown = shown_by_values(spec, reading.calls);
-  const Validation validation = validate_mapping(spec, reading.calls, shown);
+  Validation validation = validate_mapping(spec, reading.calls, shown);
   const bool maps_more =
       validation.questions.empty() && validation.notes.size() < first.notes.size();
   const bool is_better = !shown.mapping.empty() && validation.has_seen_leader &&
                          (!first.questions.empty() || maps_more);
-  return is_better ? validation : first;
+  if (!is_better) return first;
+  for (const auto& [type, roles] : shown.mapping) {
+    std::vector<std::string> names;
+    for (const auto& [role, field] : roles)
+      names.push_back(role);
+    validation.notes.push_back(
+        fmt::format("The values in a control run have decided these lines of {}: {}.", type,
+                    fmt::join(names, ", ")));
+  }
+  return validation;
 }
 
 std::optional<SnapshotTransfer> survey_snapshot(const RpcSpec& spec, const Traffic& traffic) {

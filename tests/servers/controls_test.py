@@ -125,6 +125,13 @@ class MeaninglessNames(designs_test.Designs):
     def test_values_show_the_positions(self):
         self.passes("HABIT=numbered,zeros", OLDER_LOG, "conformance.up_to_date")
 
+    def test_the_page_says_what_the_values_have_decided(self):
+        for setup, is_decided in ("HABIT=numbered,zeros", True), ("", False):
+            self.squall(PASS, "run", "--simulate", "--kind", self.kind_of(setup), OLDER_LOG,
+                        FAILOVER)
+            page = (self.folder / "runs/suite.html").read_text()
+            self.assertEqual("lines of append_entries:" in page, is_decided, setup)
+
     def test_a_bug_that_spoils_a_control_leads_to_a_question(self):
         self.squall(USAGE, "run", "--simulate", "--kind",
                     self.kind_of("HABIT=numbered,zeros BUG=ignores_logs"), OLDER_LOG)
