@@ -83,7 +83,11 @@ void WireCheck::on_node(const evidence::NodeEvent& event) {
 
 void WireCheck::report_found() {
   // A missing fsync is found at the node's next one, so not in the order of the violations.
-  std::ranges::stable_sort(found_, {}, &Violation::seen);
+  // If a message contradicts another node's, whatever else is wrong with it says why.
+  std::ranges::stable_sort(found_, {}, [](const Violation& one) {
+    const bool is_contradiction = one.missing.has_value();
+    return std::pair(one.seen, is_contradiction);
+  });
   for (Violation& violation : std::exchange(found_, {})) {
     date_forgetting(violation);
     report_if_decided(std::move(violation));
@@ -203,6 +207,11 @@ void WireCheck::contradicted(const Rule& rule, const Cited& message, const std::
                              const Cited& earlier) {
   if (auto violation = first_violation(rule, message, deed, {earlier.where})) {
     violation->missing = Write{std::min(earlier.at, message.at)};
+    // The logs of two nodes are not read in the order of time, and only the later message is wrong.
+    if (earlier.at > message.at) {
+      violation->seen = earlier.at;
+      std::ranges::reverse(violation->lines);
+    }
     found_.push_back(*std::move(violation));
   }
 }

@@ -143,6 +143,7 @@ class Story {
       EXPECT_NE(result.verdict, checks::Verdict::unknown) << result.message;
       said += result.message + result.saw;
       cited += result.lines.size();
+      if (!result.broken.empty()) failures.push_back(result);
       for (const checks::BrokenRule& rule : result.broken)
         ids.insert(rule.rule);
       for (const checks::LedgerEntry& entry : result.ledger)
@@ -154,6 +155,7 @@ class Story {
   std::string said;
   std::size_t cited = 0;                      // lines of evidence
   std::map<std::string, std::string> states;  // by rule
+  std::vector<checks::CheckResult> failures;
 
  private:
   Number voters_;

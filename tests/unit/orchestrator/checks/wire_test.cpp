@@ -152,6 +152,24 @@ TEST(OnTheWire, a_leader_needs_votes_that_have_reached_it) {
   EXPECT_THAT(story.broken(), testing::Contains("election_safety.two_leaders"));
 }
 
+TEST(OnTheWire, of_two_leaders_the_one_without_votes_is_blamed_whichever_log_is_read_first) {
+  for (const bool is_read_first : {false, true}) {
+    Story s;
+    const std::chrono::seconds later{1};
+    if (is_read_first) {
+      s.wait(later);
+      s.lose(1, 3, append(2, 1, 1, 1));
+      s.wait(-later);
+    }
+    s.call(2, 3, ask(2, 1, 1), vote(2));
+    s.lose(2, 3, append(2, 1, 1, 1));
+    if (!is_read_first) s.lose(1, 3, append(2, 1, 1, 1));
+    ASSERT_EQ(s.broken(), (Ids{"election_safety.no_quorum", "election_safety.two_leaders"}));
+    EXPECT_EQ(s.failures.at(0).broken.at(0).rule, "election_safety.no_quorum");
+    EXPECT_EQ(s.failures.at(0).further.at(0).lines.at(0).file, evidence::file_of({1}));
+  }
+}
+
 TEST(OnTheWire, only_a_later_leader_frees_a_voter_of_what_it_has_acknowledged) {
   breaks(
       {"conformance.up_to_date", "conformance.persistent_state"},
