@@ -21,6 +21,8 @@ class Expectations final : public Check {
   void on_fault(const evidence::FaultEvent& event) override {
     if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
       checks_ = started->checks;
+    const auto* exited = std::get_if<evidence::NodeExited>(&event.detail);
+    if (exited && exited->disk == node::DiskExcuse::damage) refusing_ = exited->node;
     const auto* expectation = std::get_if<evidence::Expectation>(&event.detail);
     if (!expectation) return;
     const Rule* own = expectation->rule.empty() ? nullptr : find_rule(expectation->rule);
@@ -57,15 +59,30 @@ class Expectations final : public Check {
       conclusion.unknown = fmt::format("A limit could not be judged. {}.", impossible_);
       conclusion.gist = fmt::format("a limit could not be judged: {}.", obstacle_);
     } else if (!impossible_.empty()) {
-      conclusion.unknown = fmt::format("The scenario could not go on. {}.", impossible_);
+      conclusion.unknown =
+          fmt::format("{}The scenario could not go on. {}.", advice(), impossible_);
       conclusion.gist = fmt::format("impossible step: {}.", obstacle_);
     }
     return conclusion;
   }
 
  private:
-  std::string impossible_;                          // the first one about the scenario
-  std::string obstacle_;                            // its `observed` text
+  // Raft allows a node to give up after a disk error, but its author would want to know.
+  std::string advice() const {
+    const bool has_trusted_cache = refusing_ && run().disks().is_stopped(*refusing_) &&
+                                   run().disks().time_in_cache_alone(*refusing_) &&
+                                   !run().disks().is_damaged(*refusing_);
+    if (!has_trusted_cache) return {};
+    return fmt::format(
+        "{} has stopped for good, which is safe: a power loss removed what its failed sync had "
+        "left "
+        "in the page cache. To survive that, a node writes such data again when it starts. ",
+        node::node_name(*refusing_));
+  }
+
+  std::optional<raft::NodeId> refusing_;  // the last node that stopped on its damaged files
+  std::string impossible_;                // the first one about the scenario
+  std::string obstacle_;                  // its `observed` text
   std::optional<std::vector<std::string>> checks_;  // each reports the waits for its own rules
   bool is_undecided_ = false;
   std::uint64_t seen_ = 0;

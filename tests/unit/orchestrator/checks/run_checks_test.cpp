@@ -253,6 +253,20 @@ TEST_F(Expectations, are_unknown_if_a_step_was_impossible) {
          "The scenario could not go on. Expected: n1 is up. Observed: it is down.");
 }
 
+TEST_F(Expectations, say_why_a_node_refuses_its_files_after_a_failed_sync) {
+  tell_healthy_run(run_);
+  run_.fault("disk", R"("node":"n2","effect":"failed","call":"sync","file":"wal","text":"EIO")");
+  run_.fault("node_exited", R"("node":"n2","inc":1,"expected":false,"exit_code":1,"signal":0,)"
+                            R"("reason":"corrupt","disk":"damage")");
+  run_.fault("expectation",
+             R"("number":1,"text":"n2 is up","met":false,"observed":"no","about":"scenario")");
+  expect(Verdict::unknown, "expectations", testing::Not(HasSubstr("page cache")));
+  run_.fault("disk", R"("node":"n2","effect":"lost","call":"sync","file":"wal","text":"gone")");
+  run_.fault("node_exited", R"("node":"n2","inc":2,"expected":false,"exit_code":1,"signal":0,)"
+                            R"("reason":"corrupt","disk":"damage")");
+  expect(Verdict::unknown, "expectations", HasSubstr("page cache"));
+}
+
 TEST_F(FaultsTookEffect, passes_if_each_fault_met_a_message) {
   tell_healthy_run(run_);
   run_.network("rule_added", "\"rule\":\"cut\"");

@@ -117,7 +117,7 @@ std::string RunFolder::last_ends() const {
   std::istringstream lines(faults_);
   for (std::string text; std::getline(lines, text);) {
     const auto line = nlohmann::json::parse(text, nullptr, false);
-    if (line.is_discarded() || !line.contains("node")) continue;
+    if (line.is_discarded() || !line.contains("inc")) continue;
     const std::string who =
         fmt::format("\"node\":{},\"inc\":{}", line["node"].dump(), line["inc"].dump());
     if (line["event"] == "node_started") running.insert(who);
