@@ -168,7 +168,7 @@ void pack_kept_folder(FinishedRun& run, cluster::Interrupts& interrupts) {
 }
 
 // The run has its verdict, so a failure here is only a warning.
-void draw_failure(FinishedRun& run, report::ConsoleLog& console) try {
+void draw(FinishedRun& run, report::ConsoleLog& console) try {
   run.page = write_failure_report(run.folder);
 } catch (const std::exception& error) {
   console.warn(fmt::format("warning: the report was not written: {}", error.what()));
@@ -359,8 +359,8 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
     return run;
   }
   explain_verdict(resolved.written, run, console);  // before the folder is deleted
-  if (run.exit_code == kFail && options.keep != Keep::never && !run.folder.empty())
-    draw_failure(run, console);
+  const bool needs_a_look = run.exit_code == kFail || run.result.is_not_reached;
+  if (needs_a_look && options.keep != Keep::never && !run.folder.empty()) draw(run, console);
   // The signal may have come after the cluster had stopped.
   if (const auto signal = interrupts.read()) run.exit_code = kSignalled + *signal;
   console.result(run.result, run.folder);

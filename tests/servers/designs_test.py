@@ -189,6 +189,7 @@ class Behaviour(Designs):
 
     def test_a_design_may_avoid_a_point(self):
         self.assertIs(self.simulate(UNKNOWN, "SNAPSHOT=20", AVOIDED_POINT).get("not_reached"), True)
+        self.assertTrue((self.folder / "runs/latest/report.html").exists())
         self.assertFalse(self.simulate(PASS, "SNAPSHOT=100", AVOIDED_POINT).get("not_reached"))
 
 
