@@ -138,7 +138,7 @@ void refuse_workload(const YamlNode& file, const Scenario& scenario, const NodeK
   reading.fail_for_kind(
       given != nullptr ? given->key_at : workload->key_at, fmt::format("'type: {}'", type), kind,
       kind.speaks.has_driver ? "does not list it in its workloads" : "is no server with a driver",
-      "`workloads`");
+      kind.server().has_client ? "a `driver` with `workloads`" : "`workloads`");
 }
 
 // A scenario that can do without the wire still runs if that cannot be decoded.

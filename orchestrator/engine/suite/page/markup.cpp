@@ -18,6 +18,17 @@ std::string code(std::string_view text) {
   return "<code>" + markup_escaped(text) + "</code>";
 }
 
+std::string prose(std::string_view text) {
+  std::string html;
+  while (true) {
+    const std::size_t open = text.find('`');
+    const std::size_t close = open == std::string_view::npos ? open : text.find('`', open + 1);
+    if (close == std::string_view::npos) return html + markup_escaped(text);
+    html += markup_escaped(text.substr(0, open)) + code(text.substr(open + 1, close - open - 1));
+    text.remove_prefix(close + 1);
+  }
+}
+
 std::string preformatted(std::string_view lines) {
   std::string html;
   std::istringstream rest{std::string(lines)};
@@ -29,7 +40,7 @@ std::string preformatted(std::string_view lines) {
 std::string remarks(const std::vector<std::string>& texts) {
   std::string html;
   for (const std::string& text : texts)
-    html += fmt::format("<p class=\"soft\">{}</p>\n", markup_escaped(text));
+    html += fmt::format("<p class=\"soft\">{}</p>\n", prose(text));
   return html;
 }
 

@@ -18,6 +18,7 @@ struct Section {
 // These take plain text, and escape it.
 std::string badge(std::string_view style, std::string_view text);
 std::string code(std::string_view text);
+std::string prose(std::string_view text);  // what stands between backticks is code
 std::string preformatted(std::string_view lines);
 std::string remarks(const std::vector<std::string>& texts);
 

@@ -161,7 +161,7 @@ std::string ScenarioList::row_of(std::size_t number) const {
       facts.empty()
           ? path
           : fmt::format("<details><summary>{}</summary> <dl>{}</dl></details>", path, facts),
-      one.topic, one.seconds ? time_taken(*one.seconds) : "", markup_escaped(reason));
+      one.topic, one.seconds ? time_taken(*one.seconds) : "", prose(reason));
 }
 
 Section ScenarioList::scenarios() const {

@@ -59,17 +59,20 @@ std::string verdict_of(const SuiteSummary& summary, const std::string& title,
   }
   html += "</div>\n";
   for (const std::string& note : summary.notes)
-    html += fmt::format("<p class=\"note\">{}</p>\n", markup_escaped(note));
+    html += fmt::format("<p class=\"note\">{}</p>\n", prose(note));
   return html;
 }
 
 // The summary does not count the points of a run whose failure no rule of Raft explains.
-std::string times_reached(checks::Point point, const SuiteSummary& summary) {
+// Some points are reached only by obeying the rule.
+std::string times_reached(checks::Point point, const SuiteSummary::RuleRow& row,
+                          const SuiteSummary& summary) {
   if (summary.reached[point] > 0) return evidence::grouped(summary.reached[point]);
   const auto has_reached = [point](const SuiteSummary::Case& one) {
     return one.reached[point] > 0;
   };
-  return std::ranges::any_of(summary.cases, has_reached) ? "only in failed runs" : "never";
+  if (std::ranges::any_of(summary.cases, has_reached)) return "only in failed runs";
+  return row.violations > 0 ? "not passed" : "never";
 }
 
 std::string rule_row(const SuiteSummary::RuleRow& row, const SuiteSummary& summary) {
@@ -89,7 +92,7 @@ std::string rule_row(const SuiteSummary::RuleRow& row, const SuiteSummary& summa
     html += fmt::format(R"(<span class="point{}" title="{}"><code>{}</code> {}</span> )",
                         summary.reached[situation.point] > 0 ? " reached" : "",
                         markup_escaped(situation.text), situation.id,
-                        times_reached(situation.point, summary));
+                        times_reached(situation.point, row, summary));
   }
   return html + '\n';
 }
@@ -107,10 +110,9 @@ Section rules_of(const SuiteSummary& summary) {
 
 Section skips_of(const SuiteSummary& summary) {
   std::string rows;
-  for (auto [keys, count] : summary.skips) {
-    std::erase(keys, '`');
+  for (const auto& [keys, count] : summary.skips) {
     rows += fmt::format("<tr><td>{}<td>{}\n", count,
-                        keys.empty() ? "no key of the kind's file" : code(keys));
+                        keys.empty() ? "no key of the kind's file" : prose(keys));
   }
   return {"skips", "Skipped", rows.empty() ? "" : table({"scenarios", "would run with"}, rows)};
 }

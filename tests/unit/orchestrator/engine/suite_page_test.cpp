@@ -58,6 +58,10 @@ TEST(SuitePage, keeps_the_text_of_users_inert_and_links_only_to_what_exists) {
   EXPECT_LT(page.find(R"(<tr data-status="failed")"), page.find(R"(<tr data-status="passed")"));
 }
 
+TEST(SuitePage, what_stands_between_backticks_is_code) {
+  EXPECT_EQ(prose("<`<`, `b` `"), "&#60;<code>&#60;</code>, <code>b</code> &#96;");
+}
+
 TEST(SuitePage, a_diagram_keeps_its_lines) {
   RunRecord run = run_of("a", kFail);
   run.proof.message = "no order\nc1 put\nc2 get";
