@@ -52,6 +52,15 @@ await pageTest("the wrong vote leads back to its request and the restart", async
     /is leader.*\n.*request_vote_reply \(term 3, yes.*\n.*request_vote \(term 3.*\n.*is candidate.*\n.*lost/);
 });
 
+await pageTest("a new commit index leads back to an acknowledgement", async (t) => {
+  await t.open(report(correct));
+  await t.panel((panel) => {
+    const {messages} = panel.run;
+    panel.select({table: "messages", row: messages.commit_index.findIndex((index) => index > 0)});
+  });
+  assert.match((await t.texts(".chain li")).join("\n"), /^.*append_entries .*\n.*append_entries_reply/);
+});
+
 await pageTest("a node's last output has none of its driver's errors", async (t) => {
   await t.open(failure);
   const [all, output] = await t.panel(({run}) => [

@@ -91,7 +91,8 @@ export class Run {
   }
   #messageText(row) {
     const {fate, reason, rule} = this.fateOf(row);
-    const end = fate === "delivered" ? "" : fate === "dropped" ? `: lost, ${reason.replaceAll("_", " ")}${rule && ` '${rule}'`}`
+    const why = reason === "stale_incarnation" ? "since its sender or receiver ended while it was under way" : reason.replaceAll("_", " ");
+    const end = fate === "delivered" ? "" : fate === "dropped" ? `: lost, ${why}${rule && ` '${rule}'`}`
       : `: ${fate} by '${rule}', ${duration(this.endOf("messages", row) - this.messages.at[row])} under way`;
     return this.contentOf(row) + end;
   }

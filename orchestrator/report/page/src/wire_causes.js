@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The causes of what a server does. It logs no steps, so they follow from its decoded messages: a
-// reply answers a request, an append follows an election or a rejection, an election follows votes.
+// reply answers a request, an append follows an election or a reply, an election follows votes.
 
 import {item, kLeader} from "./model.js";
 import {lowerBound} from "./table.js";
@@ -58,6 +58,21 @@ function requestOf(run, reply) {
 }
 
 /**
+ * The last acknowledgement before a leader's message, if that is its first with a higher commit index.
+ * @param {Run} run @param {number} row @returns {Item}
+ */
+function causeOfCommit(run, row) {
+  const {src, at, term, granted, commit_index: commit} = run.messages;
+  const isOfReign = (/** @type {number} */ other) =>
+    src[other] === src[row] && term[other] === term[row] && commit[other] >= 0 && kOfLeader.includes(run.typeOf(other));
+  let previous = row - 1;
+  while (previous >= Math.max(0, row - kReach) && !isOfReign(previous)) previous--;
+  if (!isOfReign(previous) || commit[previous] >= commit[row]) return null;
+  return lastArrival(run, src[row], at[row],
+    (other) => run.typeOf(other) === "append_entries_reply" && granted[other] === 1 && term[other] === term[row]);
+}
+
+/**
  * `whyCampaign` finds the cause of a timeout.
  * @param {Run} run @param {number} row @param {(node: number, time: number) => Item} whyCampaign @returns {Item}
  */
@@ -71,7 +86,7 @@ export function causeOfWireMessage(run, row, whyCampaign) {
   const answer = lastArrival(run, src, at, (other) => run.messages.src[other] === dst);
   const isRetry = answer && type !== "heartbeat" && run.typeOf(answer.row) === "append_entries_reply" &&
     run.messages.granted[answer.row] === 0 && run.messages.term[answer.row] === term;
-  return isRetry ? answer : changeTo(run, src, at, kLeader, term) ?? lastVote(run, src, at, term);
+  return isRetry ? answer : causeOfCommit(run, row) ?? changeTo(run, src, at, kLeader, term) ?? lastVote(run, src, at, term);
 }
 
 /** @param {Run} run @param {number} row @param {(node: number, time: number) => Item} whyCampaign @returns {Item} */
