@@ -13,6 +13,8 @@ const kOutcomes = ["no answer", "ok", "failed", "outcome unknown"];
 const kFirstWireId = 1e9;
 const kOutputReach = 20000;  // rows that the search for printed lines looks at
 
+const whyLost = (reason) => reason === "stale_incarnation" ? "since its sender or receiver ended while it was under way" : reason.replaceAll("_", " ");
+
 // Events that are shown at any zoom.
 const kNotable = new Set([
   "recovered", "timed_out", "term_advanced", "role_changed", "vote_granted", "vote_denied", "log_truncated",
@@ -91,8 +93,7 @@ export class Run {
   }
   #messageText(row) {
     const {fate, reason, rule} = this.fateOf(row);
-    const why = reason === "stale_incarnation" ? "since its sender or receiver ended while it was under way" : reason.replaceAll("_", " ");
-    const end = fate === "delivered" ? "" : fate === "dropped" ? `: lost, ${why}${rule && ` '${rule}'`}`
+    const end = fate === "delivered" ? "" : fate === "dropped" ? `: lost, ${whyLost(reason)}${rule && ` '${rule}'`}`
       : `: ${fate} by '${rule}', ${duration(this.endOf("messages", row) - this.messages.at[row])} under way`;
     return this.contentOf(row) + end;
   }
