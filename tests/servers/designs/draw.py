@@ -65,6 +65,12 @@ def name_of(file: str) -> str:
     return name.removesuffix(".yaml") if is_shipped else file
 
 
+def files_of(name: str) -> set[str]:
+    """Where a scenario may be. A combination's path lies below that of its file."""
+    parent = name.rpartition("/")[0]
+    return {name, parent, parent + ".yaml"}
+
+
 def summary(check: dict[str, Any]) -> str:
     return textwrap.shorten(check.get("message", ""), 300)
 
@@ -85,13 +91,14 @@ def simulate(squall: str, folder: pathlib.Path, setup: str, files: list[str],
     """One command runs them all, because each command surveys the wire."""
     done = call(squall, folder, "run", "--simulate", "--jobs", "1", "--keep", "failed",
                 "--seed", str(seed), *files)
-    left = {name_of(file) for file in files}
+    names = {name_of(file) for file in files}
+    left = set(names)
     for line in map(json.loads, done.stdout.splitlines()):
         if line["event"] == "run_started":  # a result names its scenario only by the title
-            name = next(name_of(word) for word in shlex.split(line["run_again"])
-                        if name_of(word) in left)
-        elif line["event"] == "result" and name in left:
-            left.remove(name)
+            name = next(name for name in map(name_of, shlex.split(line["run_again"]))
+                        if names & files_of(name))
+        elif line["event"] == "result":
+            left -= files_of(name)
             outcome = BY_EXIT_CODE.get(line["exit_code"], "harness error")
             is_unknown = line.get("verdict") == "unknown"  # a harness error has no verdict
             if is_unknown and (line.get("not_reached") or line.get("skipped")):
