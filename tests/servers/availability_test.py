@@ -49,7 +49,7 @@ class Outages(HeartbeatCase):
 
         self.assertIn("fails_over: true", run(PASS, "Correct", "needs: [time_scale]"))
         run(FAIL, "NoFailover", "fails_over: true")
-        run(PASS, "NoFailover", "scaled_by: 1")
+        run(UNKNOWN, "NoFailover", "scaled_by: 1")
 
     def test_nobody_owes_service_without_a_quorum(self):
         self.play(PASS, "Correct", "sleep: 1s, {fault: partition, isolate: all}, sleep: 14s")

@@ -159,8 +159,11 @@ class Suite(Operations):
         self.assertIn("conformance.up_to_date", rules)
 
     def test_a_check_that_is_named_and_suspended_throughout_is_unknown(self):
-        for verdict, checks in ((PASS, "all"), (UNKNOWN, "[commit_safety, linearizable]")):
-            self.simulate(verdict, "etcd:TLS=peers", "put: {key: x}", f"checks: {checks}")
+        for cause, checks in (("declared_evidence", "all"),
+                              ("commit_safety", "[commit_safety, linearizable]")):
+            self.simulate(UNKNOWN, "etcd:TLS=peers", "put: {key: x}", f"checks: {checks}")
+            self.assertEqual("commit_safety" in self.checks("unknown"), cause == "commit_safety")
+            self.assertIn(cause, self.checks("unknown"))
             ledger = json.loads((self.folder / "runs/latest/result.json").read_text())["ledger"]
             states = {entry["rule"]: entry["state"] for entry in ledger}
             self.assertEqual(states["commit_safety.no_quorum"], "suspended")
