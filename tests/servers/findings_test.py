@@ -42,7 +42,7 @@ SIGNS = {
     "ovsdb/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
     "ovsdb/truncated_leader.yaml": "fail no_crash.* assertion raft->commit_index",
     "ovsdb/write_twice.yaml": "fail linearizable",
-    "redis-sentinel/lookups_hang.yaml": "fail expectations.unmet.* Failed to resolve hostname",
+    "redis-sentinel/lookups_hang.yaml": "fail expectations.unmet.* Expected: .*switch-master",
     "zookeeper/hole_after_disk_error.yaml": "fail forbidden_output.* set.lost_on_node",
     "zookeeper/power_loss_before_snapshot_sync.yaml": "fail no_crash.* No snapshot found",
     "nats/set_power_loss.yaml": r"as documented: [1-9][\d,]* of [\d,]+ acknowledged writes lost",
