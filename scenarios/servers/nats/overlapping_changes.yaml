@@ -16,6 +16,6 @@ workload:
   give_up_after: 6s
   administration: {remove_peer: 10}
 steps:
-  - sleep: 10s
+  - sleep: 30s  # only some removals overlap
 finish: {timeout: 30s}
 time_limit: 600s
