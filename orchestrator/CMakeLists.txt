@@ -52,7 +52,9 @@ target_include_directories(model_pch PRIVATE ${CMAKE_SOURCE_DIR})
 
 squall_part(cluster PCH model_pch PUBLIC scenario evidence node_hosts proxy
   PRIVATE supervisor Threads::Threads)
-target_compile_definitions(cluster PRIVATE $<$<BOOL:${SQUALL_SANITIZE}>:SQUALL_SANITIZED>)
+if(SQUALL_SANITIZE)
+  target_compile_definitions(cluster PRIVATE SQUALL_SANITIZED)
+endif()
 squall_part(inspect PCH model_pch PUBLIC cluster supervisor)
 squall_part(run PCH model_pch PUBLIC cluster)
 squall_part(checks PUBLIC workloads PRIVATE scenario node_server)
