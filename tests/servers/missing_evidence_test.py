@@ -110,17 +110,17 @@ class Declared(Server):
 
 class Service(Server):
     CUT = "sleep: 300ms, {fault: partition, isolate: leader, duration: 10s}, sleep: 10s"
+    # Without pre-vote, the restarted node may force an election, and the new leader repairs it.
+    SKIPS = "DESIGN=forward,pre_vote SNAPSHOT=2000 BUG=skips_ahead"
 
     def test_a_member_catches_up_by_the_end(self):
         self.play(PASS, setups.kind("DESIGN=forward,slow_backup,one_entry SNAPSHOT=2000"))
-        self.breaks("convergence.member_behind",
-                    setups.kind("DESIGN=forward SNAPSHOT=2000 BUG=skips_ahead"))
+        self.breaks("convergence.member_behind", setups.kind(self.SKIPS))
 
     def test_a_later_election_hides_no_member_that_stayed_behind(self):
         steps = RESTART + ", sleep: 12s, {fault: blackout, restart_after: 100ms}, sleep: 1s"
         self.play(PASS, setups.kind("DESIGN=forward SNAPSHOT=2000"), steps)
-        self.breaks("convergence.member_behind",
-                    setups.kind("DESIGN=forward SNAPSHOT=2000 BUG=skips_ahead"), steps)
+        self.breaks("convergence.member_behind", setups.kind(self.SKIPS), steps)
 
     def test_a_silent_majority_passes_only_if_the_kind_needs_all_nodes(self):
         kind = setups.kind("DESIGN=forward KIND=no_status BUG=no_failover")
