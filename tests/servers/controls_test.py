@@ -224,6 +224,20 @@ class AsTheyAre(designs_test.Designs):
             self.tells_apart("SETUP=loopback,five", "ignores_logs", "conformance.up_to_date",
                              scenario)
 
+    def test_a_fixed_cluster_too_small_for_a_failover(self):
+        steps = ("put: {key: x, value: a}, "
+                 "{fault: power_loss, target: all, loses: all, restart_after: 100ms}, "
+                 "get: {key: x}")
+        for nodes in (1, 2):
+            for bug in ("", "no_sync"):
+                with self.subTest(nodes=nodes, bug=bug):
+                    keys = setups.kind(f"BUG={bug}")
+                    keys["fixed"]["nodes"] = nodes
+                    if nodes == 1:
+                        del keys["wire"]
+                    self.squall(FAIL if bug else PASS, "run", "--simulate",
+                                self.scenario(self.kind(**keys), steps, "", f"nodes: {nodes}"))
+
     def test_a_twin_may_lead_in_an_experiment(self):
         kind = self.kind_of("SETUP=loopback,five")
         self.squall(PASS, "run", "--simulate", "--repeat", "3", "--kind", kind, AT_THE_REPLY,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/engine/kinds/baseline_run.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <set>
 #include <system_error>
@@ -289,7 +290,7 @@ BaselineRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_s
                         bool simulate) {
   std::string steps(kind.takes_requests() ? kQuietWrites : "");
   if (kind.server().has_client) {
-    for (const unsigned node : {1U, 2U})
+    for (unsigned node = 1; node <= std::min(nodes, 2U); ++node)
       steps += fmt::format(fmt::runtime(kWriteAtNode), "k3", node);
     // A founder that is still alone may answer otherwise.
     if (kind.server().spec.starts == node::Starts::joining) {
