@@ -48,7 +48,7 @@ class Simulated(Case):
         self.assertEqual(self.as_run(), first)
 
     def test_soak_measures_the_scale_and_counts_operations_under_faults(self):
-        output = self.squall(PASS, "soak", "--simulate", "--seeds", 30, "--details", "--kind",
+        output = self.squall(PASS, "soak", "--simulate", "--seeds", 30, "--kind",
                              self.server(SLOW_SERVER), says="grammar 'blackbox'.* time scale is")
         self.assertRegex(output, "operations succeeded while faults were in force")
         self.assertNotIn("warning", output)

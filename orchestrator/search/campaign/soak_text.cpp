@@ -131,6 +131,13 @@ std::vector<std::string> notes_of(const Campaign& campaign) {
   return notes;
 }
 
+std::string glance_of(const Campaign& campaign) {
+  const std::vector<std::string> served = under_faults_facts(campaign.activity);
+  const bool is_apart = served.size() == 1;  // with a warning, the notes have it
+  return glance_at(campaign, notes_of(campaign)) +
+         (is_apart ? report::indented(served.front(), 2) : "");
+}
+
 // The reason has only the first sentences of the message.
 std::string finding_of(const Group& group) {
   std::string whole = group.message.substr(0, group.message.find('\n'));
@@ -321,9 +328,7 @@ std::string one_run_status(const TrialProgress& running, raft::Duration length) 
 std::string interrupted_text(std::uint64_t seed, const Trial& trial, bool has_details) {
   Campaign alone;
   alone.add({seed}, trial);
-  const std::vector<std::string> served = under_faults_facts(alone.activity);
-  const std::string glance = glance_at(alone, notes_of(alone)) +
-                             (served.empty() ? "" : report::indented(served.front(), 2));
+  const std::string glance = glance_of(alone);
   const std::string verdict = trial.verdict == TrialVerdict::interrupted
                                   ? ""
                                   : fmt::format("; until then: {}", name_of(trial.verdict));
@@ -459,7 +464,7 @@ int summarize(const Campaign& campaign, const std::filesystem::path& coverage,
     console.prose(console.coloured(Colour::strong, report::indented(totals_text(campaign), 0)));
   // An action that never worked makes the soak unknown, and the reader needs all of that.
   const bool has_details = parts.has_details || campaign.recoveries.has_broken_action();
-  console.prose(has_details ? facts_and_reach(campaign) : glance_at(campaign, notes_of(campaign)));
+  console.prose(has_details ? facts_and_reach(campaign) : glance_of(campaign));
   console.prose(groups_table(campaign.groups, console));
   console.json(totals_json(campaign));
   const int verdict = exit_code_of(campaign);
