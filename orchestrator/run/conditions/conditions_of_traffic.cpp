@@ -141,7 +141,7 @@ ConditionResult judge(const scenario::MessageCondition&, const Facts& facts) {
   if (facts.bound.watch == 0)
     return {false, "a target matches no node", Expectation::About::scenario};
   const bool seen = facts.view.has_seen(facts.bound.watch);
-  return {seen, seen ? "it was sent" : "no such message was sent"};
+  return {seen, seen ? "it was sent" : "none was sent during this step"};
 }
 
 }  // namespace run
