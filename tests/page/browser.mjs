@@ -8,9 +8,8 @@ import {createRequire} from "node:module";
 import {tmpdir} from "node:os";
 import {resolve} from "node:path";
 import test from "node:test";
-import {fileURLToPath} from "node:url";
 
-export const root = fileURLToPath(new URL("../..", import.meta.url));
+export const root = `${resolve(import.meta.dirname, "../..")}/`;
 export const folder = mkdtempSync(`${tmpdir()}/squall-page-`);
 export const pictures = process.env.SQUALL_REWRITE ? `${root}docs/pictures` : `${process.env.SQUALL_BUILD}/pictures`;
 export const program = `${process.env.SQUALL_BUILD}/bin/squall`;
@@ -21,8 +20,16 @@ const playwright = require("playwright-core");
 const installed = (...names) => names.map((name) => `/usr/bin/${name}`).find(existsSync);
 // A distribution's Firefox lacks Playwright's own protocol, and speaks WebDriver BiDi.
 export const browser = await (process.env.SQUALL_BROWSER === "firefox"
-  ? playwright._bidiFirefox.launch({channel: "moz-firefox", executablePath: installed("firefox-esr", "firefox")})
+  ? playwright.firefox.launch({channel: "moz-firefox", executablePath: installed("firefox-esr", "firefox")})
   : playwright.chromium.launch({executablePath: installed("chromium", "chromium-browser"), args: ["--disable-gpu", "--disable-lcd-text"]}));
+// Playwright sets each context's colour scheme with a command that Firefox 153 lacks, and has no option
+// against it. So the command is left out, unless a test asks for a scheme.
+if (process.env.SQUALL_BROWSER === "firefox") {
+  const session = playwright._connection.toImpl(browser)._browserSession;
+  const send = session.send.bind(session);
+  session.send = async (method, params) =>
+    method === "emulation.setMediaFeaturesOverride" && !params.features["prefers-color-scheme"] ? {} : send(method, params);
+}
 
 export function execute(file, words, exitCode = 0) {
   const {status, stdout, stderr} = spawnSync(file, words, {cwd: folder, encoding: "utf8", maxBuffer: 1 << 28});

@@ -10,8 +10,8 @@ export SQUALL_BUILD
 here=$(dirname "$(realpath "$0")")
 cd "$here/../../orchestrator/report/page"
 [[ node_modules/.package-lock.json -nt package-lock.json ]] || npm ci --ignore-scripts --no-audit
+npm test  # first, because npm refuses a Node.js that is too old
 node build.mjs --check
-node --test test/*.test.js
 export SQUALL_PAGE_TESTS=${2:-.}
 node --test-name-pattern="$SQUALL_PAGE_TESTS" "$here/browser_test.mjs"
 for browser in chromium firefox; do

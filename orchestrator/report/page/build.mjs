@@ -2,11 +2,11 @@
 // Bundles the page into dist/page.html, which the program embeds. `node build.mjs --check` fails if
 // dist/page.html is not what the sources give.
 import {readFile, writeFile} from "node:fs/promises";
-import {fileURLToPath} from "node:url";
+import {join} from "node:path";
 
 import {build} from "esbuild";
 
-const here = (path) => fileURLToPath(new URL(path, import.meta.url));
+const here = (path) => join(import.meta.dirname, path);
 const bundle = async (entry) => {
   const {outputFiles: [file]} = await build({
     entryPoints: [here(entry)], bundle: true, minify: true, write: false, format: "iife", target: "es2022",
