@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(squall VERSION 0.6.0 DESCRIPTION "A cluster testbed for Raft" LANGUAGES CXX)
+include(toolchain.cmake)
 
 option(SQUALL_TESTS "build the tests" ON)
 # A new compiler's warnings must not stop a user, whose own CI may build squall too.
@@ -43,15 +44,18 @@ else()
   set(collector --param=ggc-min-heapsize=393216 --param=ggc-min-expand=30)
 endif()
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+# There are no modules, and a source that is scanned for them silently leaves the unity build.
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 # Without this sloppiness, ccache refuses every unit that uses a precompiled header. The base
 # directory and the prefix map let a clone in another folder hit the same cache, but not for unity
-# sources, which contain absolute paths. The depend mode saves a run of the preprocessor.
+# sources, which contain absolute paths. The depend mode saves a run of the preprocessor, and only
+# in that mode does ccache notice a change of an embedded file.
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_DEPEND=1
@@ -124,12 +128,16 @@ add_library(squall_options INTERFACE)
 target_compile_options(squall_options INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
   -Woverloaded-virtual
+  # For #embed, which C23 has, but C++23 does not.
+  $<IF:$<CXX_COMPILER_ID:GNU>,-Wno-c++26-extensions,-Wno-c23-extensions>
   # False in a unity build, where every source is included.
   $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
   # These depend on the optimizer. They are false for std::string and std::optional at some
   # levels, and their passes are slow; the sanitizers find what they would.
   "$<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-maybe-uninitialized;-Wno-restrict>"
   "$<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow;-Wno-stringop-overread>"
+  # Level 2 is false for the temporaries in the two branches of a conditional expression.
+  $<$<CXX_COMPILER_ID:GNU>:-Wdangling-pointer=1>
   "$<$<CXX_COMPILER_ID:GNU>:${collector}>")
 if(SQUALL_SANITIZE)
   target_compile_options(squall_options INTERFACE
@@ -166,10 +174,10 @@ function(squall_pch name)
   target_link_libraries(${name} PRIVATE squall_options fmt::fmt ${arg_LIBRARIES})
   if(SQUALL_PCH)
     target_precompile_headers(${name} PRIVATE
-      <algorithm> <array> <chrono> <compare> <concepts> <cstdint> <deque> <filesystem> <fstream>
-      <functional> <iterator> <limits> <map> <memory> <optional> <set> <span> <stdexcept> <string>
-      <string_view> <system_error> <tuple> <unordered_map> <utility> <variant> <vector>
-      <fmt/format.h> ${arg_HEADERS})
+      <algorithm> <array> <chrono> <compare> <concepts> <cstdint> <deque> <expected> <filesystem>
+      <fstream> <functional> <iterator> <limits> <map> <memory> <optional> <ranges> <set> <span>
+      <stdexcept> <string> <string_view> <system_error> <tuple> <unordered_map> <utility> <variant>
+      <vector> <fmt/format.h> ${arg_HEADERS})
   endif()
 endfunction()
 
@@ -202,10 +210,6 @@ function(squall_library name)
   set(view ${CMAKE_BINARY_DIR}/include/${name})
   foreach(folder ${arg_FOLDERS})
     cmake_path(GET folder PARENT_PATH parent)
-    # If an older build linked the parent, a link made through that would replace a source.
-    if(IS_SYMLINK ${view}/${parent})
-      file(REMOVE ${view}/${parent})
-    endif()
     file(MAKE_DIRECTORY ${view}/${parent})
     file(CREATE_LINK ${CMAKE_SOURCE_DIR}/${folder} ${view}/${folder} SYMBOLIC)
   endforeach()
@@ -227,12 +231,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 
 # Lowers the optimization of a release build, to compile faster.
-# g++ 13 and later refuse the precompiled header of -O2 without the flag that -O2 implies on x86.
+# g++ refuses the precompiled header of -O2 without the flag that -O2 implies on x86.
 # Only -fno-expensive-optimizations keeps -O2 from implying -mvzeroupper as well.
-include(CheckCXXCompilerFlag)
-check_cxx_compiler_flag(-munroll-only-small-loops SQUALL_HAS_SMALL_UNROLL)
 function(squall_optimize flags)
-  if(SQUALL_HAS_SMALL_UNROLL)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     list(APPEND flags -munroll-only-small-loops)
   endif()
   foreach(target ${ARGN})

@@ -4,6 +4,10 @@
 #   docker run --rm --init --privileged -v "$PWD:/work" squall kinds --verify example
 FROM debian:bookworm AS build
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates dpkg-dev git
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
+COPY .ci/toolchain /tmp/toolchain
+RUN /tmp/toolchain /opt/toolchain
+ENV PATH=/opt/toolchain/bin:$PATH
 COPY . /source
 # The script installs what the build needs.
 RUN SQUALL_BUILD=/build /source/squall --version && cd /build && cpack

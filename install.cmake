@@ -15,6 +15,18 @@ install(FILES ${PROJECT_SOURCE_DIR}/orchestrator/report/logs/lnav.json
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/campaigns DESTINATION ${CMAKE_INSTALL_DATADIR}/squall
   USE_SOURCE_PERMISSIONS)
 install(DIRECTORY ${PROJECT_BINARY_DIR}/lib/squall DESTINATION lib)
+# conda-forge's compiler adds its own folder to each program's search path for libraries. On another
+# machine, anybody may own that folder.
+install(CODE "set(bin ${CMAKE_INSTALL_BINDIR})\nset(search_path [[${CMAKE_INSTALL_RPATH}]])")
+install(CODE [[
+  cmake_path(ABSOLUTE_PATH bin BASE_DIRECTORY "${CMAKE_INSTALL_PREFIX}")
+  file(GLOB kinds "$ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}/lib/squall/kinds/*.so")
+  foreach(program squall squall-node squall-proxy squall-client)
+    file(RPATH_SET FILE "$ENV{DESTDIR}${bin}/${program}" NEW_RPATH "${search_path}")
+  endforeach()
+  foreach(kind IN LISTS kinds)
+    file(RPATH_REMOVE FILE "${kind}")
+  endforeach()]])
 install(FILES ${PROJECT_SOURCE_DIR}/node/kind/squall_kind.h TYPE INCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CONTRIBUTING.md
   ${PROJECT_SOURCE_DIR}/CHANGELOG.md

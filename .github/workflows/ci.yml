@@ -23,12 +23,19 @@ jobs:
       CCACHE_DIR: /ccache
       CCACHE_MAXSIZE: 2G
     steps:
-      - name: Install what .ci/run presumes
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git g++ cmake zstd
+      - name: Install git
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git zstd
 
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0  # the linters and the compatibility tests read earlier commits
+
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+
+      - name: Install GCC, CMake and Node.js
+        run: .ci/toolchain /opt/toolchain && echo /opt/toolchain/bin >>"$GITHUB_PATH"
 
       - uses: actions/cache@v4
         with:
@@ -68,6 +75,13 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
+
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+
+      - name: Install GCC, CMake and Node.js
+        run: .ci/toolchain /opt/toolchain && echo /opt/toolchain/bin >>"$GITHUB_PATH"
 
       - name: Build, run and test
         run: |

@@ -53,6 +53,13 @@ jobs:
         with:
           ref: ${{ env.COMMIT }}
 
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+
+      - name: Install GCC, CMake and Node.js
+        run: .ci/toolchain /opt/toolchain && echo /opt/toolchain/bin >>"$GITHUB_PATH"
+
       - name: Build
         run: |
           git config --global --add safe.directory "$PWD"

@@ -12,7 +12,7 @@ function(compile_include target header)
   set(source ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
   file(CONFIGURE OUTPUT ${source} CONTENT "#include \"${header}\"\n" @ONLY)
   set(folders $<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>)
-  squall_command_test(arrows.${name} ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only
+  squall_command_test(arrows.${name} ${CMAKE_CXX_COMPILER} -std=c++23 -fsyntax-only
     "-I$<JOIN:${folders},\t-I>" ${source} PROPERTIES ${ARGN})
 endfunction()
 function(finds_header target header)

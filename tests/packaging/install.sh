@@ -11,4 +11,17 @@ for file in bin/squall-node bin/squall-proxy bin/squall-client \
   share/bash-completion/completions/squall share/zsh/vendor-completions/_squall; do
   [[ -s $file ]] || { echo "not installed: $file" >&2; exit 1; }
 done
+# A library outside the prefix comes from a package, and not from the compiler's folder or from a
+# copy that hides the system's own.
+for program in bin/*; do
+  search_path=$(readelf --dynamic "$program" | sed -nE 's/.*R(UN)?PATH.*\[(.*)\]/\2/p')
+  [[ ! $search_path || $search_path == "\$ORIGIN/../lib/squall/runtime" ]] ||
+    { echo "$program looks for libraries in $search_path" >&2; exit 1; }
+  type -P dpkg-query >/dev/null || continue
+  for library in $(ldd "$program" | awk '/libstdc\+\+|libgcc_s/ {print $3}' | xargs realpath); do
+    [[ $library == "$(pwd -P)"/* ]] ||
+      [[ $(dpkg-query --search "$library" "${library#/usr}" 2>/dev/null) ]] ||
+      { echo "$program loads $library, which is in no package" >&2; exit 1; }
+  done
+done
 bin/squall run --simulate --keep never --out runs share/squall/scenarios/first_light.yaml

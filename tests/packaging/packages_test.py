@@ -9,12 +9,15 @@ import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+CMAKE = '[ "$1" != --version ] || echo cmake version 4.4.0'
 STAND_INS = {
     "apt-get": 'if [ "$1" = download ]; then cp "$HOME/debs/$2"_*.deb .; '
                'else echo "$@" >> "$HOME/apt"; fi',
     "dpkg-query": 'for word; do case $word in db-*) ;; [a-z]*) echo "installed $word";; esac; done',
     "sudo": 'exec "$@"',
-    "cmake": "true",
+    "cmake": CMAKE,
+    "c++": "echo __clang__ 16",
+    "node": "echo v26.0.0",
 }
 
 
@@ -28,7 +31,7 @@ class Packages(unittest.TestCase):
             self.write(f"bin/{name}", f"#!/bin/sh\n{text}\n")
         self.write("build/bin/squall", '#!/bin/sh\n[ "$1" != --packages ] || exec "$0.real" "$@"')
         shutil.copy(os.environ["SQUALL"], self.home / "build/bin/squall.real")
-        for script in "squall", "orchestrator/build_size.sh":
+        for script in "squall", "orchestrator/build_size.sh", "orchestrator/toolchain.sh":
             self.write(f"checkout/{script}", (ROOT / script).read_text())
         self.write("build/lib/squall/kinds/db.yaml",
                    "speaks: ip\npackage: [db-server,  # its program\n  'db-tools']\n"
@@ -93,9 +96,34 @@ class Packages(unittest.TestCase):
         self.write("bin/squall-test-db", "")
         self.assertEqual(self.provided("soak", "--kind", "db"), (["db-tools"], []))
 
+    def test_an_older_tool_is_refused_before_anything_is_installed_or_built(self):
+        shutil.rmtree(self.home / "build")
+        self.write("bin/dpkg-query", "#!/bin/sh\n")
+        for tool, script, needed in [("c++", "echo __clang__ 15", "GCC 16"),
+                                     ("c++", "echo 1 4", "GCC 16"), ("c++", "exit 127", "GCC 16"),
+                                     ("cmake", "echo cmake version 4.3.9", "CMake 4.4"),
+                                     ("node", "echo v24.1.0", "Node.js 26")]:
+            with self.subTest(tool=tool, script=script):
+                self.write(f"bin/{tool}", f"#!/bin/sh\n{script}\n")
+                done = subprocess.run(["checkout/squall", "test", "--all"], cwd=self.home,
+                                      text=True, capture_output=True, env=self.variables())
+                self.write(f"bin/{tool}", f"#!/bin/sh\n{STAND_INS[tool]}\n")
+                (line,) = done.stderr.splitlines()
+                self.assertEqual((done.returncode, needed in line), (3, True))
+                self.assertFalse((self.home / "apt").exists() or (self.home / "build").exists())
+
+    def test_only_a_build_with_older_tools_is_configured_afresh(self):
+        self.write("bin/cmake", f'#!/bin/sh\n{CMAKE.replace("4.4", "4.10")}\n')
+        self.write("bin/g++-12", "#!/bin/sh\necho __clang__ 12\n")
+        for compiler, is_kept in ("c++", True), ("g++-12", False), ("removed", False):
+            self.write("build/CMakeCache.txt", "CMAKE_COMMAND:INTERNAL=cmake\n"
+                       f"CMAKE_CXX_COMPILER:FILEPATH={self.home}/bin/{compiler}\n")
+            self.provided("ls")
+            self.assertEqual((self.home / "build/CMakeCache.txt").exists(), is_kept)
+
     def test_a_signal_ends_the_build(self):
         os.mkfifo(self.home / "builds")
-        self.write("bin/cmake", '#!/bin/sh\n[ "$1" != --build ] || sleep 1h >builds\n')
+        self.write("bin/cmake", f'#!/bin/sh\n{CMAKE}\n[ "$1" != --build ] || sleep 1h >builds\n')
         with subprocess.Popen(["checkout/squall", "ls"], cwd=self.home,
                               env=self.variables()) as script:
             with open(self.home / "builds") as held_by_the_build:
@@ -105,7 +133,8 @@ class Packages(unittest.TestCase):
     def test_a_killed_compiler_is_told_from_an_error(self):
         killed = "c++: fatal error: Killed signal terminated program cc1plus"
         for said, is_killed in (killed, True), ("a.cpp:1:1: error: expected an id", False):
-            self.write("bin/cmake", f'#!/bin/sh\n[ "$1" != --build ] || ! echo "{said}"\n')
+            self.write("bin/cmake",
+                       f'#!/bin/sh\n{CMAKE}\n[ "$1" != --build ] || ! echo "{said}"\n')
             done = subprocess.run(["checkout/squall", "ls"], cwd=self.home, text=True,
                                   capture_output=True,
                                   env=self.variables() | {"CMAKE_BUILD_PARALLEL_LEVEL": "2"})

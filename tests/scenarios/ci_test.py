@@ -158,7 +158,7 @@ class RealTime(SoakCase):
 
 @unittest.skipUnless(shutil.which("jq"), "needs the program jq")
 class WorkflowCase(SoakCase):
-    """Stand-ins take the place of sudo, cpack and the script that builds squall."""
+    """Stand-ins take the place of sudo, cpack and the scripts that build squall."""
 
     def setUp(self):
         super().setUp()
@@ -168,6 +168,7 @@ class WorkflowCase(SoakCase):
         self.program("bin/sudo", 'echo "$*" >>sudo.log')
         self.program("bin/cpack", 'mkdir "$4" && touch "$4/squall.deb"')
         (self.folder / "squall").mkdir()
+        self.program("squall/.ci/toolchain", "true")
         subprocess.run([*git, "init", "--quiet"], check=True)
         subprocess.run([*git, "commit", "--quiet", "--allow-empty", "-m", "t"], check=True)
 

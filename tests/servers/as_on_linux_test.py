@@ -205,7 +205,7 @@ class Chaos(ClockCase):
 class Sanitizers(Operations):
     def check(self, sanitizers, reports):
         program = self.folder / "sanitized"
-        subprocess.run([os.environ.get("CXX", "c++"), "-std=c++20", f"-fsanitize={sanitizers}",
+        subprocess.run([os.environ.get("CXX", "c++"), "-std=c++23", f"-fsanitize={sanitizers}",
                         "-pthread", HERE / "planted_flaws.cpp", "-o", program], check=True)
         for flaw, report in {"none": "", **reports}.items():
             with self.subTest(flaw):
