@@ -7,7 +7,7 @@ namespace proxy {
 namespace {
 
 squall::Error no_node(Address node) {
-  return {fmt::format("no node {}", node_name(node))};
+  return squall::Error{fmt::format("no node {}", node_name(node))};
 }
 
 bool is_cut_off(DropReason reason) {

@@ -376,7 +376,7 @@ Configuration read_configuration(Fields& f) {
 }
 
 squall::Error unknown_event(std::string_view name) {
-  return {fmt::format("event '{}' is unknown", name)};
+  return squall::Error{fmt::format("event '{}' is unknown", name)};
 }
 
 std::vector<std::string_view> names_of_node_events() {

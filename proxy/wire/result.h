@@ -9,50 +9,34 @@
 //   add(*rule);
 #pragma once
 
+#include <expected>
 #include <string>
 #include <utility>
-#include <variant>
 
 namespace squall {
 
-struct Error {
-  std::string text;  // without a full stop, ready to follow "squall: "
-};
+// Its text has no full stop, and is ready to follow "squall: ".
+using Error = std::unexpected<std::string>;
 
+// Throws std::logic_error.
+[[noreturn]] void throw_bad_access(const char* what);
+
+// std::expected leaves an access to the wrong alternative undefined, and that must never reach a
+// verdict. _GLIBCXX_ASSERTIONS would catch it too, but also checks every container.
 template <class T>
-class [[nodiscard]] Result {
- public:
-  Result(T value) : state_(std::in_place_index<0>, std::move(value)) {}
-  Result(Error error) : state_(std::in_place_index<1>, std::move(error)) {}
+struct [[nodiscard]] Result : std::expected<T, std::string> {
+  using Unchecked = std::expected<T, std::string>;
+  using Unchecked::Unchecked;
 
-  explicit operator bool() const { return state_.index() == 0; }
-  // Precondition of these four: there is a value.
-  T& operator*() & { return std::get<0>(state_); }
-  const T& operator*() const& { return std::get<0>(state_); }
-  T&& operator*() && { return std::get<0>(std::move(state_)); }
-  T* operator->() { return &std::get<0>(state_); }
-  const T* operator->() const { return &std::get<0>(state_); }
-  // Precondition: there is no value.
-  const std::string& error() const { return std::get<1>(state_).text; }
-
- private:
-  std::variant<T, Error> state_;
-};
-
-// Success without a value, or the reason of the failure.
-template <>
-class [[nodiscard]] Result<void> {
- public:
-  Result() = default;
-  Result(Error error) : error_(std::move(error.text)), failed_(true) {}
-
-  explicit operator bool() const { return !failed_; }
-  // Precondition: the operation failed.
-  const std::string& error() const { return error_; }
-
- private:
-  std::string error_;
-  bool failed_ = false;
+  decltype(auto) operator*(this auto&& self) {
+    if (!self.has_value()) throw_bad_access(self.error().c_str());
+    return std::forward<decltype(self)>(self).Unchecked::operator*();
+  }
+  auto* operator->(this auto&& self) { return &*self; }
+  const std::string& error() const {
+    if (this->has_value()) throw_bad_access("it has a value, and no error");
+    return Unchecked::error();
+  }
 };
 
 }  // namespace squall

@@ -32,7 +32,7 @@ std::vector<std::string_view> all_events() {
 squall::Error unknown(std::string_view kind, const std::string& word,
                       const std::vector<std::string_view>& words) {
   const std::string near = scenario::did_you_mean(word, words);
-  return {
+  return squall::Error{
       fmt::format("no {} '{}'{}; the {}s are {}", kind, word, near, kind, fmt::join(words, ", "))};
 }
 

@@ -2,6 +2,7 @@
 #include "proxy/wire/result.h"
 
 #include <memory>
+#include <stdexcept>
 
 #include <gtest/gtest.h>
 
@@ -25,6 +26,15 @@ TEST(Result, holds_a_value_or_the_reason_of_the_failure) {
   EXPECT_EQ(*half(4), 2);
   ASSERT_FALSE(half(3));
   EXPECT_EQ(half(3).error(), "an odd number has no half");
+}
+
+TEST(Result, throws_on_an_access_to_what_it_does_not_hold) {
+  Result<std::string> failed = Error{"refused"};
+  EXPECT_THROW((void)*failed, std::logic_error);
+  EXPECT_THROW((void)*std::as_const(failed), std::logic_error);
+  EXPECT_THROW((void)failed->size(), std::logic_error);
+  EXPECT_THROW((void)*std::move(failed), std::logic_error);
+  EXPECT_THROW((void)half(4).error(), std::logic_error);
 }
 
 TEST(Result, gives_its_value_away) {
