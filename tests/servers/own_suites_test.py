@@ -15,6 +15,10 @@ motifs:
   crash: {steps: [{sleep: 3s}, {fault: kill, target: n1, restart_after: 2s}, {sleep: 3s}]}
 """
 PYTEST = "/usr/bin/python3 -m pytest"
+NODE_SUITE = """const {describe, it} = require('node:test');
+require('child_process').execFileSync('bash', ['-c', 'echo >/dev/tcp/n1/7000']);
+describe('store', () => { %s });
+"""
 
 
 @needs_namespaces
@@ -80,6 +84,34 @@ class Suites(CounterCase):
         self.assertEqual(self.outcomes_of(FAIL, command),
                          {"old": "failed"})
         self.outcomes_of(UNKNOWN, "sleep 9")
+
+    def node_suite(self, body):
+        """Returns commands that run it: by squall's own words, behind npm, and with a reporter."""
+        if not shutil.which("npm"):
+            self.skipTest("this needs Node.js")
+        self.write("package.json", '{"scripts": {"test": "node --test"}}')
+        self.write(".npmrc", "update-notifier=false\n")
+        self.write("store.test.js", NODE_SUITE % body)
+        return ["SQUALL_PROJECT=. node --test", "npm test",
+                "SQUALL_PROJECT=. node --test --test-reporter=spec"]
+
+    def test_node_names_each_test(self):
+        for command in self.node_suite("it('answers', () => {}); it.skip('later');"
+                                       "it('keeps', () => { throw Error('lost a write'); });"):
+            with self.subTest(command):
+                self.assertEqual(self.outcomes_of(FAIL, command),
+                                 {"store > answers": "passed", "store > later": "skipped",
+                                  "store > keeps": "failed"})
+                self.assertIn("lost a write", "".join(
+                    test.get("output", "")
+                    for test in json.loads(self.text_of("result.json"))["tests"]))
+
+    def test_node_passes_only_if_a_test_has_run(self):
+        for exit_code, body in [(PASS, "it('answers', () => {});"), (UNKNOWN, ""),
+                                (UNKNOWN, "it('later', (t) => t.skip('too old'));")]:
+            for command in self.node_suite(body)[::2]:
+                with self.subTest(command=command, body=body):
+                    self.outcomes_of(exit_code, command)
 
     def test_a_doubtful_result_is_no_pass(self):
         for exit_code, script in [(PASS, 'echo "<testsuite/>" >r.xml'),

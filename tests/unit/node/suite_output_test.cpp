@@ -58,6 +58,47 @@ TEST(SuiteOutput, TapNeedsAPlanAndMustMeetIt) {
     EXPECT_TRUE(after_printing(text).is_incomplete()) << text;
 }
 
+TEST(SuiteOutput, NodesSpecBlamesAGroupOnlyIfNoTestInItFailed) {
+  const TestCases cases = after_printing(R"(▶ store
+  ▶ reads
+    ✖ are fresh (1.5ms)
+  ✖ reads (2ms)
+  ✔ answers (fast)
+  ⚠ planned (1ms) # TODO
+✖ store (4ms)
+▶ hooks
+  ✔ runs (1ms)
+✖ hooks (2ms)
+ℹ pass 2
+
+✖ failing tests:
+
+test at a.js:3:5
+✖ are fresh (1.5ms)
+  Error: stale
+npm error)")
+                              .take_results();
+  EXPECT_EQ(outcomes_of(cases),
+            "store > reads > are fresh failed;store > answers (fast) passed;"
+            "store > planned skipped;hooks > runs passed;hooks failed;");
+  EXPECT_EQ(cases.at(0).output, "Error: stale\n");
+  EXPECT_EQ(cases.at(0).took_us, 1500U);
+}
+
+TEST(SuiteOutput, NodesSignsAloneAreNoResults) {
+  EXPECT_EQ(outcomes_of(after_printing("✔ connected\n✖ 3 problems (3 errors)").take_results()), "");
+  EXPECT_EQ(outcomes_of(after_printing("✖ keeps (2ms)", SuiteOutput::End::cut_off).take_results()),
+            "keeps failed;");
+}
+
+TEST(SuiteOutput, NodesEmptySuiteIsNoTestThatPassed) {
+  for (const char* text :
+       {"✔ store (1ms)\nℹ pass 0", "ok 1 - store\n  ---\n  type: 'suite'\n  ...\n1..1"}) {
+    EXPECT_EQ(outcomes_of(after_printing(text, SuiteOutput::End::passed).take_results()),
+              "store skipped;");
+  }
+}
+
 std::string go_event(const std::string& action, const std::string& test = "") {
   return R"({"Package":"p","Action":")" + action + R"(","Test":")" + test + "\"}\n";
 }

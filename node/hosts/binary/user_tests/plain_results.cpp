@@ -26,13 +26,14 @@ std::optional<TestCase> cargo_test_in(std::string_view line) {
 
 // "1/5 Test #1: keeps ......***Failed    0.01 sec"
 std::optional<TestCase> ctest_test_in(std::string_view line) {
-  const auto has = [line](std::string_view part) { return line.find(part) != line.npos; };
   line.remove_prefix(std::min(line.find_first_not_of(" /0123456789"), line.size()));
-  if (!line.starts_with("Test ") || !line.ends_with(" sec") || !has(": ") || !has(" .."))
+  if (!line.starts_with("Test ") || !line.ends_with(" sec") || !line.contains(": ") ||
+      !line.contains(" .."))
     return std::nullopt;
   TestCase test{text_between(line.substr(line.find(": ")), ": ", " ..")};
-  if (has("***")) test.outcome = TestCase::Outcome::failed;
-  if (has("***Skipped") || has("(Disabled)")) test.outcome = TestCase::Outcome::skipped;
+  if (line.contains("***")) test.outcome = TestCase::Outcome::failed;
+  if (line.contains("***Skipped") || line.contains("(Disabled)"))
+    test.outcome = TestCase::Outcome::skipped;
   line = line.substr(0, line.rfind(' '));
   test.took_us = test_duration_us(decimal_at_start(line.substr(line.rfind(' ') + 1)));
   return test;
@@ -40,15 +41,14 @@ std::optional<TestCase> ctest_test_in(std::string_view line) {
 
 // These lines may come long after their tests.
 std::string failure_named_in(std::string_view line) {
-  if (line.find(".py::") != line.npos) return text_between(line, "FAILED ", " - ");
+  if (line.contains(".py::")) return text_between(line, "FAILED ", " - ");
   if (line.starts_with("FAIL: test") && line.ends_with(')'))
     return text_between(line, "FAIL: ", "\n");
   if (line.starts_with("ERROR: test") && line.ends_with(')'))
     return text_between(line, "ERROR: ", "\n");
   if (line.ends_with(" [build failed]")) return text_between(line, "FAIL\t", " [");
   const bool is_of_surefire = line.ends_with("<<< FAILURE!") || line.ends_with("<<< ERROR!");
-  if (is_of_surefire && line.find("Tests run: ") == line.npos)
-    return text_between(line, "[ERROR] ", " ");
+  if (is_of_surefire && !line.contains("Tests run: ")) return text_between(line, "[ERROR] ", " ");
   return text_between(line, "--- FAIL: ", " (");
 }
 
@@ -65,6 +65,7 @@ void PlainResults::follow_cargo_output(std::string_view line) {
 }
 
 void PlainResults::on_line(std::string_view line, std::uint64_t now_us) {
+  node_.on_line(line, now_us);
   follow_cargo_output(line);
   if (line.starts_with("FAIL ") || line.starts_with("PASS "))
     is_in_failed_jest_file_ = line.starts_with("FAIL ");
@@ -86,6 +87,12 @@ void PlainResults::on_line(std::string_view line, std::uint64_t now_us) {
   if (!test) return;
   test->ended_us = now_us;
   hold_test(results_, *std::move(test));
+}
+
+TestCases PlainResults::results() const {
+  TestCases all = results_;
+  all.append_range(node_.results());
+  return all;
 }
 
 }  // namespace node

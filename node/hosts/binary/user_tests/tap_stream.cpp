@@ -125,6 +125,8 @@ void TapStream::on_diagnostic(std::string_view text) {
   constexpr auto kBookkeeping = std::to_array<std::string_view>(
       {"---", "...", kDuration, "type: ", "location: ", "failureType: ", "error: |"});
   if (!open_) return;
+  // Node.js calls a suite ok even if it has no tests.
+  if (text == "type: 'suite'" && !is_failure(*open_)) open_->outcome = TestCase::Outcome::skipped;
   if (text.starts_with(kDuration))
     open_->took_us = test_duration_us(decimal_at_start(text.substr(kDuration.size())) / 1000);
   if (std::ranges::none_of(kBookkeeping, [text](auto start) { return text.starts_with(start); }))
@@ -140,7 +142,7 @@ void TapStream::close_test() {
 void TapStream::collect_subtests(std::size_t depth, TestCase parent) {
   TestCases all;
   for (std::size_t level = depth; level < subtests_.size(); ++level)
-    all.insert(all.end(), subtests_[level].begin(), subtests_[level].end());
+    all.append_range(subtests_[level]);
   subtests_.resize(depth);
   for (TestCase& test : all) {
     test.name.insert(0, parent.name + " > ");
@@ -155,7 +157,7 @@ void TapStream::collect_subtests(std::size_t depth, TestCase parent) {
 void TapStream::on_end() {
   close_test();
   for (const TestCases& orphans : std::exchange(subtests_, {}))
-    results_.insert(results_.end(), orphans.begin(), orphans.end());
+    results_.append_range(orphans);
 }
 
 }  // namespace node
