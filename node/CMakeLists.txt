@@ -25,13 +25,6 @@ node_part(hosts FOLDERS node/kind
   PRIVATE Threads::Threads nlohmann_json::nlohmann_json PkgConfig::EXPAT PkgConfig::MNL)
 target_sources(node_hosts PRIVATE adapters/squall/squall_raft.cpp)
 
-# The client host writes this plugin where the user's pytest finds it.
-set(plugin_file ${CMAKE_CURRENT_SOURCE_DIR}/hosts/binary/user_tests/squall_pytest.py)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${plugin_file})
-file(READ ${plugin_file} plugin_text)
-file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/include/node_hosts/pytest_plugin.h @ONLY
-  CONTENT "constexpr const char* kPytestPlugin = R\"python(@plugin_text@)python\";\n")
-
 squall_library(node_loop FOLDERS node SOURCES disk_thread.cpp loop.cpp
   PUBLIC node_hosts proxy_edge PRIVATE Threads::Threads)
 

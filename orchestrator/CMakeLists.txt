@@ -61,77 +61,17 @@ squall_part(checks PUBLIC workloads PRIVATE scenario node_server)
 squall_part(traces PCH model_pch PUBLIC checks json scenario PRIVATE text)
 squall_part(report PCH model_pch PUBLIC checks run history text scenario PRIVATE json ZLIB::ZLIB)
 
-# The default kind needs no file at run time.
-set(kind_file ${CMAKE_SOURCE_DIR}/node/adapters/squall/squall-node.yaml)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${kind_file})
-file(READ ${kind_file} kind_text)
-file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/include/scenario/default_kind.h
-  CONTENT "constexpr const char* kDefaultKindFile = R\"yaml(${kind_text})yaml\";\n")
-
-# Nor does the fork server.
-set(script_file ${CMAKE_CURRENT_SOURCE_DIR}/cluster/scheduled/fork_server.py)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${script_file})
-file(READ ${script_file} script_text)
-file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/include/cluster/fork_server_script.h @ONLY
-  CONTENT "constexpr const char* kForkServerScript = R\"python(@script_text@)python\";\n")
-
-# The assembler embeds the page, unseen by the compiler and by ccache. A copy that is named after
-# its content makes both notice a change.
-file(SHA1 ${CMAKE_CURRENT_SOURCE_DIR}/report/page/dist/page.html digest)
-set(page ${CMAKE_CURRENT_BINARY_DIR}/page-${digest}.html)
-configure_file(report/page/dist/page.html ${page} COPYONLY)
-set_source_files_properties(report/html/page.cpp TARGET_DIRECTORY report PROPERTIES
-  COMPILE_DEFINITIONS SQUALL_PAGE="${page}" ${small_source})
-
 squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster inspect supervisor
   node_client cereal::cereal PkgConfig::PROTOBUF Threads::Threads)
-# The style and the scripts of suite.html.
-foreach(name style.css theme.js view.js)
-  set(asset ${CMAKE_CURRENT_SOURCE_DIR}/engine/suite/page/${name})
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${asset})
-  string(MAKE_C_IDENTIFIER ${name} variable)
-  file(READ ${asset} ${variable})
-endforeach()
-set(assets ${CMAKE_CURRENT_BINARY_DIR}/suite_page_assets.cpp)
-configure_file(engine/suite/page/assets.cpp.in ${assets} @ONLY)
-target_sources(engine PRIVATE ${assets})
-set_source_files_properties(${assets} PROPERTIES ${small_source})
 
 squall_part(debugging PCH model_pch PUBLIC engine inspect PRIVATE cluster)
 
 squall_part(search PCH model_pch PUBLIC engine PRIVATE nlohmann_json::nlohmann_json)
-foreach(name default gentle brutal programs services blackbox servers)
-  set(grammar ${CMAKE_SOURCE_DIR}/scenarios/soak/${name}.yaml)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${grammar})
-  file(READ ${grammar} ${name}_text)
-endforeach()
-# The scenarios with which a soak of servers may open. Each has three voters.
-set(openings_text "")
-foreach(name guide/commit_up_to_the_last_new_entry guide/conflict_removes_the_tail
-    guide/longer_log_is_not_newer production/snapshot_over_a_conflicting_log
-    production/read_at_a_new_leader production/restart_between_two_candidates
-    production/tail_larger_than_a_message snapshots/power_loss_while_installing
-    snapshots/transfer_is_broken_off)
-  set(opening ${CMAKE_SOURCE_DIR}/scenarios/${name}.yaml)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${opening})
-  file(READ ${opening} text)
-  string(APPEND openings_text "R\"scenario(${text})scenario\",\n")
-endforeach()
-configure_file(search/grammar/default_grammar.cpp.in default_grammar.cpp @ONLY)
-set(built_in ${CMAKE_CURRENT_BINARY_DIR}/default_grammar.cpp)
-target_sources(search PRIVATE ${built_in})
-set_source_files_properties(${built_in} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-# A compiler cache does not see the embedded pages of the reference, but it sees their hashes.
-set(docs ${CMAKE_SOURCE_DIR}/docs/reference)
-set(hashes "")
-foreach(name scenario-keys steps conditions faults checks kinds ../concepts)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${docs}/${name}.md)
-  file(SHA1 ${docs}/${name}.md hash)
-  string(APPEND hashes ${hash})
-endforeach()
-set_source_files_properties(scenario/built_in_page.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
-  COMPILE_DEFINITIONS "SQUALL_DOCS=\"${docs}\";SQUALL_REFERENCE_HASH=\"${hashes}\"")
+# These embed files that often change, which then rebuild no large unit.
+set_source_files_properties(report/html/page.cpp PROPERTIES ${small_source})
+set_source_files_properties(scenario/built_in_page.cpp search/grammar/built_in_files.cpp
+  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 squall_part(web PCH model_pch PUBLIC engine)
 target_link_libraries(web PRIVATE ${HTTPLIB_LINK_LIBRARIES} Threads::Threads)

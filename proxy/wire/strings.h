@@ -14,6 +14,12 @@ inline std::string replaced(std::string text, std::string_view from, std::string
   return text;
 }
 
+// For a file that `#embed` has put into an array. That cannot be one of char, which is signed.
+template <std::size_t size>
+std::string_view embedded_text(const unsigned char (&bytes)[size]) {
+  return {reinterpret_cast<const char*>(bytes), size};
+}
+
 // Changes only the letters of ASCII.
 inline std::string lower_case(std::string_view text) {
   std::string lower(text);

@@ -10,7 +10,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "fork_server_script.h"
 #include "node/process/spawn.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/cluster/scheduled/sandbox.h"
@@ -18,9 +17,14 @@
 #include "orchestrator/supervisor/cpu/cpu.h"
 #include "orchestrator/supervisor/filter.h"
 #include "proxy/edge/descriptor.h"
+#include "proxy/wire/strings.h"
 
 namespace cluster {
 namespace {
+
+constexpr unsigned char kForkServerScript[] = {
+#embed "fork_server.py"
+};
 
 using ForkDescriptors = std::array<int, 7>;  // as `Descriptors` in the script
 
@@ -71,7 +75,7 @@ ForkServer::ForkServer(Words command, const node::ChildPlan& first)
   const proxy::Descriptor input(ends[1], "socketpair");
   // Python notes the type of its streams, and those of the children are pipes.
   const proxy::Descriptor unread = node::Pipe().writer;
-  command.insert(command.end() - 1, {"-c", kForkServerScript});
+  command.insert(command.end() - 1, {"-c", std::string(squall::embedded_text(kForkServerScript))});
   node::ChildPlan plan = first;
   plan.environment.try_emplace("PYTHONHASHSEED", "0");
   // The filter refuses rseq, and glibc aborts if only a later thread fails to register it.
@@ -101,7 +105,7 @@ std::optional<pid_t> ForkServer::spawn(const node::ChildPlan& plan, const Sandbo
               fmt::format("{:02x}", fmt::join(program, "")),
               plan.folder,
               std::to_string(arguments.size())};
-  words.insert(words.end(), arguments.begin(), arguments.end());
+  words.append_range(arguments);
   for (std::string& variable : deterministic_environment(plan))
     words.push_back(std::move(variable));
 

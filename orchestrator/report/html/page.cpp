@@ -3,19 +3,20 @@
 
 #include <string_view>
 
-asm(".section .rodata\n"
-    ".global squall_page\n"
-    "squall_page: .incbin \"" SQUALL_PAGE
-    "\"\n"
-    ".byte 0\n"
-    ".previous");
-extern "C" const char squall_page[];
+#include "proxy/wire/strings.h"
 
 namespace report {
+namespace {
+
+constexpr unsigned char kPage[] = {
+#embed "../page/dist/page.html"
+};
+
+}  // namespace
 
 std::string html_page(const std::vector<std::string>& runs) {
   constexpr std::string_view kPlace = "<!--DATA-->";
-  const std::string_view page(squall_page);
+  const std::string_view page = squall::embedded_text(kPage);
   const std::size_t place = page.find(kPlace);
   std::string text(page.substr(0, place));
   for (const std::string& run : runs) {
@@ -31,7 +32,7 @@ std::string html_page(const std::vector<std::string>& runs) {
 
 std::string_view page_style() {
   constexpr std::string_view kOpen = "<style>";
-  const std::string_view page(squall_page);
+  const std::string_view page = squall::embedded_text(kPage);
   const std::size_t begin = page.find(kOpen) + kOpen.size();
   return page.substr(begin, page.find("</style>") - begin);
 }

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "default_kind.h"
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/packages.h"
@@ -25,6 +24,7 @@
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/values.h"
 #include "proxy/edge/diagnostics.h"
+#include "proxy/wire/strings.h"
 
 namespace scenario {
 namespace {
@@ -493,8 +493,11 @@ std::vector<std::string> kind_settings() {
 }
 
 const NodeKind& default_kind() {
-  static const NodeKind kind =
-      std::get<NodeKind>(read_kind(parse_yaml(kDefaultKindFile, ""), "squall-node", {}));
+  static constexpr unsigned char kFile[] = {
+#embed "../../../node/adapters/squall/squall-node.yaml"
+  };
+  static const NodeKind kind = std::get<NodeKind>(
+      read_kind(parse_yaml(std::string(squall::embedded_text(kFile)), ""), "squall-node", {}));
   return kind;
 }
 

@@ -11,7 +11,6 @@
 
 namespace search {
 
-// CMake embeds them.
 std::vector<std::string_view> opening_texts();
 
 struct Opening {

@@ -5,10 +5,14 @@
 #include <fstream>
 
 #include "node/protocol/test_command.h"
-#include "pytest_plugin.h"
+#include "proxy/wire/strings.h"
 
 namespace node {
 namespace {
+
+constexpr unsigned char kPytestPlugin[] = {
+#embed "squall_pytest.py"
+};
 
 // pytest finds it by its entry point. Unlike `-p`, that cannot break a Python which ignores
 // PYTHONPATH.
@@ -17,13 +21,25 @@ void offer_pytest_plugin(Variables& environment, const std::filesystem::path& re
   const std::filesystem::path metadata = folder / "squall_pytest-1.dist-info";
   if (!std::filesystem::exists(metadata)) {
     std::filesystem::create_directories(metadata);
-    std::ofstream(folder / "squall_pytest.py") << kPytestPlugin;
+    std::ofstream(folder / "squall_pytest.py") << squall::embedded_text(kPytestPlugin);
     std::ofstream(metadata / "METADATA") << "Name: squall_pytest\nVersion: 1\n";
     std::ofstream(metadata / "entry_points.txt") << "[pytest11]\nsquall = squall_pytest\n";
   }
   std::string& path = environment["PYTHONPATH"];
   path += (path.empty() ? "" : ":") + folder.string();
   environment["SQUALL_PYTEST_EVENTS"] = results / kPytestEvents;
+}
+
+// Node.js refuses a second reporter without a destination, so the user's own must stand alone.
+void ask_node_for_tap(std::vector<std::string>& words, const Variables& environment) {
+  const auto names_reporter = [](const std::string& text) {
+    return text.contains("--test-reporter") || text.contains("-config-file");
+  };
+  const auto options = environment.find("NODE_OPTIONS");
+  if (std::filesystem::path(words.front()).filename() == "node" &&
+      std::ranges::contains(words, "--test") && std::ranges::none_of(words, names_reporter) &&
+      (options == environment.end() || !names_reporter(options->second)))
+    words.insert(words.begin() + 1, "--test-reporter=tap");
 }
 
 }  // namespace
@@ -33,6 +49,7 @@ void set_up_runner(WatchedProcess::Plan& plan, const std::filesystem::path& resu
   Variables& environment = plan.options.environment;
   // Any script would leave a __pycache__ beside each module that it imports.
   environment.try_emplace("PYTHONDONTWRITEBYTECODE", "1");
+  ask_node_for_tap(plan.command, environment);
   const std::string runner = test_runner_of(plan.command);
   if (runner.empty()) return;
   environment.merge(toolchain_variables(exported));

@@ -9,17 +9,27 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
-#include "orchestrator/engine/suite/page/assets.h"
 #include "orchestrator/engine/suite/page/combination_grid.h"
 #include "orchestrator/engine/suite/page/comparison_plot.h"
 #include "orchestrator/engine/suite/page/scenario_list.h"
 #include "orchestrator/engine/suite/page/survey_findings.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/html/page.h"
+#include "proxy/wire/strings.h"
 
 namespace engine {
 namespace suite_page {
 namespace {
+
+constexpr unsigned char kOwnStyle[] = {
+#embed "style.css"
+};
+constexpr unsigned char kThemeScript[] = {
+#embed "theme.js"
+};
+constexpr unsigned char kViewScript[] = {
+#embed "view.js"
+};
 
 // The theme is set before anything is drawn, and the view before the browser restores its scroll.
 constexpr std::string_view kFrame = R"html(<!doctype html>
@@ -145,9 +155,11 @@ std::string summary_page(const SuiteSummary& summary, const suite_page::Backgrou
   add(survey_findings(background.servers));
   add(skips_of(summary));
   return fmt::format(kFrame, fmt::arg("title", title),
-                     fmt::arg("shared_style", report::page_style()), fmt::arg("style", kOwnStyle),
-                     fmt::arg("theme", kThemeScript), fmt::arg("view", kViewScript),
-                     fmt::arg("links", links), fmt::arg("main", main));
+                     fmt::arg("shared_style", report::page_style()),
+                     fmt::arg("style", squall::embedded_text(kOwnStyle)),
+                     fmt::arg("theme", squall::embedded_text(kThemeScript)),
+                     fmt::arg("view", squall::embedded_text(kViewScript)), fmt::arg("links", links),
+                     fmt::arg("main", main));
 }
 
 }  // namespace engine
