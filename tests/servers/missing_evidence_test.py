@@ -143,9 +143,14 @@ class Losses(Server):
         return setups.kind(f"BUG={bugs}") | {"promises": {"survives": ["failover"]}}
 
     def test_one_followers_loss_excuses_no_commit_without_a_quorum(self):
+        # The bug needs a write at a leader that has long heard no quorum. By then the workload's
+        # clients may all be waiting for a paused node.
         steps = ("sleep: 300ms, {fault: power_loss, target: follower, loses: all, "
                  "restart_after: 100ms}, sleep: 300ms, {fault: blackout, restart_after: 100ms}, "
-                 "sleep: 2s, {fault: pause, target: followers, duration: 2s}, sleep: 3s")
+                 "put: {key: x, value: old}, {fault: pause, target: followers, duration: 2s}, "
+                 "sleep: 1s, "
+                 "put: {key: x, value: new, at: leader, retry: false, may_fail: true, "
+                 "timeout: 500ms}, sleep: 2s")
         self.play(PASS, self.weak("no_sync"), steps)
         self.breaks("commit_safety.no_quorum", self.weak("no_sync,commits_alone"), steps)
 
