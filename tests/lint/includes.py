@@ -8,23 +8,24 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-ALGORITHMS = ("adjacent_find all_of any_of binary_search clamp copy copy_if copy_n count count_if "
-              "equal equal_range fill find find_if find_if_not for_each generate includes "
-              "is_sorted lower_bound max_element min_element minmax mismatch none_of nth_element "
-              "partition_point remove_if replace reverse rotate search set_difference "
-              "set_intersection shuffle sort stable_partition stable_sort transform unique "
-              "upper_bound")
+ALGORITHMS = ("adjacent_find all_of any_of binary_search clamp contains copy copy_if copy_n count "
+              "count_if equal equal_range fill find find_if find_if_not for_each generate "
+              "includes is_sorted lower_bound max_element min_element minmax mismatch none_of "
+              "nth_element partition_point remove_if replace reverse rotate search "
+              "set_difference set_intersection shuffle sort stable_partition stable_sort "
+              "transform unique upper_bound")
 STANDARD_NAMES = {
     "algorithm": " ".join(f"{name} ranges::{name}" for name in ALGORITHMS.split()),
     "array": "array to_array",
     "atomic": "atomic",
-    "bit": "bit_cast bit_width countl_zero countr_zero has_single_bit popcount rotl",
+    "bit": "bit_cast bit_width byteswap countl_zero countr_zero has_single_bit popcount rotl",
     "charconv": "from_chars to_chars",
     "cmath": "ceil exp floor isfinite isnan ldexp llround log log2 lround pow round sqrt",
     "condition_variable": "condition_variable",
     "cstdint": "int8_t int16_t int32_t int64_t uint8_t uint16_t uint32_t uint64_t uintptr_t",
     "cstring": "memcmp memcpy memset strcmp strerror strlen strncpy",
     "deque": "deque",
+    "expected": "expected unexpected",
     "fstream": "fstream ifstream ofstream",
     "functional": "function",
     "iomanip": "get_time quoted setw",
@@ -36,6 +37,7 @@ STANDARD_NAMES = {
     "numeric": "accumulate gcd iota midpoint reduce",
     "optional": "nullopt optional",
     "queue": "priority_queue queue",
+    "ranges": "views",
     "set": "multiset set",
     "span": "span",
     "sstream": "istringstream ostringstream stringstream",

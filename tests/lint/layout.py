@@ -11,8 +11,6 @@ CPP_SUFFIXES = (".h", ".cpp", ".hpp", ".hh", ".cc", ".cxx")
 SCRIPT_ENDINGS = ("CMakeLists.txt", ".cmake", ".sh", ".py")
 IMPURE_FILES = "tests/lint/impure.txt"
 
-MISSING_HEADERS = {"ranges": "clang 14", "source_location": "clang 14", "format": "g++ 12",
-                   "expected": "g++ 12"}
 SLOW_HEADER = re.compile(
     r"zmq\.hpp|cereal/|nlohmann/(?!json_fwd)|yaml-cpp/|spdlog/|CLI/|fmt/chrono\.h")
 # Only the codecs include the first, and only the event loops the second.
@@ -33,8 +31,6 @@ LITERAL_OR_COMMENT = re.compile(r"""'\\?"'|"(\\.|[^"\\])*("|$)|//.*""")
 
 
 def include_problems(path: str, header: str) -> Iterator[str]:
-    if header in MISSING_HEADERS:
-        yield f"{MISSING_HEADERS[header]} cannot compile <{header}>"
     if path.startswith("raft/") and (re.search("[./]", header) or header in
                                      ("atomic", "filesystem")):
         yield "raft/ includes only raft/ and the standard library's values"
@@ -79,7 +75,8 @@ def problems(root: Path, paths: list[str]) -> Iterator[str]:
         if not any(path.startswith(prefix) for path in paths):
             yield f"{IMPURE_FILES}: no file starts with {prefix}"
     for path in paths:
-        if path.endswith(CPP_SUFFIXES + SCRIPT_ENDINGS) or path in ("squall", ".ci/run"):
+        if path.endswith(CPP_SUFFIXES + SCRIPT_ENDINGS) or path in ("squall", ".ci/run",
+                                                                     ".ci/toolchain"):
             for line, problem in file_problems(path, (root / path).read_text(), impure):
                 yield f"{path}:{line}: {problem}"
         if path.endswith(CPP_SUFFIXES):

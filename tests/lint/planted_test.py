@@ -14,10 +14,10 @@ BAD_NAME = "int BadName() { return 1; }\n"
 UNTYPED_PYTHON = "def twice(x):\n    return 2 * x\n"
 UNTYPED_JAVASCRIPT = "export const twice = (x) => 2 * x;\n"
 MISTAKES = [
-    ("clang-tidy", "node/new.cpp", BAD_NAME),
-    ("clang-tidy", "node/new.h", BAD_NAME),
-    ("clang-tidy", "tests/new_test.cpp", BAD_NAME),
-    ("clang-tidy", "tests/new.c", BAD_NAME),
+    ("clang-tidy-22", "node/new.cpp", BAD_NAME),
+    ("clang-tidy-22", "node/new.h", BAD_NAME),
+    ("clang-tidy-22", "tests/new_test.cpp", BAD_NAME),
+    ("clang-tidy-22", "tests/new.c", BAD_NAME),
     ("flake8", "tests/new_test.py", "import os\n"),
     ("mypy", "node/new.py", UNTYPED_PYTHON),
     ("shellcheck", "tests/script", "#!/bin/sh\nrm $1\n"),
@@ -34,7 +34,7 @@ class Planted(unittest.TestCase):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.git("init")
         self.write(".gitignore", "/build\n")
-        self.write("CMakeLists.txt", "cmake_minimum_required(VERSION 3.25)\nproject(planted CXX)\n"
+        self.write("CMakeLists.txt", "cmake_minimum_required(VERSION 4.4)\nproject(planted CXX)\n"
                    "add_library(old node/old.cpp)\n")
         self.write("node/old.cpp", BAD_NAME)
         self.write("node/old.h", BAD_NAME)
@@ -118,7 +118,6 @@ class Layout(unittest.TestCase):
 
     def test_includes(self):
         self.assertEqual(self.problems("raft/a.cpp", "#include <fmt/format.h>"), [3])
-        self.assertEqual(self.problems("node/a.cpp", "#include <ranges>"), [3])
         self.assertEqual(self.problems("node/a.h", "#include <nlohmann/json.hpp>"), [3])
         self.assertEqual(self.problems("node/a.h", "#include <nlohmann/json_fwd.hpp>"), [])
 

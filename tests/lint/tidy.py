@@ -8,12 +8,13 @@ import subprocess
 from pathlib import Path
 
 Flags = tuple[str, ...]
+FOR_ARM64 = ("--target=aarch64-linux-gnu", "-isystem/usr/aarch64-linux-gnu/include")
 
 
 def flags_by_source(root: Path, build: Path) -> tuple[dict[Path, Flags], dict[Path, str]]:
     """Also returns the unit of the build in which each source is compiled."""
     subprocess.run(["cmake", "-S", root, "-B", build, "-DCMAKE_UNITY_BUILD=ON", "-DSQUALL_PCH=OFF",
-                    "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", "--no-warn-unused-cli"],
+                    "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", "-Wno-unused-cli"],
                    check=True, stdout=subprocess.DEVNULL)
     found = {}
     units = {}
@@ -30,6 +31,14 @@ def flags_by_source(root: Path, build: Path) -> tuple[dict[Path, Flags], dict[Pa
     return found, units
 
 
+def standard_library() -> Flags:
+    """clang would take the system's headers, which may be older than those of the compiler."""
+    search = subprocess.run([*shlex.split(os.environ.get("CXX", "c++")), "-E", "-v", "-xc++", "-"],
+                            input="", capture_output=True, text=True, check=True).stderr
+    folders = re.findall(r"(?m)^ (/\S*/c\+\+(?:/\S*)?)$", search)
+    return ("-nostdinc++", *(f"-isystem{folder}" for folder in folders))
+
+
 def nearest(file: Path, flags: dict[Path, Flags]) -> Flags:
     """A header, or a source that only a test compiles, borrows the flags of a neighbour."""
     if file in flags:
@@ -40,20 +49,21 @@ def nearest(file: Path, flags: dict[Path, Flags]) -> Flags:
 
 def calls(root: Path, build: Path, paths: list[str]) -> list[list[str]]:
     flags, built_in = flags_by_source(root, build)
+    library = standard_library()
     units: dict[tuple[Flags, str], list[str]] = {}
     key: tuple[Flags, str]
     for path in paths:
         if path.endswith(".c"):
-            key = (("-x", "c", f"-I{root}/node/kind"), path)
+            key = (("-x", "c", "-std=c23", f"-I{root}/node/kind"), path)
         else:
             # Headers take most of the time, so the files of a library form one unit, as in the
             # build. Tests may use one name twice, unless the build compiles them together.
             unit_of_test = built_in.get(root / path, path)
-            key = (nearest(root / path, flags), unit_of_test if path.startswith("tests/") else "")
+            key = (nearest(root / path, flags) + library,
+                   unit_of_test if path.startswith("tests/") else "")
             # Each processor defines the same functions, and arm64 needs its own headers.
             if cpu := re.match(r"orchestrator/supervisor/cpu/(\w+)/", path):
-                target = ("--target=aarch64-linux-gnu",) if cpu[1] == "arm64" else ()
-                key = (key[0] + target, cpu[1])
+                key = (key[0] + (FOR_ARM64 if cpu[1] == "arm64" else ()), cpu[1])
         units.setdefault(key, []).append(path)
     result = []
     for number, ((unit_flags, _), members) in enumerate(units.items()):
@@ -62,7 +72,7 @@ def calls(root: Path, build: Path, paths: list[str]) -> list[list[str]]:
         unit.write_text("".join(f'#include "{path}"\n' for path in members))
         only = "|".join(re.escape(path) for path in members)
         result.append([
-            "clang-tidy", "--quiet", f"--config-file={Path(__file__).parents[2]}/.clang-tidy",
+            "clang-tidy-22", "--quiet", f"--config-file={Path(__file__).parents[2]}/.clang-tidy",
             f"--header-filter=/({only})$", str(unit), "--", *unit_flags, f"-I{root}",
             "-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"])
     return result
