@@ -3,6 +3,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <ranges>
 #include <system_error>
 
 #include <arpa/inet.h>
@@ -143,9 +144,9 @@ class CommandAttempt final : public Attempt {
     } catch (const std::system_error& error) {
       throw Unsent("cannot run " + request.command.front() + ": " + error.code().message());
     }
-    for (std::size_t i = 0; i < pipes.size(); ++i) {
-      streams_.at(i) = std::move(pipes.at(i).reader);
-      ::fcntl(streams_.at(i).get(), F_SETFL, O_NONBLOCK);
+    for (auto&& [stream, pipe] : std::views::zip(streams_, pipes)) {
+      stream = std::move(pipe.reader);
+      ::fcntl(stream.get(), F_SETFL, O_NONBLOCK);
     }
   }
   ~CommandAttempt() override {
@@ -161,9 +162,8 @@ class CommandAttempt final : public Attempt {
   }
 
   std::optional<Reply> advance() override {
-    for (std::size_t i = 0; i < streams_.size(); ++i)
-      if (streams_.at(i).get() >= 0 && !read_available(streams_.at(i).get(), texts_.at(i)))
-        streams_.at(i) = {};
+    for (auto&& [stream, text] : std::views::zip(streams_, texts_))
+      if (stream.get() >= 0 && !read_available(stream.get(), text)) stream = {};
     if (streams_[0].get() >= 0 || streams_[1].get() >= 0) return std::nullopt;
     const int status = await_exit(std::exchange(pid_, 0));
     if (!WIFEXITED(status)) throw std::runtime_error("the command was killed by a signal");

@@ -34,8 +34,7 @@ bool ends_in_json_string(std::string_view text) {
 
 bool is_xml(std::string_view text) {
   const std::size_t first = text.find_first_not_of(" \t\r\n");
-  return first < text.size() && text[first] == '<' &&
-         (text.find("</") != text.npos || text.find("/>") != text.npos);
+  return first < text.size() && text[first] == '<' && (text.contains("</") || text.contains("/>"));
 }
 
 bool ends_in_cdata(std::string_view text) {

@@ -45,7 +45,7 @@ class HttpExchange final : public Exchange {
     for (const HttpStream::Event& event : events) {
       if (event.kind == HttpStream::Event::kHead) {
         status_ = event.status;
-        is_reusable_ = squall::lower_case(event.header).find("close") == std::string::npos;
+        is_reusable_ = !squall::lower_case(event.header).contains("close");
       }
       append_bounded(body_, event.body);
       if (event.kind != HttpStream::Event::kEnd || status_ < HttpStream::kFirstSuccess) continue;

@@ -46,7 +46,7 @@ class GrpcExchange final : public Exchange {
         {":authority", fmt::format("{}:{}", client_.host(), request.port)},
         {"content-type", "application/grpc"},
         {"te", "trailers"}};
-    texts.insert(texts.end(), request.metadata.begin(), request.metadata.end());
+    texts.append_range(request.metadata);
     std::vector<nghttp2_nv> headers;
     headers.reserve(texts.size());
     for (auto& [name, value] : texts)

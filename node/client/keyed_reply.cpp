@@ -52,7 +52,7 @@ void add_places(Tree tree, const std::string& path, const std::string& key,
 }  // namespace
 
 bool has_key_in(const Tree& place) {
-  return path_in(place).find(kKeyPlaceholder) != std::string::npos;
+  return path_in(place).contains(kKeyPlaceholder);
 }
 
 bool is_named_like_key(const std::string& name) {

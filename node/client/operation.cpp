@@ -64,7 +64,7 @@ Operation::Operation(const RequestTemplates& client, ReplyShapes& shapes, bool i
     Tree abilities{Tree::Kind::map};
     abilities.add("cancels", Tree::of_flag(true));
     succeed(abilities);
-  } else if (steps_.empty() || std::ranges::count(steps_, nullptr, &Step::described) > 0) {
+  } else if (steps_.empty() || std::ranges::contains(steps_, nullptr, &Step::described)) {
     fail(kUnsupported, "the kind's `client` has no such request");
   } else if (is_survey &&
              line.text_at("body.key") == (type_ == "read" ? kWrittenKey : kControlKey)) {
@@ -131,10 +131,9 @@ void Operation::on_read(const Outcome& outcome) {
 void Operation::on_members(const Reply& status) {
   const Tree members = status_in(*described(), status, client_.layout());
   const auto lists_it = [&](const char* list) {
-    return std::ranges::count(
-               members.find(list)->children,
-               node_name(client_.layout().node_at(values().at("member").text).value()),
-               &Tree::text) > 0;
+    return std::ranges::contains(
+        members.find(list)->children,
+        node_name(client_.layout().node_at(values().at("member").text).value()), &Tree::text);
   };
   const bool is_listed = lists_it("voters") || lists_it("learners");
   const bool has_members = status.is_good && !members.find("voters")->children.empty();

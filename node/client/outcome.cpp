@@ -18,7 +18,7 @@ bool holds_ok(const Tree& ok, const Reply& reply, const Tree* explained) {
   Tree rest = ok;
   std::erase_if(rest.children, [explained](const Tree& field) {
     return explained != nullptr &&
-           std::ranges::count(explained->children, field.key, &Tree::key) > 0;
+           std::ranges::contains(explained->children, field.key, &Tree::key);
   });
   const Tree* held = holding(&rest, reply);
   return held != nullptr && (reply.is_good || held->find(kStatusKey) != nullptr);

@@ -2,6 +2,7 @@
 #include "node/client/reply.h"
 
 #include <algorithm>
+#include <ranges>
 #include <span>
 
 #include "node/protocol/protocol.h"
@@ -38,9 +39,8 @@ std::optional<raft::NodeId> node_in(const Tree& value, const NodeLayout& layout)
 }
 
 void add_body(const Tree& body, Tree& fields) {
-  for (std::size_t i = 0; i < body.children.size(); ++i)
-    fields.add(body.kind == Tree::Kind::list ? std::to_string(i) : body.children[i].key,
-               body.children[i]);
+  for (const auto& [i, child] : std::views::enumerate(body.children))
+    fields.add(body.kind == Tree::Kind::list ? std::to_string(i) : child.key, child);
 }
 
 }  // namespace

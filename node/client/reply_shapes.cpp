@@ -52,8 +52,7 @@ std::string without_numbers(std::string_view text) {
     const auto first = static_cast<unsigned char>(rest.front());
     const bool is_port =
         first == ':' && rest.size() > 1 && std::isdigit(static_cast<unsigned char>(rest[1])) != 0;
-    return std::isalnum(first) != 0 || is_port ||
-           std::string_view(".-_+/=").find(rest[0]) != rest.npos;
+    return std::isalnum(first) != 0 || is_port || std::string_view(".-_+/=").contains(rest[0]);
   };
   std::string masked;
   for (std::size_t digit = 0; (digit = text.find_first_of("0123456789")) != text.npos;) {
@@ -93,7 +92,7 @@ bool is_alike(const Tree& sample, const Tree& field, const Values& values, bool 
   const bool is_opaque =
       is_loose && rpc::names_a_quantity(field.key) && !rpc::raft_name_of(field.key);
   if (is_opaque && !expected.text.empty() && !field.text.empty()) return true;
-  const bool is_code = is_status && field.text.find(' ') == std::string::npos;
+  const bool is_code = is_status && !field.text.contains(' ');
   return is_code ? expected.text == field.text
                  : without_numbers(expected.text) == without_numbers(field.text);
 }
@@ -112,7 +111,7 @@ ReplyShapes::Sample::Sample(std::string its_request, Meaning its_meaning, const 
     field.key = with_placeholders(field.key, values);
     field.text = with_placeholders(field.text, values);
     const auto is_repeated = [&field](const std::string& other) {
-      return field.text.find(other) != std::string::npos;
+      return field.text.contains(other);
     };
     if (std::ranges::any_of(others, is_repeated)) field.text = kAnyData;
   }
@@ -247,8 +246,7 @@ std::string condition_for(const Reply& reply) {
     const bool is_status = field.key == kStatusKey || rpc::names_a_status(field.key);
     const bool is_remark = field.kind == Tree::Kind::flag || field.kind == Tree::Kind::text;
     const bool is_empty_body = field.key == kTextKey && field.text.empty();
-    if (!is_status || field.text.find(' ') != std::string::npos)
-      field.text = without_numbers(field.text);
+    if (!is_status || field.text.contains(' ')) field.text = without_numbers(field.text);
     if (field.text.size() > kMaxText)
       field.text = std::string(squall::first_bytes(field.text, kMaxText)) + '*';
     const bool tells = (is_remark || (is_status && field.integer())) && field.text != "*" &&

@@ -252,11 +252,11 @@ bool may_be_metadata(std::string_view header) {
   constexpr std::array kReserved{"connection", "content-length",    "content-type",
                                  "host",       "keep-alive",        "proxy-connection",
                                  "te",         "transfer-encoding", "upgrade"};
-  return !header.starts_with(':') && std::ranges::count(kReserved, squall::lower_case(header)) == 0;
+  return !header.starts_with(':') && !std::ranges::contains(kReserved, squall::lower_case(header));
 }
 
 bool is_answered_by_call(const Tree& described) {
-  return json_of(described).find("{reply_port}") != std::string::npos;
+  return json_of(described).contains("{reply_port}");
 }
 
 }  // namespace node::client

@@ -25,7 +25,7 @@ class JsonSplitter {
 
  private:
   bool ends_value(char c) {
-    if (depth_ == 0 && std::string_view("{[ \t\r\n").find(c) == std::string_view::npos)
+    if (depth_ == 0 && !std::string_view("{[ \t\r\n").contains(c))
       throw Undecodable("it is not JSON");
     if (std::exchange(is_escaped_, false)) return false;
     if (c == '"') is_in_string_ = !is_in_string_;

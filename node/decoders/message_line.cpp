@@ -19,7 +19,7 @@ class LineObject {
       : object_(object) {
     if (!object.is_object()) throw std::invalid_argument("expected a JSON object");
     for (const auto& field : object.items()) {
-      if (std::ranges::count(keys, field.key()) == 0)
+      if (!std::ranges::contains(keys, field.key()))
         throw std::invalid_argument(
             fmt::format("the field '{}' is not one of {}", field.key(), fmt::join(keys, ", ")));
     }

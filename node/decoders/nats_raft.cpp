@@ -2,6 +2,7 @@
 #include "node/decoders/nats_raft.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include <fnmatch.h>
@@ -34,8 +35,8 @@ class LittleEndian {
   std::uint64_t number(std::size_t size = 8) {
     const std::string_view all = bytes(size);
     std::uint64_t value = 0;
-    for (auto one = all.rbegin(); one != all.rend(); ++one)
-      value = value << 8U | static_cast<unsigned char>(*one);
+    for (const char one : all | std::views::reverse)
+      value = value << 8U | static_cast<unsigned char>(one);
     return value;
   }
   // 0 at the end.

@@ -46,7 +46,7 @@ class RouteDirection {
     constexpr std::array kOthers{"CONNECT", "PING", "PONG", "RS+", "RS-", "LS+",
                                  "LS-",     "A+",   "A-",   "+OK", "-ERR"};
     const std::vector<std::string_view> words = squall::split_at_any(line_, " \t\r\n");
-    if (words.empty() || std::ranges::count(kOthers, words[0]) > 0) return;
+    if (words.empty() || std::ranges::contains(kOthers, words[0])) return;
     if (words[0] == "INFO") return note_version();
     if (words.size() < 3 || (words[0] != "RMSG" && words[0] != "HMSG" && words[0] != "LMSG"))
       throw Undecodable("it is no route of NATS");

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <utility>
 
 #include "raft/assert.h"
@@ -336,14 +337,14 @@ void UndoLog::file_sync_failed(Medium& medium, FileId file) {
   // the changes of such a file just stay unsynced.
   if (found == files_.end() || mapped_.contains(file)) return;
   UnsyncedFile& unsynced = found->second;
-  for (auto change = unsynced.changes.rbegin(); change != unsynced.changes.rend(); ++change) {
-    if (change->shortens()) break;
-    if (change->is_resize()) continue;
-    const std::uint64_t end = std::min(change->offset + change->length, medium.size(file));
-    for (std::uint64_t at = change->offset / kPageBytes * kPageBytes; at < end; at += kPageBytes) {
+  for (const auto& change : unsynced.changes | std::views::reverse) {
+    if (change.shortens()) break;
+    if (change.is_resize()) continue;
+    const std::uint64_t end = std::min(change.offset + change.length, medium.size(file));
+    for (std::uint64_t at = change.offset / kPageBytes * kPageBytes; at < end; at += kPageBytes) {
       const auto [page, is_new] = unsynced.stale_pages.try_emplace(at);
       if (is_new) page->second = medium.read(file, at, kPageBytes);
-      undo_in_page(*change, at, page->second);
+      undo_in_page(change, at, page->second);
     }
   }
   forget_changes(file);

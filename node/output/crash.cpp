@@ -35,13 +35,9 @@ bool begins_with_any(std::string_view line, std::initializer_list<std::string_vi
   return std::ranges::any_of(starts, [&](std::string_view one) { return line.starts_with(one); });
 }
 
-bool has_part(std::string_view line, std::string_view part) {
-  return line.find(part) != std::string_view::npos;
-}
-
 bool has_any_word(std::string_view line, std::initializer_list<const char*> words) {
   const std::string lower = squall::lower_case(line);
-  return std::ranges::any_of(words, [&lower](const char* word) { return has_part(lower, word); });
+  return std::ranges::any_of(words, [&lower](const char* word) { return lower.contains(word); });
 }
 
 // A server may log its shutdown, or dump its state, after the error that ends it. Those last lines
@@ -81,9 +77,9 @@ void drop_epilogue(Lines& lines) {
 // A Java server catches the exception, prints it, and then logs that it exits. The cause must not
 // depend on the log level, so verbose lines in between are skipped.
 void drop_exit_notice(Lines& lines) {
-  if (lines.back().starts_with('\t') || !has_part(lines.back(), "Exiting ")) return;
+  if (lines.back().starts_with('\t') || !lines.back().contains("Exiting ")) return;
   const auto is_verbose = [](std::string_view line) {
-    return has_part(line, "INFO ") || has_part(line, "DEBUG ") || has_part(line, "TRACE ");
+    return line.contains("INFO ") || line.contains("DEBUG ") || line.contains("TRACE ");
   };
   const auto last = std::find_if_not(lines.rbegin() + 1, lines.rend(), is_verbose);
   if (last != lines.rend() && begins_with_any(*last, {"\tat ", "\t... "}))
@@ -98,10 +94,9 @@ bool is_register(std::string_view line) {
 
 // Go prints a function, and its file indented on the next line.
 bool is_go_frame(const Lines& lines, std::size_t at) {
-  if (at + 1 == lines.size() || !lines[at].ends_with(')') || has_part(lines[at], ": "))
-    return false;
+  if (at + 1 == lines.size() || !lines[at].ends_with(')') || lines[at].contains(": ")) return false;
   const std::string_view next = lines[at + 1];
-  return next.starts_with('\t') && (has_part(next, ".go:") || has_part(next, ".s:"));
+  return next.starts_with('\t') && (next.contains(".go:") || next.contains(".s:"));
 }
 
 bool is_part_of_stack(const Lines& lines, std::size_t at) {
@@ -138,7 +133,7 @@ std::string cause_above_stack(const Lines& lines) {
   if (is_go && panic < end) return std::string(lines[panic]);
   std::string cause(lines[end - 1]);
   // Rust prints the place on one line and the message on the next.
-  if (end > 1 && lines[end - 2].starts_with("thread '") && has_part(lines[end - 2], "panicked at"))
+  if (end > 1 && lines[end - 2].starts_with("thread '") && lines[end - 2].contains("panicked at"))
     cause.insert(0, std::string(lines[end - 2]) + ' ');
   if (!detail.empty()) (cause += "; ") += detail.substr(detail.find_first_not_of(' '));
   return cause;
@@ -146,19 +141,19 @@ std::string cause_above_stack(const Lines& lines) {
 
 std::string_view sanitizer_summary(const Lines& lines) {
   const std::size_t at = line_before(lines, lines.size(), kMaxMemoryMapLines, {"SUMMARY: "});
-  return at < lines.size() && has_part(lines[at], "Sanitizer") ? lines[at] : std::string_view{};
+  return at < lines.size() && lines[at].contains("Sanitizer") ? lines[at] : std::string_view{};
 }
 
 // A server may write a long report after its failed assertion, as Redis does. Go prints its stacks
 // after an assertion of C code.
 std::string_view last_assertion(const Lines& lines) {
   const auto found = std::find_if(lines.rbegin(), lines.rend(), [](std::string_view line) {
-    return (has_part(line, ": Assertion ") && line.ends_with(" failed.")) ||
-           (has_part(line, "==> ") && line.ends_with(" is not true")) ||
-           has_part(line, "Guru Meditation: ") || line.starts_with("TRAP: ") ||
-           has_part(line, " PANIC:  ") || has_part(line, "] Check failed: ") ||
-           has_part(line, ": FAILED ceph_assert(") || has_part(line, "Assertion failure in ") ||
-           has_part(line, "ASSERTION FAILED: ");
+    return (line.contains(": Assertion ") && line.ends_with(" failed.")) ||
+           (line.contains("==> ") && line.ends_with(" is not true")) ||
+           line.contains("Guru Meditation: ") || line.starts_with("TRAP: ") ||
+           line.contains(" PANIC:  ") || line.contains("] Check failed: ") ||
+           line.contains(": FAILED ceph_assert(") || line.contains("Assertion failure in ") ||
+           line.contains("ASSERTION FAILED: ");
   });
   return found == lines.rend() ? std::string_view{} : *found;
 }
@@ -176,7 +171,7 @@ constexpr std::string_view kGoRace = "WARNING: DATA RACE";
 // A program may panic through its logger, whose frames all its panics would share.
 bool only_passes_panic_on(std::string_view function) {
   return begins_with_any(function, {"panic(", "runtime.", "log.", "go.uber.org/zap"}) ||
-         has_part(function, ").Panic") || has_part(function, ").Fatal");
+         function.contains(").Panic") || function.contains(").Fatal");
 }
 
 // Programs in a GOPATH are below go/src too, so the first folder of the package decides.
@@ -187,9 +182,9 @@ bool is_in_go_library(std::string_view path) {
       "expvar flag fmt go hash html image index internal io iter log maps math mime net os path "
       "reflect regexp runtime slices sort strconv strings sync syscall testing text time unicode "
       "unique vendor weak ";
-  if (!has_part(path, kRoot)) return false;
+  if (!path.contains(kRoot)) return false;
   path.remove_prefix(path.find(kRoot) + kRoot.size());
-  return has_part(kFolders, fmt::format(" {} ", path.substr(0, path.find('/'))));
+  return kFolders.contains(fmt::format(" {} ", path.substr(0, path.find('/'))));
 }
 
 // A build with -trimpath has no absolute paths.
@@ -203,8 +198,8 @@ std::string own_go_place(const Lines& lines, std::size_t heading,
     if (begins_with_any(line, {"goroutine ", "Previous ", "Goroutine "})) break;
     line.remove_prefix(line.find_first_not_of(" \t"));
     const bool is_library =
-        is_in_go_library(line) || has_part(line, "/lib/go-") || only_passes_panic_on(lines[at - 1]);
-    if ((paths == GoPaths::any || line.starts_with('/')) && has_part(line, ".go:") && !is_library)
+        is_in_go_library(line) || line.contains("/lib/go-") || only_passes_panic_on(lines[at - 1]);
+    if ((paths == GoPaths::any || line.starts_with('/')) && line.contains(".go:") && !is_library)
       return std::string(line.substr(0, line.find(' ', line.rfind(".go:"))));
   }
   return {};
@@ -219,7 +214,7 @@ std::size_t start_of_stack(const Lines& lines, std::size_t end) {
 
 std::string trimmed_go_place(const Lines& lines) {
   for (std::size_t at = start_of_stack(lines, lines.size()); at < lines.size(); ++at) {
-    if (lines[at].starts_with("goroutine ") && has_part(lines[at], "[runn")) {
+    if (lines[at].starts_with("goroutine ") && lines[at].contains("[runn")) {
       const bool has_panic =
           line_before(lines, at, kMaxPanicLines, {"panic: ", "fatal error: "}) < at;
       return has_panic ? own_go_place(lines, at, GoPaths::any) : "";
@@ -237,7 +232,7 @@ std::string python_place(const Lines& lines) {
     const std::string_view line = lines[at];
     const std::size_t quote = line.rfind(kLine);
     if (!line.starts_with(kFile) || quote == std::string_view::npos || quote < kFile.size() ||
-        has_part(line, "/lib/python") || has_part(line, "<frozen "))
+        line.contains("/lib/python") || line.contains("<frozen "))
       continue;
     const std::string_view number = line.substr(quote + kLine.size());
     return fmt::format("{}:{}", line.substr(kFile.size(), quote - kFile.size()),
@@ -253,12 +248,12 @@ std::string java_or_node_place(const Lines& lines) {
     std::string_view line = lines[at];
     if (line.starts_with("Caused by: ")) place.clear();
     line.remove_prefix(line.find_first_not_of(" \t"));
-    if (!place.empty() || !line.starts_with("at ") || has_part(line, "node:") ||
+    if (!place.empty() || !line.starts_with("at ") || line.contains("node:") ||
         begins_with_any(line, {"at java.", "at jdk.", "at sun."}))
       continue;
     if (line.ends_with(" {")) line.remove_suffix(2);  // Node.js goes on with the error's fields
     line.remove_prefix(line.find_last_of("( ") + 1);
-    if (has_part(line, ":") && !has_part(line, ".rs:")) place = line.substr(0, line.find(')'));
+    if (line.contains(":") && !line.contains(".rs:")) place = line.substr(0, line.find(')'));
   }
   return place;
 }
@@ -284,7 +279,7 @@ std::string place_of_go_crash(std::string_view tail) {
   }
   const std::size_t crash = line_before(lines, all, all, {"panic: ", "fatal error: ", "SIG"});
   for (std::size_t at = crash; at < all; ++at) {
-    if (!lines[at].starts_with("goroutine ") || !has_part(lines[at], "[runn")) continue;
+    if (!lines[at].starts_with("goroutine ") || !lines[at].contains("[runn")) continue;
     if (std::string place = own_go_place(lines, at); !place.empty()) return place;
   }
   return {};
@@ -307,7 +302,7 @@ Crash read_crash(std::string_view tail) {
   for (const std::string_view assertion : {assertion_before_dump(all), last_assertion(all)}) {
     if (!is_panic && !assertion.empty()) crash.cause = assertion;
   }
-  if (all.back().starts_with("======") && has_part(tail, kGoRace)) crash.cause = "data race";
+  if (all.back().starts_with("======") && tail.contains(kGoRace)) crash.cause = "data race";
   for (const auto find : {trimmed_go_place, python_place, java_or_node_place}) {
     if (crash.place.empty() && !to_crash.empty()) crash.place = find(to_crash);
   }

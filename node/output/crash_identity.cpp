@@ -28,7 +28,7 @@ bool is_value(std::string_view word) {
       "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct",
       "Nov", "Dec", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun", "UTC"};
   return word.find_first_of("0123456789") != std::string_view::npos ||
-         std::ranges::count(kOfDates, word) > 0;
+         std::ranges::contains(kOfDates, word);
 }
 
 std::string with_placeholders(std::string_view text) {

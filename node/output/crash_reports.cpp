@@ -107,7 +107,7 @@ std::optional<Crash> crash_report_in(ReportLines lines) {
 bool is_failed_assertion(std::string_view line) {
   constexpr std::string_view kMacros[] = {"ssert", "ASSERT",   "VERIFY",
                                           "CHECK", "nvariant", "INVARIANT"};
-  if (std::ranges::none_of(kMacros, [line](auto word) { return line.find(word) != line.npos; }))
+  if (std::ranges::none_of(kMacros, [line](auto word) { return line.contains(word); }))
     return false;
   static const std::regex kAssertion(
       R"(^(?=\S)(?=.*\w\.(?:c|cc|cpp|cxx|h|hh|hpp)(?::|, line |\()\d).*\b(?:[Ff]ail|FAIL|violat))");

@@ -27,10 +27,10 @@ struct LevelMarks {
   std::string_view error;
 
   std::optional<LogLevel> level_of(char mark) const {
-    if (debug.find(mark) != debug.npos) return LogLevel::debug;
-    if (info.find(mark) != info.npos) return LogLevel::info;
-    if (warn.find(mark) != warn.npos) return LogLevel::warn;
-    if (error.find(mark) != error.npos) return LogLevel::error;
+    if (debug.contains(mark)) return LogLevel::debug;
+    if (info.contains(mark)) return LogLevel::info;
+    if (warn.contains(mark)) return LogLevel::warn;
+    if (error.contains(mark)) return LogLevel::error;
     return std::nullopt;
   }
 };
@@ -62,7 +62,7 @@ bool is_of_log_head(std::string_view token, std::string_view after) {
   const std::string_view next = after.substr(0, after.find(' ', 1));
   return token.find_first_of("0123456789[](){}-.@") != token.npos || after.starts_with('|') ||
          next == " -" || next == " |" || next.ends_with("]:") ||
-         (token.size() == 3 && kDates.find(token) != kDates.npos) ||
+         (token.size() == 3 && kDates.contains(token)) ||
          (token.size() > 1 && token.size() <= 4 && has_no_lower_case(token));  // a time zone
 }
 
@@ -242,8 +242,8 @@ bool continues_log_record(std::string_view line) {
   const std::string_view name = line.substr(0, line.find_first_of(":("));
   const bool starts_with_letter =
       !name.empty() && std::isalpha(static_cast<unsigned char>(name.front())) != 0;
-  return starts_with_letter && name.find(' ') == name.npos &&
-         (name.find('.') != name.npos || name.ends_with("Error") || name.ends_with("Exception"));
+  return starts_with_letter && !name.contains(' ') &&
+         (name.contains('.') || name.ends_with("Error") || name.ends_with("Exception"));
 }
 
 }  // namespace node

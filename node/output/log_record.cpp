@@ -67,8 +67,7 @@ std::optional<LogLevel> log_level_from(std::string_view word) {
       "emerg "};
   const std::string wanted = ' ' + squall::replaced(squall::lower_case(word), " ", "_") + ' ';
   for (std::size_t level = 0; level < kSpellings.size(); ++level) {
-    if (kSpellings.at(level).find(wanted) != std::string_view::npos)
-      return static_cast<LogLevel>(level);
+    if (kSpellings.at(level).contains(wanted)) return static_cast<LogLevel>(level);
   }
   return std::nullopt;
 }

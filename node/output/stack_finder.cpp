@@ -19,7 +19,7 @@ bool names_bug(std::string_view line) {
   return std::ranges::any_of(
       std::array{"NullPointer", "OutOfBounds", "IllegalState", "ConcurrentModification",
                  "ClassCast", "AssertionError", "TypeError", "ReferenceError", "RangeError"},
-      [line](const char* name) { return line.find(name) != line.npos; });
+      [line](const char* name) { return line.contains(name); });
 }
 
 }  // namespace
@@ -47,7 +47,7 @@ void StackFinder::add(std::string_view line, const LineFacts& facts,
     const std::size_t at = line.find(start);
     const bool begins_line = at == 0 || (at != line.npos && line.find(": ") + 2 == at);
     const bool is_rust = start == kRustHeading;
-    if (!begins_line || (is_rust && line.find("panicked at") == line.npos)) continue;
+    if (!begins_line || (is_rust && !line.contains("panicked at"))) continue;
     open_ =
         OpenStack{.origin = origin,
                   .ends_thread = start != kPythonHeading,

@@ -4,6 +4,7 @@
 #include <csignal>
 #include <fstream>
 #include <map>
+#include <ranges>
 
 #include <fmt/format.h>
 
@@ -55,8 +56,8 @@ bool pause_all(const ListedProcesses& processes) {
 
 // Children continue first, so that no parent finds its child stopped.
 void resume_all(const ListedProcesses& processes) {
-  for (auto process = processes.rbegin(); process != processes.rend(); ++process)
-    ::kill(process->pid, SIGCONT);
+  for (const auto& process : processes | std::views::reverse)
+    ::kill(process.pid, SIGCONT);
 }
 
 // All stop first, so that none reacts to the end of another. The keepers kill any that is newer.

@@ -29,7 +29,7 @@ int number_in_setting(const char* path, int otherwise) {
 bool runs_in_chroot() {
   std::ifstream mounts("/proc/self/mounts");
   for (std::string mount; std::getline(mounts, mount);) {
-    if (mount.find(" / ") != std::string::npos) return false;
+    if (mount.contains(" / ")) return false;
   }
   return true;
 }
@@ -45,7 +45,7 @@ Container container_of_this_process() {
 
 bool lacks_any(const MissingRequirements& lacks, std::initializer_list<Facility> facilities) {
   return std::ranges::any_of(lacks, [&](const MissingRequirement& lack) {
-    return std::ranges::count(facilities, lack.facility) > 0;
+    return std::ranges::contains(facilities, lack.facility);
   });
 }
 

@@ -22,7 +22,7 @@ struct Config {
 
   std::vector<std::string> words() const {
     std::vector all{keys, default_port, layout, self, schema, std::to_string(survey_time_scale)};
-    all.insert(all.end(), samples.begin(), samples.end());
+    all.append_range(samples);
     return all;
   }
 

@@ -111,7 +111,7 @@ LoopbackPorts NodeLayout::loopback_ports(raft::NodeId self, std::uint64_t nodes)
   for (const Port& port : ports) {
     if (port.of(self) != 0) found.own.push_back(port.of(self));
     for (raft::NodeId peer{1}; peer.value <= nodes && port.is_per_node(); ++peer) {
-      if (peer != self && std::ranges::count(found.of_peers, port.of(peer)) == 0)
+      if (peer != self && !std::ranges::contains(found.of_peers, port.of(peer)))
         found.of_peers.push_back(port.of(peer));
     }
   }

@@ -19,7 +19,7 @@ bool shows_refusal(std::string_view reply) {
       const auto letter = static_cast<unsigned char>(byte);
       if (std::isalpha(letter) != 0) name += static_cast<char>(std::tolower(letter));
     }
-    if (std::ranges::count(kNames, name) > 0) return true;
+    if (std::ranges::contains(kNames, name)) return true;
   }
   return false;
 }

@@ -25,7 +25,7 @@ std::string write_named_in(std::string_view text) {
     if (!found.empty() && found != name) return {};
     found = name;
     // In a binary command, the next byte may be a digit that is no part of the name.
-    is_delimited = is_delimited || end == text.size() || kAfterValue.find(text[end]) != text.npos;
+    is_delimited = is_delimited || end == text.size() || kAfterValue.contains(text[end]);
   }
   return is_delimited ? std::string(found) : "";
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <ranges>
 
 #include "proxy/wire/base64.h"
 #include "raft/assert.h"
@@ -408,12 +409,12 @@ void CallReader::Connection::pair(Side from, std::uint64_t channel, Family famil
   const std::optional<std::int64_t> term = stated_term(reply.body);
   Requests& recent = recent_from(asker);
   std::vector<Request*> unanswered;
-  for (auto request = recent.rbegin(); request != recent.rend(); ++request) {
-    if (!id.empty() && request->id == id && may_answer(family, request->family))
-      return choose(*request, Pairing::certain);
-    if (!is_vote(family) || request->family != family) continue;
-    if (term && stated_term(request->call->body) == term) return choose(*request, Pairing::by_term);
-    if (!request->is_answered) unanswered.push_back(&*request);
+  for (auto& request : recent | std::views::reverse) {
+    if (!id.empty() && request.id == id && may_answer(family, request.family))
+      return choose(request, Pairing::certain);
+    if (!is_vote(family) || request.family != family) continue;
+    if (term && stated_term(request.call->body) == term) return choose(request, Pairing::by_term);
+    if (!request.is_answered) unanswered.push_back(&request);
   }
   if (!unanswered.empty())
     choose(*unanswered.front(), unanswered.size() == 1 ? Pairing::by_term : Pairing::doubtful);

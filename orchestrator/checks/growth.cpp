@@ -51,7 +51,7 @@ std::int64_t room_for_data(const ResourceSample& from, const ResourceSample& to)
 
 // Whether the clients did at most half as much again in the later part.
 bool is_load_steady(SampleSpan earlier, SampleSpan later) {
-  const auto is_steady = [&](std::int64_t ResourceSample::*count) {
+  const auto is_steady = [&](std::int64_t ResourceSample::* count) {
     const auto rate = [count](SampleSpan part) {
       return static_cast<double>(part.back().*count - part.front().*count) /
              static_cast<double>(part.back().at_us - part.front().at_us + 1);

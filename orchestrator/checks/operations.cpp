@@ -2,6 +2,7 @@
 #include "orchestrator/checks/operations.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include <fmt/format.h>
 
@@ -25,9 +26,7 @@ Outage longest_outage_of(const replay::RequestClass& of, const replay::Replay& r
   const auto blamed = replay::blamed_faults(incidents, bounds.seen, bounds.possible);
   Outage worst{.of = std::string(of.name), .queue = of.queue};
   if (of.at != raft::NodeId{}) worst.node = node::node_name(of.at);
-  for (std::size_t i = 0; i < bounds.seen.size(); ++i) {
-    const replay::Outage& gap = bounds.seen[i];
-    const replay::Incidents::Fault* const fault = blamed[i];
+  for (const auto& [gap, fault] : std::views::zip(bounds.seen, blamed)) {
     harms[fault] = std::max(harms[fault], gap.length());
     if (worst.seconds >= squall::in_seconds(gap.length())) continue;
     worst.seconds = squall::in_seconds(gap.length());

@@ -90,7 +90,7 @@ std::vector<Amount> documented_amounts(const Findings& findings, const std::vect
                                        const replay::Incidents& incidents) {
   std::vector<Amount> amounts;
   for (const Tally& tally : findings.tallies) {
-    const bool is_unbroken = std::ranges::count(all, &tally, &Cases::tally) == 0;
+    const bool is_unbroken = !std::ranges::contains(all, &tally, &Cases::tally);
     if (is_unbroken && tally.shows_zero && tally.of > 0 &&
         may_be_documented(*tally.metric.rule, incidents.promises())) {
       amounts.push_back({std::string(tally.metric.counted), 0, tally.of});
@@ -100,7 +100,7 @@ std::vector<Amount> documented_amounts(const Findings& findings, const std::vect
         amounts.push_back(amount_of(cases, incidents));
     }
   }
-  amounts.insert(amounts.end(), findings.measured.begin(), findings.measured.end());
+  amounts.append_range(findings.measured);
   return amounts;
 }
 
@@ -146,13 +146,13 @@ void describe_failure(CheckResult& result, const std::vector<Cases>& all,
     if (!cases.fails() || &cases == &gravest) continue;
     const Offence& offence = cases.violations.front()->broken;
     const BrokenRule broken{std::string(offence.rule->id), offence.detail};
-    const bool is_new_rule = std::ranges::count(result.broken, broken.rule, &BrokenRule::rule) == 0;
+    const bool is_new_rule = !std::ranges::contains(result.broken, broken.rule, &BrokenRule::rule);
     if (cases.has_statement()) {
       result.message += fmt::format(" Also {}.", text_of(amount_of(cases, run.incidents())));
     } else if (!is_new_rule && !broken.detail.empty()) {
       result.message += fmt::format(" Also found: {}.", broken.detail);
     }
-    if (std::ranges::count(result.broken, broken) > 0) continue;
+    if (std::ranges::contains(result.broken, broken)) continue;
     result.broken.push_back(broken);
     if (!is_new_rule && result.further.size() >= kMaxDetails) continue;
     CheckResult further{result.name, Verdict::fail, {}, {}, {}};

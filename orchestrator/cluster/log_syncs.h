@@ -15,7 +15,7 @@ inline supervisor::SyncWatch log_syncs_of(const scenario::Scenario& scenario,
   supervisor::SyncWatch watch{folder.node_syncs(node)};
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     const std::vector<std::string>& own = kind->server().spec.wire.log_files;
-    watch.files.insert(watch.files.end(), own.begin(), own.end());
+    watch.files.append_range(own);
     if (own.empty()) watch.files.emplace_back("*");
   }
   return watch;

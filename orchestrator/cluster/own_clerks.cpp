@@ -132,7 +132,7 @@ void OwnClerks::send(node::PeerBytes& frame) {
   std::string client = node::client_of_call(frame.payload);
   const std::vector<NodeId>& only = clerks_[client].only;
   const std::uint32_t incarnation = incarnations_[node];
-  if (incarnation == 0 || (!only.empty() && std::ranges::count(only, node) == 0)) {
+  if (incarnation == 0 || (!only.empty() && !std::ranges::contains(only, node))) {
     inputs_.emplace_back(notice_of_loss(node, frame.envelope.id, true));
     return;
   }

@@ -93,9 +93,8 @@ std::span<const OptionGroup> option_groups() {
 
 const OptionGroup& group_of_option(std::string_view name) {
   return *std::find_if(
-      kOptionGroups.begin(), kOptionGroups.end() - 1, [name](const OptionGroup& group) {
-        return group.names.find(fmt::format(" {} ", name)) != std::string_view::npos;
-      });
+      kOptionGroups.begin(), kOptionGroups.end() - 1,
+      [name](const OptionGroup& group) { return group.names.contains(fmt::format(" {} ", name)); });
 }
 
 }  // namespace commands

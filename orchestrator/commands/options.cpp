@@ -179,7 +179,7 @@ void add_tests(CLI::App& command, scenario::TestOptions& tests) {
       "--test", add_commands, "run your own test against servers: a command, or a folder of them");
   test->type_name("COMMAND")->allow_extra_args(false);
   const auto is_alias = [](const std::string& text) {
-    return std::string(text.find('=') == std::string::npos ? "expected NAME=NODE" : "");
+    return std::string(!text.contains('=') ? "expected NAME=NODE" : "");
   };
   command.add_option("--alias", tests.aliases, "other host names for the tests: etcd0=n1,etcd1=n2")
       ->check(is_alias)

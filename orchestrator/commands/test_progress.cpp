@@ -38,7 +38,7 @@ bool is_start(std::string_view line) {
 // ctest's own list at its end: "\t 17 - name (Skipped)"
 bool lists_skips(std::string_view line) {
   return line == "The following tests did not run:" ||
-         (line.starts_with('\t') && line.find(" (Skipped)") != std::string_view::npos);
+         (line.starts_with('\t') && line.contains(" (Skipped)"));
 }
 
 std::string_view trim_end(std::string_view text, std::string_view characters) {

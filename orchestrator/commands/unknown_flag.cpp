@@ -66,7 +66,7 @@ std::vector<std::string_view> long_flags_of(const CommandHelp& command) {
 }
 
 bool has_long_flag(const CommandHelp& command, std::string_view name) {
-  return std::ranges::count(long_flags_of(command), name) > 0;
+  return std::ranges::contains(long_flags_of(command), name);
 }
 
 std::vector<std::string_view> flags_by_meaning(const std::string& name,
@@ -105,7 +105,7 @@ std::string offer_of_flags(const std::vector<std::string_view>& flags, const Com
   std::string text = fmt::format("; did you mean --{}?\n", fmt::join(flags, " or --"));
   for (const OptionHelp& option : command.options) {
     const std::string& name = option.names.back();
-    if (!name.starts_with("--") || std::ranges::count(flags, name.substr(2)) == 0) continue;
+    if (!name.starts_with("--") || !std::ranges::contains(flags, name.substr(2))) continue;
     text +=
         fmt::format("  {:<22} {}\n", name + ' ' + option.value, report::hanging(option.text, 25));
   }

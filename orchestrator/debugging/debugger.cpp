@@ -38,7 +38,7 @@ bool is_wrapper(const inspect::Process& process) {
   constexpr std::array<std::string_view, 6> kWrappers{"sh",    "dash",    "bash",
                                                       "flock", "timeout", "sleep"};
   const std::string program = std::filesystem::path(inspect::executable_of(process.pid)).filename();
-  return std::ranges::count(kWrappers, program) > 0;
+  return std::ranges::contains(kWrappers, program);
 }
 
 pid_t pid_on_node(const inspect::Process& process) {
@@ -58,7 +58,7 @@ std::vector<std::string> debugger_command(const inspect::Process& process, const
     if (process.pid == ::getpid())
       words.insert(words.end(), {"-ex", "tbreak squall_step", "-ex", "continue"});
   }
-  words.insert(words.end(), request.words.begin(), request.words.end());
+  words.append_range(request.words);
   return words;
 }
 

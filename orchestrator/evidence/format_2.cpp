@@ -122,7 +122,7 @@ void upgrade(json::JsonValue line, FaultEvent& event) {
       exited->in_livelock = exited->reason.ends_with("squall ended the program in a livelock");
   }
   if (auto* step = std::get_if<StepFired>(&event.detail); step && !line.field("moves_leader"))
-    step->moves_leader = step->text.find("transfer leadership to ") != std::string::npos;
+    step->moves_leader = step->text.contains("transfer leadership to ");
   if (auto* unmet = std::get_if<Expectation>(&event.detail);
       unmet && !line.field("identity") && unmet->text == node::kClerksWork)
     unmet->identity = identity_in_old_run(unmet->observed, 1, 0);

@@ -81,7 +81,7 @@ std::vector<fs::path> large_files_of(const RunFolder& folder) {
 
 // A process that has escaped its node may still write the file, or replace it.
 bool is_unchanged(const fs::path& file, const struct stat& before) {
-  struct stat now {};
+  struct stat now{};
   return ::lstat(file.c_str(), &now) == 0 && now.st_ino == before.st_ino &&
          now.st_size == before.st_size && now.st_mtim.tv_sec == before.st_mtim.tv_sec &&
          now.st_mtim.tv_nsec == before.st_mtim.tv_nsec;
@@ -90,7 +90,7 @@ bool is_unchanged(const fs::path& file, const struct stat& before) {
 // Returns whether the copy is complete, synced, and worth having. Throws std::system_error.
 bool write_frames(const fs::path& file, int copy, const std::function<bool()>& is_stopped) {
   const proxy::Descriptor in(::open(file.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC), file);
-  struct stat status {};
+  struct stat status{};
   if (::fstat(in.get(), &status) != 0) return false;
   FrameCompressor frames;
   off_t room = status.st_size - status.st_size / 10;
@@ -116,7 +116,7 @@ void pack_file(const RunFolder& folder, const fs::path& file,
   std::error_code ignored;
   // If FILE.zst were packed, the copy of FILE could take its name.
   if (file.string().ends_with(proxy::kCompressed)) return;
-  if (name.find('\n') != name.npos || fs::exists(fs::symlink_status(copy, ignored))) return;
+  if (name.contains('\n') || fs::exists(fs::symlink_status(copy, ignored))) return;
   fs::path written = copy.string() + ".unfinished";
   const int opened = ::open(written.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
   if (opened < 0) return;

@@ -61,7 +61,7 @@ ResourceSamples read_resources(const std::filesystem::path& folder) {
   ResourceSamples samples;
   const auto heading = rows.next();
   if (!heading) return samples;
-  const bool tells_settled = heading->find("settled") != std::string_view::npos;
+  const bool tells_settled = heading->contains("settled");
   while (const auto row = rows.next()) {
     const auto sample = sample_in_row(*row);
     if (!sample || (!samples.empty() && sample->at_us < samples.back().at_us)) break;

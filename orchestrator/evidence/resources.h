@@ -42,7 +42,7 @@ using ResourceSamples = std::vector<ResourceSample>;
 
 struct ResourceColumn {
   std::string_view name;
-  std::int64_t ResourceSample::*value;
+  std::int64_t ResourceSample::* value;
   std::string_view unit{};
 
   // "12.3 MB", "40 kB/s" or "1,024".

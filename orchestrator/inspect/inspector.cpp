@@ -108,7 +108,7 @@ std::vector<Process> Inspector::processes_of(raft::NodeId node, std::size_t prog
   std::vector<Process> processes;
   for (const Program& program : programs_of(node)) {
     if (program.empty() || is_driver(program.front(), kind_of(node))) continue;
-    processes.insert(processes.end(), program.begin(), program.end());
+    processes.append_range(program);
     if (--programs == 0) break;
   }
   return processes;

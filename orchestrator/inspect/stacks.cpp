@@ -97,7 +97,7 @@ std::string java_stacks(Inspector& inspector, raft::NodeId node, const Process& 
     const std::size_t before = dump.size();
     dump.append(std::istreambuf_iterator<char>(output), {});
     // A report of deadlocks may follow the last line of the threads.
-    if (dump.size() == before && dump.find("JNI global ref") != std::string::npos)
+    if (dump.size() == before && dump.contains("JNI global ref"))
       return dump.substr(std::min(dump.find("Full thread dump"), dump.size()));
   }
   return {};
@@ -145,7 +145,7 @@ Stacks stacks_of_process(Inspector& inspector, raft::NodeId node, const Process&
 }  // namespace
 
 bool is_jvm(const Process& process) {
-  return proc_text(process.pid, "maps").find("/libjvm.so") != std::string::npos;
+  return proc_text(process.pid, "maps").contains("/libjvm.so");
 }
 
 Stacks stacks_of(Inspector& inspector, raft::NodeId node) {

@@ -36,7 +36,7 @@ class DiskUse {
  public:
   void add_folder(const std::filesystem::path& folder) {
     std::error_code error;
-    struct stat info {};
+    struct stat info{};
     if (::stat(folder.c_str(), &info) == 0) device_ = info.st_dev;
     for (std::filesystem::recursive_directory_iterator entry(folder, error);
          !error && entry != end(entry); entry.increment(error)) {
@@ -50,7 +50,7 @@ class DiskUse {
     std::error_code error;
     for (std::filesystem::directory_iterator entry(fmt::format("/proc/{}/fd", pid), error);
          !error && entry != end(entry); entry.increment(error)) {
-      struct stat info {};
+      struct stat info{};
       if (::stat(entry->path().c_str(), &info) == 0 && info.st_nlink == 0 && info.st_dev == device_)
         add(info);
     }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <utility>
 
 #include <fmt/format.h>
@@ -53,13 +54,12 @@ std::vector<OpIndex> with_neighbours(const History& history, std::span<const OpI
   std::vector<OpIndex> shown = {wrong};
   std::size_t adds = kAddsShown;
   const Timestamp end = history.operations[wrong].ret;
-  for (auto index = operations.rbegin(); index != operations.rend(); ++index) {
-    const Operation& operation = history.operations[*index];
+  for (const auto index : operations | std::views::reverse) {
+    const Operation& operation = history.operations[index];
     std::size_t& left = operation.mutates() ? adds : reads;
-    if (*index == wrong || left == 0 ||
-        (operation.mutates() ? operation.call : operation.ret) > end)
+    if (index == wrong || left == 0 || (operation.mutates() ? operation.call : operation.ret) > end)
       continue;
-    shown.push_back(*index);
+    shown.push_back(index);
     --left;
   }
   std::sort(shown.begin(), shown.end());

@@ -14,8 +14,8 @@ constexpr std::size_t kMaxFaultsNamed = 3;
 using Harm = replay::DiskHistory::Harm;
 
 bool concerns_node(const Violation& violation, raft::NodeId node) {
-  return std::ranges::count(violation.nodes, node, &Involved::node) > 0 ||
-         std::ranges::count(violation.lines, evidence::file_of(node), &evidence::Where::file) > 0;
+  return std::ranges::contains(violation.nodes, node, &Involved::node) ||
+         std::ranges::contains(violation.lines, evidence::file_of(node), &evidence::Where::file);
 }
 
 // A power loss loses only what was written before it.

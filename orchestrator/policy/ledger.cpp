@@ -48,7 +48,7 @@ bool Ledger::is_suspended_throughout() const {
 std::vector<LedgerEntry> ledger_of(const std::vector<CheckResult>& results) {
   std::vector<LedgerEntry> all;
   for (const CheckResult& check : results) {
-    all.insert(all.end(), check.ledger.begin(), check.ledger.end());
+    all.append_range(check.ledger);
     all.push_back({check.name, check.judged});
   }
   return all;

@@ -16,8 +16,8 @@ Model model_of(const node::Promises& promises) {
 
 bool Epoch::has(const Write& operation) const {
   return (is_first() || operation.began > from) && operation.began < until &&
-         std::ranges::none_of(earlier,
-                              [&](const PermittedLoss& loss) { return loss.can_take(operation); });
+         std::ranges::none_of(
+             earlier, [&](const PermittedLoss& loss) { return loss.can_take(operation); });
 }
 
 std::vector<Epoch> epochs_of(const replay::Incidents& incidents) {

@@ -43,7 +43,7 @@ const Relaxation* relaxation_for(const Rule& rule, const Promises& promises) {
 }
 
 bool is_departure(const Rule& rule, const Promises& promises) {
-  return rule.permits(by::kDeparture) && std::ranges::count(promises.departs_from, rule.id) > 0;
+  return rule.permits(by::kDeparture) && std::ranges::contains(promises.departs_from, rule.id);
 }
 
 // A server logs no stalls, so assume that it lost up to twice as much time as the most delayed of
@@ -79,11 +79,11 @@ bool still_acts(const Incidents::Fault& fault, const Violation& violation,
   // A damaged byte waits in its file until the server reads it.
   const node::ProcessFault* ending = node::process_fault(fault.name);
   bool has_damage = ending && ending->end == node::ProcessEnd::damaged &&
-                    std::ranges::count(fault.nodes, node) > 0;
+                    std::ranges::contains(fault.nodes, node);
   const auto is_between = [&](raft::Time at) { return fault.from < at && at < violation.seen; };
   raft::Time over = fault.to;
   for (const Incidents::Outage& outage : incidents.outages()) {
-    const bool concerns = outage.node == node || std::ranges::count(fault.nodes, outage.node) > 0;
+    const bool concerns = outage.node == node || std::ranges::contains(fault.nodes, outage.node);
     if (concerns && outage.from - Incidents::kLogDelay <= over) over = std::max(over, outage.to);
     if (outage.node == node && outage.how == node::ProcessEnd::wiped && is_between(outage.from))
       has_damage = false;
@@ -106,7 +106,7 @@ raft::Time last_disk_error(raft::NodeId node, raft::Time by, const replay::Repla
   }
   raft::Time last = errors.empty() ? raft::Time{} : errors.back();
   for (const Incidents::Fault& fault : run.incidents().faults()) {
-    if (fault.from - Incidents::kLogDelay > by || std::ranges::count(fault.nodes, node) == 0)
+    if (fault.from - Incidents::kLogDelay > by || !std::ranges::contains(fault.nodes, node))
       continue;
     const bool fails =
         fault.name == node::FailingDisk::kName || fault.name == node::FullDisk::kName;
@@ -130,7 +130,7 @@ std::optional<Excuse> hindrance_of(const Violation& violation, const Incidents& 
            violation.late->margin;
   };
   for (const Incidents::Fault& fault : incidents.faults()) {
-    const bool hinders = std::ranges::count(fault.nodes, late) > 0 ||
+    const bool hinders = std::ranges::contains(fault.nodes, late) ||
                          (rule.permits(by::kAbsentPeer) && !fault.cuts_off_nobody);
     if (hinders && !fault.is_maintenance && !fault.is_recovery && lasted(fault))
       return Excuse{"hindered", "the fault `" + fault.name + "`", fault.where};
@@ -218,8 +218,8 @@ std::optional<Excuse> Weaknesses::explaining_fault(const Violation& violation) c
     if (violation.nodes.empty() || fault.from - Incidents::kLogDelay > violation.seen) break;
     const node::ProcessFault* ending = node::process_fault(fault.name);
     const bool has_hit = fault.nodes.empty() || (ending && node::changes_disk(ending->end)) ||
-                         std::ranges::count(fault.nodes, violation.nodes.front().node) > 0;
-    if (has_hit && std::ranges::count(violation.explained_by, fault.name) > 0 &&
+                         std::ranges::contains(fault.nodes, violation.nodes.front().node);
+    if (has_hit && std::ranges::contains(violation.explained_by, fault.name) &&
         still_acts(fault, violation, incidents_))
       latest = Excuse{"explained_output", "the fault `" + fault.name + "`", fault.where};
   }
@@ -374,11 +374,11 @@ std::optional<Excuse> Policy::harness_problem(const Violation& violation) const 
   const bool is_of_process = rule.permits(by::kDiskFault | by::kListedFault);
   for (const replay::DiskHistory::Difference& difference : disks.differences()) {
     // Each later process of the node runs the same program, so only a wipe ends one, of files.
-    const bool is_own = std::ranges::count(violation.nodes, difference.node, &Involved::node) > 0;
+    const bool is_own = std::ranges::contains(violation.nodes, difference.node, &Involved::node);
     const bool has_ended = violation.missing && disks.was_wiped(difference.node, difference.at,
                                                                 violation.missing->began);
     const bool can_cause = difference.is_of_files ? !has_ended
-                           : is_of_process        ? is_own
+                           : is_of_process ? is_own
                                            : is_of_time && (is_own || violation.nodes.empty());
     if (can_cause && difference.at <= logged_by)
       return Excuse{"supervisor", {}, difference.where, difference.sentence};
@@ -391,11 +391,10 @@ std::optional<Excuse> Policy::harness_problem(const Violation& violation) const 
 
 bool mentions_full_disk(std::string_view text) {
   const std::string lower = squall::lower_case(text);
-  const auto has = [&lower](std::string_view words) { return lower.find(words) != lower.npos; };
   return std::ranges::any_of(
       std::array{"no space left on device", "disk quota exceeded", "enospc", "edquot", "errno 28",
                  "errno=28", "os error 28", "disk is full", "disk full"},
-      has);
+      [&lower](const char* words) { return lower.contains(words); });
 }
 
 }  // namespace checks

@@ -22,7 +22,7 @@ std::vector<Harm> harms_of(const Incidents& incidents) {
     const auto begun =
         std::ranges::upper_bound(harms, down.from + Incidents::kLogDelay, {}, &Harm::from);
     const auto has_ended_it = [&down](const Harm& harm) {
-      return !harm.fault->lasts && std::ranges::count(harm.fault->nodes, down.node) > 0;
+      return !harm.fault->lasts && std::ranges::contains(harm.fault->nodes, down.node);
     };
     const auto cause = std::find_if(std::make_reverse_iterator(begun), harms.rend(), has_ended_it);
     if (down.how && cause != harms.rend()) cause->to = std::max(cause->to, down.to);

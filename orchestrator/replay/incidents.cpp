@@ -43,7 +43,7 @@ void Incidents::on_fault(const evidence::FaultEvent& event) {
     start_ = event.at;
     nodes_ = started->nodes;
     if (started->checks) named_checks_ = *started->checks;
-    reports_leader_ = started->offered && std::ranges::count(*started->offered, "leader") > 0;
+    reports_leader_ = started->offered && std::ranges::contains(*started->offered, "leader");
   } else if (std::holds_alternative<evidence::StepFired>(detail)) {
     first_step_ = first_step_.value_or(event.at);
   } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&detail)) {
@@ -146,7 +146,7 @@ void Incidents::on_node(const evidence::NodeEvent& event) {
 }
 
 bool Incidents::was_asked_for(std::string_view check) const {
-  return std::ranges::count(named_checks_, check) > 0;
+  return std::ranges::contains(named_checks_, check);
 }
 
 raft::Time Incidents::stable_since(raft::Time at) const {

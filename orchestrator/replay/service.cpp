@@ -90,7 +90,7 @@ std::vector<Outage> clipped(std::vector<Outage> outages, Interval within) {
 }
 
 std::vector<Outage> united(std::vector<Outage> all, const std::vector<Outage>& more) {
-  all.insert(all.end(), more.begin(), more.end());
+  all.append_range(more);
   std::ranges::stable_sort(all, {}, &Outage::from);
   std::vector<Outage> disjoint;
   for (const Outage& one : all) {

@@ -139,8 +139,8 @@ raft::Time Maintenance::oldest_backup() const {
 }
 
 bool uses_shared_folder(const std::vector<std::string>& command) {
-  return std::ranges::any_of(
-      command, [](const std::string& word) { return word.find("{shared}") != std::string::npos; });
+  return std::ranges::any_of(command,
+                             [](const std::string& word) { return word.contains("{shared}"); });
 }
 
 }  // namespace run

@@ -28,7 +28,7 @@ ReplicaSampler::Requests ReplicaSampler::run_due(raft::Time now,
     phase_ = Phase::past;
     for (const std::uint64_t position : distinct_positions()) {
       for (const auto& [node, own] : positions_)
-        if (position < own && std::ranges::count(nodes, node) > 0) ask(node, position, requests);
+        if (position < own && std::ranges::contains(nodes, node)) ask(node, position, requests);
     }
   }
   if (phase_ == Phase::past && open_.empty()) {

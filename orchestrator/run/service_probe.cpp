@@ -22,7 +22,7 @@ constexpr int kRoundsPerPeriod = 4;  // once a probe has failed
 bool can_be_probed(const scenario::Scenario& scenario) {
   return scenario::offers(scenario, scenario::can::kRequests) &&
          !scenario::offers(scenario, scenario::can::kApplied) && !scenario::has_clerks(scenario) &&
-         (scenario.checks.empty() || std::ranges::count(scenario.checks, "liveness") > 0);
+         (scenario.checks.empty() || std::ranges::contains(scenario.checks, "liveness"));
 }
 
 bool limits_outages(const scenario::Scenario& scenario) {

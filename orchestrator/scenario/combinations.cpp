@@ -77,7 +77,7 @@ void check_part(const YamlNode& part, Reading& reading) {
   if (const YamlNode* steps = part.find("steps"); steps != nullptr && steps->children.empty())
     reading.refuse(*steps, "a list of steps", "; a part without any is {}");
   for (const YamlNode& entry : part.children) {
-    if (part.kind != YamlNode::Kind::map || std::ranges::count(kKeys, entry.key) > 0) continue;
+    if (part.kind != YamlNode::Kind::map || std::ranges::contains(kKeys, entry.key)) continue;
     reading.fail(entry.key_at, fmt::format("unknown key '{}' in a part{}", shown(entry.key),
                                            did_you_mean(entry.key, kKeys)));
   }
@@ -210,7 +210,7 @@ std::variant<std::vector<std::string>, Errors> combination_names(const YamlNode&
   const YamlNode* listed = root.find("exhaustive");
   std::set<std::size_t> exhaustive;
   for (std::size_t i = 0; i < dimensions.size(); ++i) {
-    if (listed && std::ranges::count(listed->children, parts.children[i].key, &YamlNode::text) > 0)
+    if (listed && std::ranges::contains(listed->children, parts.children[i].key, &YamlNode::text))
       exhaustive.insert(i);
     for (const YamlNode& part : parts.children[i].children) {
       std::vector<const YamlNode*> alone(dimensions.size());

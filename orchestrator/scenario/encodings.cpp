@@ -21,7 +21,7 @@ squall::Result<std::string> as_utf8_lines(std::string bytes) {
       return squall::Error{"the file has the byte order mark of UTF-16, but is not valid UTF-16"};
     bytes = text.substr(0, text.size() - room);
   }
-  if (bytes.find('\n') == std::string::npos) std::ranges::replace(bytes, '\r', '\n');
+  if (!bytes.contains('\n')) std::ranges::replace(bytes, '\r', '\n');
   return bytes;
 }
 

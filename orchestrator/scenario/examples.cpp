@@ -75,7 +75,7 @@ std::vector<YamlNode> reshaped(const YamlNode& entry) {
   constexpr std::size_t kMaxRepeatedText = 100;
   std::string text = entry.text;
   if (text.size() > kMaxRepeatedText || text.find_first_of("'\"\n") != std::string::npos) return {};
-  const char* separators = text.find(", ") != std::string::npos ? ", " : " ";
+  const char* separators = text.contains(", ") ? ", " : " ";
   std::vector all{list_of_parts(text, separators), list_of_parts(text, ",")};
   if (const std::size_t dots = text.find(".."); dots != std::string::npos)
     text.replace(dots, 2, "-");

@@ -54,7 +54,7 @@ std::string advice_on_fault_as_key(const std::string& key) {
   }
   for (const auto& [map, group] : scenario_words().shared) {
     const std::string_view fault = std::string_view(map).substr(map.find(' ') + 1);
-    if (map.starts_with(kFaultMap) && std::ranges::count(words, fault) == 0) words.push_back(fault);
+    if (map.starts_with(kFaultMap) && !std::ranges::contains(words, fault)) words.push_back(fault);
   }
   const std::string fault = fmt::format("{}{}", kFaultMap, nearest(key, words));
   const auto& examples = examples_for(fault);
@@ -80,7 +80,7 @@ std::string advice_on_key(std::string_view map, const std::string& key) {
 
 std::string hint_on_key(std::string_view map, const std::string& key,
                         const std::vector<std::string_view>& known) {
-  const auto is_known = [&](std::string_view word) { return std::ranges::count(known, word) > 0; };
+  const auto is_known = [&](std::string_view word) { return std::ranges::contains(known, word); };
   if (is_known("restart_after") && is_among(key, "duration for downtime down_for"))
     return "; did you mean 'restart_after'?";
   if (std::string advice = listed_advice(map, key); !advice.empty()) return advice;

@@ -35,8 +35,8 @@ Value declared_name(std::string& field, const char* plural, Declared declared) {
 }
 
 Value action_name(std::string& field) {
-  return declared_name(
-      field, "actions", [](const NodeKind& kind) -> const auto& { return kind.server().actions; });
+  return declared_name(field, "actions",
+                       [](const NodeKind& kind) -> const auto& { return kind.server().actions; });
 }
 
 // `run: compact` is `run: {action: compact}`.

@@ -153,7 +153,7 @@ void find_replaced_operations(const YamlNode& root, const Scenario& scenario, Re
 void find_stretched_limits(const YamlNode& root, const Overrides& overrides,
                            const Scenario& scenario, Reading& found) {
   if (scenario.scaled_by.value_or(1) == 1 || root.find("scaled_by") != nullptr ||
-      std::ranges::count(scenario.needs, "time_scale") > 0)
+      std::ranges::contains(scenario.needs, "time_scale"))
     return;
   const auto warn = [&](const YamlNode& limit, const std::string& effect) {
     found.fail(limit.at, fmt::format("the scenario is stretched {} times for its kind, {}. Add "

@@ -37,7 +37,7 @@ bool is_test_folder(const std::string& word) {
 squall::Result<void> refuse_shell_syntax(std::string_view text) {
   char quote = 0;
   for (const char sign : text) {
-    if (quote == 0 && kShellSigns.find(sign) != std::string_view::npos) {
+    if (quote == 0 && kShellSigns.contains(sign)) {
       return squall::Error{fmt::format(
           "no shell reads a test command: quote the {}, or write sh -c '...' or a script", sign)};
     }
@@ -126,8 +126,8 @@ squall::Result<TestWords> read_test(const YamlNode& node, const fs::path& beside
 }
 
 squall::Result<void> check_program_of_test(const std::string& program, bool states_path) {
-  const bool is_path = program.find('/') != std::string::npos;
-  if (program.find('{') != std::string::npos || (states_path && !is_path)) return {};
+  const bool is_path = program.contains('/');
+  if (program.contains('{') || (states_path && !is_path)) return {};
   if (is_path ? !program.starts_with('/') || !is_program(program) : !is_program(program))
     return squall::Error{
         fmt::format("the test '{}' is no file, no folder, and not in PATH", program)};
@@ -156,8 +156,7 @@ squall::Result<std::vector<TestCommand>> commands_of_test(TestWords words) {
   std::error_code unreadable;
   if (const auto script = TestCommand{words}.script()) {
     const std::string& file = words[*script];
-    if (file.find('{') == std::string::npos &&
-        !(file.starts_with('/') && fs::exists(file, unreadable)))
+    if (!file.contains('{') && !(file.starts_with('/') && fs::exists(file, unreadable)))
       return squall::Error{fmt::format("the test script '{}' does not exist", file)};
   }
   std::set<std::string> programs;
@@ -200,7 +199,7 @@ Value test_commands_value(std::vector<TestCommand>& field) {
       const auto words = read_test(one, fs::path(reading.file).parent_path() / ".");
       const auto commands = words ? commands_of_test(*words) : squall::Error{words.error()};
       if (!commands) return reading.fail(one.at, commands.error());
-      field.insert(field.end(), commands->begin(), commands->end());
+      field.append_range(*commands);
     }
   };
   value.write = [&field] {

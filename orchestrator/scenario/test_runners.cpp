@@ -48,8 +48,8 @@ bool needs_project(const std::vector<std::string>& command, const std::filesyste
   const auto is_found_anywhere = [&](const std::string& word) {
     constexpr std::array kFlagsWithPaths{"-c",          "--ignore",  "--deselect", "--junitxml",
                                          "--junit-xml", "--rootdir", "--cov"};
-    if (std::ranges::count(kFlagsWithPaths, *std::prev(&word)) > 0) return false;
-    return word.starts_with('/') || word.starts_with('~') || word.find("{here}") != word.npos ||
+    if (std::ranges::contains(kFlagsWithPaths, *std::prev(&word))) return false;
+    return word.starts_with('/') || word.starts_with('~') || word.contains("{here}") ||
            word == "--pyargs" || exists(word);
   };
   return has(is_lost_elsewhere) || !has(is_found_anywhere);

@@ -24,7 +24,7 @@ std::string TestCommand::file() const {
   const auto is_flag = [](const std::string& word) { return word.starts_with('-'); };
   const auto operand = std::find_if_not(program + 1, words.end(), is_flag);
   const bool is_interpreted = !program->starts_with('/') && operand != words.end() &&
-                              operand->starts_with('/') && operand->find(' ') == std::string::npos;
+                              operand->starts_with('/') && !operand->contains(' ');
   return is_interpreted ? *operand : *program;
 }
 
@@ -36,7 +36,7 @@ std::optional<std::size_t> TestCommand::script() const {
   if (words.end() - program < 2 || program[1].starts_with('-')) return std::nullopt;
   std::string name = std::filesystem::path(*program).filename();
   name.erase(name.find_last_not_of("0123456789.") + 1);
-  if (std::ranges::count(kInterpreters, name) == 0) return std::nullopt;
+  if (!std::ranges::contains(kInterpreters, name)) return std::nullopt;
   return static_cast<std::size_t>(program + 1 - words.begin());
 }
 

@@ -19,7 +19,7 @@ namespace {
 bool is_synchronous(int signal) {
   constexpr int kSignals[] = {SIGILL,  SIGTRAP, SIGABRT, SIGBUS, SIGFPE,
                               SIGSEGV, SIGPIPE, SIGXFSZ, SIGSYS};
-  return std::ranges::count(kSignals, signal) > 0;
+  return std::ranges::contains(kSignals, signal);
 }
 
 Answer serve_sigaction(Call& call) {

@@ -40,7 +40,7 @@ bool leaves_spare_descriptors(int newest) {
 }
 
 bool is_in_proc(int folder) {
-  struct statfs system {};
+  struct statfs system{};
   checked(::fstatfs(folder, &system), "fstatfs");
   return system.f_type == PROC_SUPER_MAGIC;
 }

@@ -32,7 +32,7 @@ bool is_portable_attribute(std::uint16_t message_type, unsigned type) {
   constexpr std::array<unsigned, 8> kOfLinks{IFLA_ADDRESS, IFLA_BROADCAST, IFLA_IFNAME,
                                              IFLA_MTU,     IFLA_LINK,      IFLA_MASTER,
                                              IFLA_TXQLEN,  IFLA_OPERSTATE};
-  if (message_type == RTM_NEWLINK) return std::ranges::count(kOfLinks, type) > 0;
+  if (message_type == RTM_NEWLINK) return std::ranges::contains(kOfLinks, type);
   return type <= IFA_FLAGS && type != IFA_CACHEINFO;
 }
 

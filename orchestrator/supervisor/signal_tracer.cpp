@@ -83,7 +83,7 @@ bool is_timed_wait(Syscall call, const seccomp_data& data) {
       Syscall::nanosleep,   Syscall::clock_nanosleep, Syscall::epoll_wait, Syscall::epoll_pwait,
       Syscall::poll,        Syscall::ppoll,           Syscall::select,     Syscall::pselect,
       Syscall::sigtimedwait};
-  return std::ranges::count(kWaits, call) > 0 ||
+  return std::ranges::contains(kWaits, call) ||
          (call == Syscall::futex && waits_on_futex(static_cast<int>(data.args[1])));
 }
 

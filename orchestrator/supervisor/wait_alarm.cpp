@@ -15,7 +15,7 @@ thread_local WaitAlarm* current_alarm = nullptr;
 }  // namespace
 
 void accept_wake_signal() {
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = [](int) {};
   ::sigaction(kWakeSignal, &action, nullptr);
   sigset_t signals;

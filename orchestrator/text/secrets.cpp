@@ -42,15 +42,14 @@ bool names_credential(std::string_view name) {
                               "CREDENTIAL", "COOKIE",     "AUTHORIZ", "LICENSE"};
   constexpr std::array kEndings{"KEY", "PASS", "PW", "_PWD", "PIN", "AUTH", "SALT"};
   const std::string capitals = in_capitals(name);
-  return std::ranges::any_of(kParts,
-                             [&](const char* one) { return capitals.find(one) != name.npos; }) ||
+  return std::ranges::any_of(kParts, [&](const char* one) { return capitals.contains(one); }) ||
          std::ranges::any_of(kEndings, [&](const char* one) { return capitals.ends_with(one); });
 }
 
 bool is_switch(std::string_view value) {
   constexpr std::array<std::string_view, 10> kWords{"",   "0",   "1",    "ON",    "OFF",
                                                     "NO", "YES", "TRUE", "FALSE", "NONE"};
-  return std::ranges::count(kWords, in_capitals(value)) > 0;
+  return std::ranges::contains(kWords, in_capitals(value));
 }
 
 // Base64 may begin with a slash too, but rarely has a second one so soon.
@@ -93,8 +92,7 @@ std::size_t length_of_sign(std::string_view text, char sign) {
     if (sign == '\'' && text.starts_with(quote)) return quote.size();
   }
   const std::size_t entity_end = text.substr(0, kLongestEntity).find(';');
-  const bool has_entity =
-      std::string_view("&<>\"'").find(sign) != text.npos || text.starts_with("&#");
+  const bool has_entity = std::string_view("&<>\"'").contains(sign) || text.starts_with("&#");
   if (has_entity && text.starts_with('&') && entity_end != text.npos) return entity_end + 1;
   if (text.starts_with("\\u00")) return std::min(text.size(), kCodePoint.size());
   const std::size_t slashes = std::min(text.find_first_not_of('\\'), text.size());

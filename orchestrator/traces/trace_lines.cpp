@@ -36,7 +36,7 @@ std::string_view repeated_along(json::JsonValue value, std::string_view path) {
 bool has_key(std::string_view line, std::string_view path) {
   const std::string_view name = path.substr(path.rfind('.') + 1);
   for (const char* quote : {"\"", "'", "\\\""}) {
-    if (line.find(fmt::format("{0}{1}{0}", quote, name)) != line.npos) return true;
+    if (line.contains(fmt::format("{0}{1}{0}", quote, name))) return true;
   }
   return false;
 }
@@ -88,15 +88,14 @@ std::string TraceLines::repeated_field() const {
 
 squall::Result<std::optional<checks::TracedState>> TraceLines::read(std::string_view line) {
   const squall::Error damaged{"is not a JSON object"};
-  if (line.find('\0') != line.npos) return squall::Error{"is binary data or UTF-16"};
+  if (line.contains('\0')) return squall::Error{"is binary data or UTF-16"};
   const std::string_view name =
       std::string_view(mapping_.node).substr(mapping_.node.rfind('.') + 1);
   const bool looks_like_event = has_key(line, mapping_.node) && has_key(line, mapping_.role);
   const std::size_t begin = begin_of_object(line);
   if (begin == line.npos) {  // plain text, unless it is the end of a torn line
-    const bool is_rest = line.find("\":") != line.npos && line.find('}') != line.npos;
-    if (is_rest || looks_like_event || line.find(fmt::format("\"{}\":", name)) != line.npos)
-      return damaged;
+    const bool is_rest = line.contains("\":") && line.contains('}');
+    if (is_rest || looks_like_event || line.contains(fmt::format("\"{}\":", name))) return damaged;
     return {std::nullopt};
   }
   const std::size_t end = line.rfind('}');
@@ -107,10 +106,9 @@ squall::Result<std::optional<checks::TracedState>> TraceLines::read(std::string_
   if (const std::string twice = repeated_field(); !twice.empty())
     return squall::Error{fmt::format("has the field {} twice", twice)};
   if (traced_word(at(mapping_.node)).value_or("").empty()) {
-    const bool is_event = looks_like_event || at(mapping_.role) ||
-                          (at(mapping_.term) && at(mapping_.event)) ||
-                          line.substr(0, begin).find("\":") != line.npos ||
-                          line.find(fmt::format("\\\"{}\\\":", name)) != line.npos;
+    const bool is_event =
+        looks_like_event || at(mapping_.role) || (at(mapping_.term) && at(mapping_.event)) ||
+        line.substr(0, begin).contains("\":") || line.contains(fmt::format("\\\"{}\\\":", name));
     if (is_event) return squall::Error{"has no node in " + mapping_.node};
     return {std::nullopt};
   }
@@ -127,7 +125,7 @@ squall::Result<bool> TraceLines::leads() const {
   const std::string lower = squall::lower_case(role);
   const bool known = others.empty()
                          ? lower != squall::lower_case(mapping_.leader) && lower != "leader"
-                         : std::count(others.begin(), others.end(), role) > 0;
+                         : std::ranges::contains(others, role);
   if (known) return false;
   return squall::Error{
       fmt::format("has the role {}, which is neither words.leader nor among "

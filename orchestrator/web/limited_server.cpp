@@ -76,7 +76,7 @@ void discard_some_input(int socket) {
   constexpr int kPatienceMs = 20;
   std::array<char, 16384> bytes{};
   pollfd readable{socket, POLLIN, 0};
-  for (int reads = 0; reads<kMaxReads&& ::poll(&readable, 1, kPatienceMs)> 0; ++reads) {
+  for (int reads = 0; reads < kMaxReads && ::poll(&readable, 1, kPatienceMs) > 0; ++reads) {
     if (::recv(socket, bytes.data(), bytes.size(), MSG_DONTWAIT) <= 0) return;
   }
 }

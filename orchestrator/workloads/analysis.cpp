@@ -23,7 +23,7 @@ Violation& Analysis::add(const Metric& metric, std::string account,
                       .needs_whole_evidence = true};
   if (wrong.node != raft::NodeId{}) violation.nodes.push_back({wrong.node, wrong.ended.at});
   for (const Call* call : proof) {
-    if (call != nullptr && std::ranges::count(violation.lines, call->ended.where()) == 0)
+    if (call != nullptr && !std::ranges::contains(violation.lines, call->ended.where()))
       violation.lines.push_back(call->ended.where());
   }
   return findings.violations.emplace_back(std::move(violation));

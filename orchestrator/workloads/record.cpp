@@ -21,7 +21,7 @@ void sort_events(Call& call) {
   std::vector<node::WatchEvent>& events = call.reply.events;
   for (node::WatchEvent& event : events)
     if (event.type == Type::deletion) event.value = value_of_delete(event.revision);
-  if (std::ranges::count(events, Type::progress, &node::WatchEvent::type) == 0) return;
+  if (!std::ranges::contains(events, Type::progress, &node::WatchEvent::type)) return;
   call.notified = events;
   std::erase_if(events, [](const node::WatchEvent& one) { return one.type == Type::progress; });
 }

@@ -31,7 +31,7 @@ constexpr gid_t kGroup = 4002;
 constexpr gid_t kOtherGroup = 4003;
 
 struct stat stat_of(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   ::lstat(path.c_str(), &status);
   return status;
 }

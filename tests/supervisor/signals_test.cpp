@@ -24,7 +24,7 @@ using testing::HasSubstr;
 volatile std::sig_atomic_t ticks = 0;
 
 void handle(int signal, int flags) {
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = [](int) { ticks = ticks + 1; };
   action.sa_flags = flags;
   ::sigaction(signal, &action, nullptr);

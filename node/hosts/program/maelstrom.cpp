@@ -14,8 +14,7 @@ std::variant<OpResult, ClientError> outcome_of_error(int code, OpKind op) {
   if (code == kKeyDoesNotExist && op == OpKind::get) return OpResult{};
   if (code == kKeyDoesNotExist || code == kPreconditionFailed) return ClientError::mismatch;
   if (code == kNotSupported || code == kMalformedRequest) return ClientError::malformed;
-  const bool definite =
-      std::count(kOtherDefiniteErrors.begin(), kOtherDefiniteErrors.end(), code) > 0;
+  const bool definite = std::ranges::contains(kOtherDefiniteErrors, code);
   return definite ? ClientError::not_leader : ClientError::indefinite;
 }
 

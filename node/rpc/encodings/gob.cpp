@@ -77,7 +77,7 @@ class GobReader {
     return static_cast<std::int64_t>((value & 1U) != 0 ? ~(value >> 1U) : value >> 1U);
   }
 
-  double real_number() { return std::bit_cast<double>(__builtin_bswap64(unsigned_number())); }
+  double real_number() { return std::bit_cast<double>(std::byteswap(unsigned_number())); }
   std::string_view counted_bytes() { return bytes(unsigned_number()); }
 
   void enter_message() {

@@ -78,7 +78,7 @@ class JsonEncoding final : public Encoding {
   }
   bool drop_unfinished() override { return std::exchange(splitter_, {}).is_within_value(); }
   bool delimits_value_at(std::string_view start) const override {
-    return start.empty() || std::string_view("{[ \t\r\n").find(start.front()) != start.npos;
+    return start.empty() || std::string_view("{[ \t\r\n").contains(start.front());
   }
   // RFC 8259 allows a body that is a scalar, such as the `true` of a granted vote.
   Tree read(std::string_view body, BodyOf of) override {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 #include <set>
 #include <span>
 
@@ -282,13 +283,13 @@ class ValueReader {
 
     Texts terms;
     const Tree& last = *log_.rbegin()->second;
-    for (std::size_t i = 0; i < last.children.size(); ++i) {
-      const Selector part(last.kind == Tree::Kind::list ? std::to_string(i) : last.children[i].key);
+    for (const auto& [i, child] : std::views::enumerate(last.children)) {
+      const Selector part(last.kind == Tree::Kind::list ? std::to_string(i) : child.key);
       const auto term_of = [&part](const auto& entry) { return part.raw(*entry.second); };
       const auto is_of_a_leader = [&](const auto& entry) {
         return term_of(entry) == 0 ||
-               std::ranges::count(first_appends_, term_of(entry),
-                                  [](const auto& one) { return one.first.second; }) > 0;
+               std::ranges::contains(first_appends_, term_of(entry),
+                                     [](const auto& one) { return one.first.second; });
       };
       if (std::ranges::is_sorted(log_, {}, term_of) && std::ranges::all_of(log_, is_of_a_leader) &&
           term_of(*log_.begin()) < term_of(*log_.rbegin()))

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 #include <set>
 
 #include <fmt/format.h>
@@ -47,7 +48,7 @@ std::string outcome_in(const ShapeField& field) {
     return yes_or_no_in(key) == YesOrNo::yes || is_the_answer ? field.path : "";
   }
   for (const Tree& value : field.values) {
-    const bool is_enumerator = !value.text.empty() && value.text.find(' ') == std::string::npos;
+    const bool is_enumerator = !value.text.empty() && !value.text.contains(' ');
     if (is_enumerator && yes_or_no_in(value.text) == YesOrNo::yes)
       return fmt::format("{} == {}", field.path, value.text);
   }
@@ -219,11 +220,10 @@ class Guesser {
     for (const Tree& value : entries.values) {
       if (value.is_zero() || value.is_scalar()) continue;
       const Tree& entry = value.kind == Tree::Kind::list ? value.children.front() : value;
-      for (std::size_t i = 0; i < entry.children.size(); ++i) {
-        const Tree& part = entry.children[i];
+      for (const auto& [i, part] : std::views::enumerate(entry.children)) {
         const std::string path = entry.kind == Tree::Kind::list ? std::to_string(i) : part.key;
         if (!part.integer() && !part.is_zero()) texts[path].insert(json_of(part));
-        if (std::ranges::count(paths, path) > 0) continue;
+        if (std::ranges::contains(paths, path)) continue;
         paths.push_back(path);
         const std::optional<FieldName> name = raft_name_of(path);
         const bool is_term = name == field::kTerm || name == field::kLogTerm || path == "0";
@@ -244,7 +244,7 @@ class Guesser {
       guess_.rule.entry_content = Selector(fmt::format("{}", fmt::join(content, ", ")));
     const std::string& term = guess_.rule.entry_term.path;
     const bool lacks_term =
-        !term.empty() && std::ranges::count(paths, term.substr(0, term.find('.'))) == 0;
+        !term.empty() && !std::ranges::contains(paths, term.substr(0, term.find('.')));
     if (is_open(Role::entry_term) || lacks_term) {
       ask(Role::entry_term,
           fmt::format("Which field of an entry in `{}` is its term? It has: {}.", entries.path,

@@ -25,9 +25,7 @@ bool is_unknown_word(const Selector& success, const Tree& body, const ConfirmedR
   // Where a yes has no word, as in `error == false`, each word is a reason.
   if (success.compared_with == "false" || confirmed.denials.contains(field->text)) return false;
   const std::string letters = letters_of(field->text);
-  const auto is_reason = [&letters](std::string_view reason) {
-    return letters.find(reason) != std::string::npos;
-  };
+  const auto is_reason = [&letters](std::string_view reason) { return letters.contains(reason); };
   return yes_or_no_in(field->text) != YesOrNo::no && std::ranges::none_of(kReasons, is_reason);
 }
 

@@ -91,7 +91,7 @@ bool Selector::holds(const Tree& body) const {
   const bool is_zero = field == nullptr || field->is_zero();
   if (!compared_with) return !is_zero;
   const auto is_listed = [this](const std::string& value) {
-    return ('|' + *compared_with + '|').find('|' + value + '|') != std::string::npos;
+    return ('|' + *compared_with + '|').contains('|' + value + '|');
   };
   return (is_zero ? is_listed("0") || is_listed("false") || is_listed("null")
                   : is_listed(field->shown())) != is_negated;

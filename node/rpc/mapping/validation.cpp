@@ -29,13 +29,11 @@ class Examiner {
   Validation run() {
     const CallTypes types = assign_types(trial_.spec, calls_);
     trial_.questions = types.questions;
-    trial_.spec.ignore.insert(trial_.spec.ignore.end(), types.receipts.begin(),
-                              types.receipts.end());
+    trial_.spec.ignore.append_range(types.receipts);
     for (const auto& [type, shape] : types.shapes) {
       Guess guess = guess_rule(type, shape, trial_.spec.mapping[std::string(name_of(type))]);
       rules_.emplace(type, std::move(guess.rule));
-      trial_.questions.insert(trial_.questions.end(), guess.questions.begin(),
-                              guess.questions.end());
+      trial_.questions.append_range(guess.questions);
     }
     trial_.has_seen_raft =
         std::ranges::any_of(rules_, [](const auto& rule) { return !is_reply(rule.first); });
@@ -339,7 +337,7 @@ class Examiner {
       const auto may_be_start = [&rule](const NamedValue& field) {
         return field.value->kind == Tree::Kind::number && field.value->number <= 0 &&
                field.path != rule.commit_index.path && !names_a_detail(field.path) &&
-               letters_of(leaf_of(field.path)).find("leader") == std::string::npos;
+               !letters_of(leaf_of(field.path)).contains("leader");
       };
       if (std::ranges::any_of(fields_of(append.body), may_be_start)) return false;
     }

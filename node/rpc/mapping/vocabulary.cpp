@@ -27,11 +27,11 @@ std::string spaced_words(std::string_view name) {
 }
 
 bool has_part(std::string_view text, WordList parts) {
-  return std::ranges::any_of(parts, [text](auto part) { return text.find(part) != text.npos; });
+  return std::ranges::any_of(parts, [text](auto part) { return text.contains(part); });
 }
 
 bool leaf_is(std::string_view path, WordList names) {
-  return std::ranges::count(names, letters_of(leaf_of(path))) > 0;
+  return std::ranges::contains(names, letters_of(leaf_of(path)));
 }
 
 std::set<Family> signs_of_request(const std::vector<NamedValue>& fields, bool counts_zeros) {

@@ -81,7 +81,7 @@ class ServiceMetFaults final : public Check {
   };
 
   void note(const evidence::RunStarted& started, raft::Time) {
-    judges_history_ = !started.checks || std::ranges::count(*started.checks, "linearizable") > 0 ||
+    judges_history_ = !started.checks || std::ranges::contains(*started.checks, "linearizable") ||
                       !started.workload.empty();
   }
   void note(const evidence::Expectation& expectation, raft::Time) {

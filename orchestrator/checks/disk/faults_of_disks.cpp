@@ -7,6 +7,7 @@
 //   a node that has written nothing loses power before the first write    pass
 #include <algorithm>
 #include <map>
+#include <ranges>
 
 #include <fmt/format.h>
 
@@ -21,7 +22,7 @@ namespace {
 using node::DiskEffect;
 
 bool may_cause(const evidence::FaultStarted& fault, const evidence::DiskEvent& disk) {
-  if (!fault.machine || std::ranges::count(fault.targets, disk.node) == 0) return false;
+  if (!fault.machine || !std::ranges::contains(fault.targets, disk.node)) return false;
   return std::visit(
       [&]<class Fault>(const Fault& one) {
         if constexpr (Fault::kTraits.touches_disk())
@@ -145,9 +146,9 @@ class DiskFaultsTookEffect final : public Check {
     if (lasting_.empty() && strikes_.empty()) return {.applies = false};
     std::uint64_t effective = 0;
     FaultCounts effects;
-    for (std::size_t i = 0; i < strikes_.size(); ++i) {
-      const evidence::DiskEvent* miss = miss_of(strikes_[i]);
-      if (miss == nullptr && !strikes_[i].empty()) ++effects[names_of_strikes_[i]];
+    for (const auto& [strike, name] : std::views::zip(strikes_, names_of_strikes_)) {
+      const evidence::DiskEvent* miss = miss_of(strike);
+      if (miss == nullptr && !strike.empty()) ++effects[name];
       effective += miss == nullptr ? 1 : 0;
       if (miss == nullptr || miss->may_not_match || !missed_.empty()) continue;
       missed_ = miss->sentence() + " (is the node's data outside its state folder?)";

@@ -46,7 +46,7 @@ std::optional<BlockedLeaders::Block> BlockedLeaders::longer_than(raft::Duration 
     all.push_back(block);
   for (const Block& block : all) {
     const auto excuses = [&block](const Fault& fault) {
-      return std::ranges::count(fault.nodes, block.leader) > 0 && fault.from <= block.to &&
+      return std::ranges::contains(fault.nodes, block.leader) && fault.from <= block.to &&
              fault.to >= block.from;
     };
     if (block.to - block.from >= limit && std::ranges::none_of(faults_, excuses)) return block;

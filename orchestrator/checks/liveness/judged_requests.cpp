@@ -15,7 +15,7 @@ bool has_reached_obliged(const Sent& request, const RequestCriteria& criteria) {
   if (request.attempts == 0) return false;
   const bool has_tried_all = request.node == raft::NodeId{} || request.attempts > criteria.nodes;
   return has_tried_all ||
-         (request.attempts == 1 && std::ranges::count(criteria.owed.nodes, request.node) > 0);
+         (request.attempts == 1 && std::ranges::contains(criteria.owed.nodes, request.node));
 }
 
 // The times in which the request was sent, again and again.

@@ -4,13 +4,6 @@
 #include <algorithm>
 
 namespace checks {
-namespace {
-
-bool is_among(const Voters::NodeList& nodes, raft::NodeId node) {
-  return std::ranges::count(nodes, node) > 0;
-}
-
-}  // namespace
 
 Voters::NodeList Voters::named_by(raft::NodeId node) const {
   return opinions_.contains(node) ? opinions_.at(node).members.voters : NodeList{};
@@ -33,7 +26,7 @@ void Voters::on_named(raft::NodeId node, const evidence::NamedMembers& members) 
   committed_learners_ = members.learners;
   if (list == committed_) return;
   promoted_ = learners;
-  std::erase_if(promoted_, [&list](raft::NodeId one) { return !is_among(list, one); });
+  std::erase_if(promoted_, [&list](raft::NodeId one) { return !std::ranges::contains(list, one); });
   committed_ = list;
   for (auto& [other, opinion] : opinions_)
     opinion.predates_commit = opinion.members.voters != list;
@@ -44,15 +37,17 @@ void Voters::on_named(raft::NodeId node, const evidence::NamedMembers& members) 
 Voters::NodeList Voters::voters_for(raft::NodeId node, const NodeList& healthy) const {
   const Opinion own = opinions_.contains(node) ? opinions_.at(node) : Opinion{};
   const auto is_known_to_it = [&](raft::NodeId other) {
-    return is_among(own.members.voters, other) || is_among(own.members.learners, other) ||
-           !is_among(committed_, other);
+    return std::ranges::contains(own.members.voters, other) ||
+           std::ranges::contains(own.members.learners, other) ||
+           !std::ranges::contains(committed_, other);
   };
   const auto has_change = [this](raft::NodeId other) {
-    return is_among(committed_, other) && named_by(other) == committed_;
+    return std::ranges::contains(committed_, other) && named_by(other) == committed_;
   };
   // A learner may refuse to name any members. It had to catch up for its promotion, so it knows
   // them.
-  const bool has_missed_promotion = own.members.voters.empty() && is_among(promoted_, node);
+  const bool has_missed_promotion =
+      own.members.voters.empty() && std::ranges::contains(promoted_, node);
   const bool knows_others =
       has_missed_promotion || (own.predates_commit && std::ranges::all_of(healthy, is_known_to_it));
   const bool has_missed_change = knows_others && std::ranges::any_of(healthy, has_change);
@@ -66,12 +61,13 @@ bool Voters::is_majority(const NodeList& nodes, const NodeList& damaged) const {
   for (const raft::NodeId node : nodes) {
     const NodeList voters = voters_for(node, nodes);
     if (!voters.empty()) lists.push_back(voters);
-    if ((!may_change_ || is_among(voters, node)) && !is_among(damaged, node))
+    if ((!may_change_ || std::ranges::contains(voters, node)) &&
+        !std::ranges::contains(damaged, node))
       voting.push_back(node);
   }
   if (lists.empty()) lists.push_back(first_);
   return std::ranges::all_of(lists, [&voting](const NodeList& voters) {
-    const auto votes = [&voters](raft::NodeId node) { return is_among(voters, node); };
+    const auto votes = [&voters](raft::NodeId node) { return std::ranges::contains(voters, node); };
     return 2 * std::ranges::count_if(voting, votes) > std::ssize(voters);
   });
 }

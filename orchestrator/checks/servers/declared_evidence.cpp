@@ -66,7 +66,7 @@ class DeclaredEvidence final : public Check {
   std::string lack_of_syncs() const {
     const node::Promises& promises = run().incidents().promises();
     const auto departs_from = [&promises](const Rule& rule) {
-      return std::ranges::count(promises.departs_from, rule.id) > 0;
+      return std::ranges::contains(promises.departs_from, rule.id);
     };
     const bool owes_syncs = has_peers() && promises.survives_power_loss &&
                             !(departs_from(kEarlyAck) && departs_from(kVoteNotDurable));

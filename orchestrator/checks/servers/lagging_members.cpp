@@ -83,7 +83,7 @@ std::vector<Violation> LaggingMembers::judge(const replay::Replay& run, Ledger& 
       const raft::Time until = std::min({still.to, member.unknown_from, run.now()});
       if (behind_from >= until || until - behind_from <= limit) continue;
       const auto is_owed = [&, behind = node](const Obligation& owed) {
-        return owed.is_promised && std::ranges::count(owed.nodes, behind) > 0 &&
+        return owed.is_promised && std::ranges::contains(owed.nodes, behind) &&
                std::min(until, owed.to) - std::max(behind_from, owed.from) > limit;
       };
       const auto owed = std::ranges::find_if(obligations, is_owed);

@@ -32,7 +32,7 @@ const Rule kMembersDiffer{"convergence.members_differ", Rule::timing, "Membershi
 using MemberList = replay::Incidents::Report<evidence::NamedMembers>;
 
 bool lists_member(const evidence::NamedMembers& list, raft::NodeId node) {
-  return std::ranges::count(list.voters, node) + std::ranges::count(list.learners, node) > 0;
+  return std::ranges::contains(list.voters, node) || std::ranges::contains(list.learners, node);
 }
 
 std::string text_of_list(const MemberList& list) {

@@ -126,12 +126,12 @@ class HistoryComparison {
                                              : std::ranges::none_of(odd, is_known);
     if (is_new) report(level, reference, odd);
     for (const Sample* sample : level.samples) {
-      const bool is_odd = std::ranges::count(odd, sample) > 0;
+      const bool is_odd = std::ranges::contains(odd, sample);
       auto& shape = draw(*sample, Severity::good);
       if (is_odd && is_known(sample)) shape.violations = {diverged_.at(sample->node)};
       if (is_odd && !is_known(sample)) shape.severity = Severity::open;
       // A node that has both contents stays diverged.
-      if (is_odd || std::ranges::count(odd, sample->node, &Sample::node) > 0) continue;
+      if (is_odd || std::ranges::contains(odd, sample->node, &Sample::node)) continue;
       if (level.nodes_with(sample->content).size() < 2) continue;
       agreed_[sample->node] = sample;
       diverged_.erase(sample->node);
@@ -386,7 +386,7 @@ std::string ReplicaRecord::gap_in_comparisons(const replay::Incidents& incidents
       named[list.node] = list.detail.voters;
     std::erase_if(due, [&named](raft::NodeId node) {
       return named.empty() || std::ranges::any_of(named, [node](const auto& one) {
-               return !one.second.empty() && std::ranges::count(one.second, node) == 0;
+               return !one.second.empty() && !std::ranges::contains(one.second, node);
              });
     });
   }

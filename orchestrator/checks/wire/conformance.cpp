@@ -176,14 +176,15 @@ class VotesAndReads final : public Matches {
     RAFT_ASSERT(own.term < message.term);
     const bool has_restarted = own.acknowledged.incarnation != step.event.incarnation;
     const auto although = [&](bool may_blame_restart = true) {
-      const std::string since =
-          own.late_append ? fmt::format(
-                                ". At {} it got a late append that ends at entry {}, and "
-                                "must not have cut its log there",
-                                clock(own.late_append->first.at), own.late_append->second)
-          : has_restarted && may_blame_restart ? ". It has restarted since, and may have read "
-                                                 "back another log than it had"
-                                               : "";
+      std::string since;
+      if (own.late_append) {
+        since = fmt::format(
+            ". At {} it got a late append that ends at entry {}, and must not have cut its log "
+            "there",
+            clock(own.late_append->first.at), own.late_append->second);
+      } else if (has_restarted && may_blame_restart) {
+        since = ". It has restarted since, and may have read back another log than it had";
+      }
       return fmt::format("although it had acknowledged or committed {} by {}{}",
                          entry_text(own.last), clock(own.acknowledged.at), since);
     };

@@ -49,7 +49,7 @@ bool may_hold_up_a_winner(const replay::Incidents& incidents, raft::Time from, r
   constexpr std::array<std::string_view, 5> kHarmless{"clock", "freeze_timers", "kill", "loss",
                                                       "partition"};
   return std::ranges::any_of(incidents.faults(), [&](const replay::Incidents::Fault& fault) {
-    return fault.from <= to && fault.to >= from && std::ranges::count(kHarmless, fault.name) == 0;
+    return fault.from <= to && fault.to >= from && !std::ranges::contains(kHarmless, fault.name);
   });
 }
 

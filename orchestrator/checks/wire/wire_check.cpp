@@ -23,10 +23,10 @@ Violation violation_at(Offence offence, const Cited& message, const std::string&
       fmt::format("{} {} {}.", offence.rule->with_source(), node::node_name(message.node), deed);
   const bool is_of_one_step = offence.rule == &kEarlyAck || offence.rule == &kVoteNotDurable;
   // A power loss makes a server forget. It does not make it count a reply that has not come.
-  const bool may_have_forgotten =
-      std::ranges::count(std::array{&kTwoVotes, &kTwoLeaders, &kUpToDate, &kPersistentState,
-                                    &kLogsDiffer, &kMissingEntry, &kTermFell, &kConflictingEntry},
-                         offence.rule) > 0;
+  const bool may_have_forgotten = std::ranges::contains(
+      std::array{&kTwoVotes, &kTwoLeaders, &kUpToDate, &kPersistentState, &kLogsDiffer,
+                 &kMissingEntry, &kTermFell, &kConflictingEntry},
+      offence.rule);
   lines.insert(lines.begin(), message.where);
   return {.broken = std::move(offence),
           .account = std::move(account),
@@ -68,7 +68,7 @@ void WireCheck::on_node(const evidence::NodeEvent& event) {
     const bool has_left =
         !step->message.group.empty() && step->cluster.membership.was_removed(event.node);
     for (const Rule* rule : {&kTwoVotes, &kTermFell, &kUpToDate, &kPersistentState}) {
-      if (has_left && step->message.grants_vote() && std::ranges::count(rules_, rule) > 0)
+      if (has_left && step->message.grants_vote() && std::ranges::contains(rules_, rule))
         suspend(*rule, event.at, "a node that has left a group may have deleted its state");
     }
   }
@@ -116,8 +116,8 @@ void WireCheck::report_if_decided(Violation violation) {
 
 bool WireCheck::is_undecided(const Rule& rule) const {
   const node::Promises& promises = run().incidents().promises();
-  return std::ranges::count(promises.undecided_by_experiment, rule.id) > 0 &&
-         std::ranges::count(promises.departs_from, rule.id) == 0;
+  return std::ranges::contains(promises.undecided_by_experiment, rule.id) &&
+         !std::ranges::contains(promises.departs_from, rule.id);
 }
 
 // A node that may lose data in a power loss can help elect a second leader in a term, or one that
@@ -296,7 +296,7 @@ bool WireCheck::judges_quorum(const Rule& rule, const Step& step, Share share) {
 }
 
 bool WireCheck::is_left_to_experiment(const Rule& rule) const {
-  return std::ranges::count(run().incidents().promises().judged_by_experiment, rule.id) > 0;
+  return std::ranges::contains(run().incidents().promises().judged_by_experiment, rule.id);
 }
 
 bool WireCheck::judges_syncs(const Rule& rule, const Step& step) {

@@ -193,7 +193,7 @@ void read_samples(const evidence::RunFolder& folder, BaselineRun& run) {
         });
   }
   for (const Sample& sample : node::client::controlled(std::move(of_nodes))) {
-    if (std::ranges::count(run.samples, sample.word()) == 0) run.samples.push_back(sample.word());
+    if (!std::ranges::contains(run.samples, sample.word())) run.samples.push_back(sample.word());
   }
 }
 

@@ -82,7 +82,7 @@ class Diagnosis {
     std::vector<std::string> parts;
     if (seen_.size() > kMaxFindingsShown) seen_.resize(kMaxFindingsShown);
     if (!seen_.empty()) parts.push_back(fmt::format("In vain, {}.", fmt::join(seen_, "; ")));
-    parts.insert(parts.end(), remarks_.begin(), remarks_.end());
+    parts.append_range(remarks_);
     if (!lines_.empty())
       parts.push_back(fmt::format("Say in the kind file: `{}`.", fmt::join(lines_, "`, `")));
     return {fmt::format("{}", fmt::join(parts, " ")), lines_};
@@ -120,7 +120,7 @@ class Diagnosis {
       const bool is_copy_of_ready = stated == &spec_.layout.client_port && spec_.driver.empty();
       if (stated->is_per_node() || is_copy_of_ready) continue;
       for (const node::Port& port : ports_) {
-        if (std::ranges::count(port.numbers, stated->of({})) == 0) continue;
+        if (!std::ranges::contains(port.numbers, stated->of({}))) continue;
         lines_.push_back(fmt::format("{}: {{port: {}}}", key, port.text()));
         restated_.insert(port);
       }

@@ -25,7 +25,7 @@ std::string text_of_kind_and_scripts(const scenario::NodeKind& kind) {
   for (const auto& [word, file] : files_of_kind(kind)) {
     if (!file.path.starts_with(kind.folder)) continue;
     const std::string text = text_of_file(file.path).value_or("");
-    if (text.find('\0') == std::string::npos) texts += '\n' + text;
+    if (!text.contains('\0')) texts += '\n' + text;
   }
   return texts;
 }

@@ -38,7 +38,7 @@ constexpr std::uintmax_t kMinHashedArgument = 128;
 
 // Empty if the file cannot be read.
 std::string hash_of_file(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   if (::stat(path.c_str(), &status) != 0) return {};
   static std::map<std::tuple<dev_t, ino_t, time_t, std::int64_t>, std::string> known;
   const auto [entry, is_new] = known.try_emplace(
@@ -60,7 +60,7 @@ node::Variables stated_variables(const scenario::NodeKind& kind) {
   node::Variables stated;
   for (const auto& [name, value] : kind.server().spec.environment) {
     std::string filled = scenario::with_here(value, kind);
-    if (filled.find('{') == std::string::npos) stated.emplace(name, std::move(filled));
+    if (!filled.contains('{')) stated.emplace(name, std::move(filled));
   }
   return stated;
 }
@@ -90,8 +90,7 @@ std::string version_in(std::string_view output) {
     return at < output.size() && std::isdigit(static_cast<unsigned char>(output[at])) != 0;
   };
   const auto is_part = [](unsigned char c) {
-    return std::isalnum(c) != 0 ||
-           std::string_view(".+-~").find(static_cast<char>(c)) != std::string_view::npos;
+    return std::isalnum(c) != 0 || std::string_view(".+-~").contains(static_cast<char>(c));
   };
   for (std::size_t dot = 1; dot < output.size(); ++dot) {
     if (output[dot] != '.' || !is_digit(dot - 1) || !is_digit(dot + 1)) continue;
@@ -195,7 +194,7 @@ std::string missing_tool(const scenario::Scenario& scenario) {
                                            : kind.server().spec.actions.at(run->action).command);
     } else if (const auto* recover = std::get_if<scenario::RecoverStep>(&step->action)) {
       const auto& setup = kind.server().spec.recoveries.at(recover->by).setup;
-      needed.insert(needed.end(), setup.begin(), setup.end());
+      needed.append_range(setup);
     }
   }
   // A path may lead to a file that only the run creates.

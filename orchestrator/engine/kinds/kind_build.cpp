@@ -7,6 +7,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstring>
+#include <ranges>
 #include <system_error>
 
 #include <fcntl.h>
@@ -29,8 +30,8 @@ constexpr std::chrono::milliseconds kBuildCleanUp{500};  // between SIGTERM and 
 // Children come first, so that a shell finds its command ended. Returns whether /proc lists any.
 bool signal_build_descendants(int signal) {
   const node::ListedProcesses processes = node::descendants_of(::getpid());
-  for (auto process = processes.rbegin(); process != processes.rend(); ++process)
-    ::kill(process->pid, signal);
+  for (const auto& process : processes | std::views::reverse)
+    ::kill(process.pid, signal);
   return !processes.empty();
 }
 

@@ -58,7 +58,7 @@ std::optional<ProtoPath> search_below(const ProtoPath& top, const std::string& n
         inner.push_back(entry->path());
     }
     std::ranges::sort(inner);
-    folders.insert(folders.end(), inner.begin(), inner.end());
+    folders.append_range(inner);
   }
   return std::nullopt;
 }

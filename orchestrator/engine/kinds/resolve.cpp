@@ -31,9 +31,7 @@ node::MissingRequirements lacks_for(const scenario::Scenario& scenario, bool sim
   };
   const bool is_unmodified = scenario::has_scheduled_kind(scenario);
   node::MissingRequirements lacks;
-  const auto add = [&lacks](const node::MissingRequirements& more) {
-    lacks.insert(lacks.end(), more.begin(), more.end());
-  };
+  const auto add = [&lacks](const node::MissingRequirements& more) { lacks.append_range(more); };
   if (std::ranges::any_of(scenario::kinds_of(scenario), has_own_network) ||
       (is_unmodified && simulate))
     add(node::namespace_lacks());
@@ -55,7 +53,7 @@ std::string why_no_private_dirs(const scenario::NodeKind& kind) {
   const std::vector<std::string>& dirs = kind.server().spec.private_dirs;
   if (!dirs.empty() && !node::can_move_paths())
     return "`private_dirs` needs a root of the node's own, which a chroot does not allow";
-  if (std::ranges::count(dirs, kind.folder) == 0) return {};
+  if (!std::ranges::contains(dirs, kind.folder)) return {};
   return fmt::format("`private_dirs` would hide {}, the folder of the kind: use a subfolder",
                      kind.folder);
 }

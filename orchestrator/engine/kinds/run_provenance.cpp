@@ -67,7 +67,7 @@ std::string notices_of_inherited_options(const scenario::NodeKind& kind) {
   std::string text;
   for (const auto& [name, value] : inherited_by(kind)) {
     const std::string option = fmt::format("{}={}", name, value);
-    if (std::ranges::count(kind.server().options, option) == 0) continue;
+    if (!std::ranges::contains(kind.server().options, option)) continue;
     text += report::indented(fmt::format("The kind {} inherits the exported variable {}, which "
                                          "does not select its option. To select it:",
                                          kind.name, name),
@@ -118,7 +118,7 @@ std::string system_of(const scenario::Scenario& scenario) {
   for (const scenario::NodeKind* kind : foreign_kinds_of(scenario)) {
     const std::string version = version_of_kind(*kind);
     const std::string system = version.empty() ? kind->name : kind->name + ' ' + version;
-    if (std::ranges::count(systems, system) == 0) systems.push_back(system);
+    if (!std::ranges::contains(systems, system)) systems.push_back(system);
   }
   return fmt::format("{}", fmt::join(systems, " and "));
 }
@@ -175,7 +175,7 @@ void compare_with_kept_run(const std::filesystem::path& file, const scenario::Sc
     const std::vector<std::string> more =
         kept ? evidence::differences(*kept, present())
              : std::vector<std::string>{"provenance.json is damaged, so nothing else was compared"};
-    found.insert(found.end(), more.begin(), more.end());
+    found.append_range(more);
   }
   if (found.empty()) return;
   std::string text = report::indented(

@@ -24,9 +24,8 @@ bool complains_about_certificate(std::string line) {
   constexpr std::array kComplaints{"yet",   "expire", "not valid", "invalid", "bad",
                                    "verif", "failed", "notbefore", "unknown", "not activated"};
   line = squall::lower_case(line);
-  const auto has = [&line](const char* words) { return line.find(words) != std::string::npos; };
-  return (has("certificate") || has("x509") || has("certpath")) &&
-         std::ranges::any_of(kComplaints, has);
+  return (line.contains("certificate") || line.contains("x509") || line.contains("certpath")) &&
+         std::ranges::any_of(kComplaints, [&line](const char* one) { return line.contains(one); });
 }
 
 }  // namespace

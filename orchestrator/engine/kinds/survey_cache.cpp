@@ -25,7 +25,7 @@ namespace {
 namespace fs = std::filesystem;
 
 std::string stamp_of(const fs::path& file) {
-  struct stat status {};
+  struct stat status{};
   if (::stat(file.c_str(), &status) != 0) return file;
   return fmt::format("{} {} {}.{}", file.string(), status.st_size, status.st_ctim.tv_sec,
                      status.st_ctim.tv_nsec);

@@ -52,7 +52,7 @@ std::string StackSaver::stacks_of_stopping(raft::NodeId node, raft::Duration now
 
 void StackSaver::on_failed(const std::vector<std::string>& checks) {
   has_failed_ =
-      std::ranges::count(checks, "liveness") + std::ranges::count(checks, "convergence") > 0;
+      std::ranges::contains(checks, "liveness") || std::ranges::contains(checks, "convergence");
 }
 
 // To foresee a failure of liveness, squall must read the evidence a second time. That takes little

@@ -104,7 +104,7 @@ class Watcher final : public run::RunObserver {
     next_judgement_ = now + kRunTimePerJudgingTime * (now - began);
     return std::ranges::any_of(so_far.checks, [this](const checks::CheckResult& check) {
       return check.verdict == checks::Verdict::fail &&
-             std::ranges::count(check.broken, *options_.stops_at) > 0;
+             std::ranges::contains(check.broken, *options_.stops_at);
     });
   }
 
@@ -115,7 +115,7 @@ class Watcher final : public run::RunObserver {
       progress_->phase = Phase::steps;
     }
     if (const auto* started = run::get_event<evidence::RunStarted>(event))
-      is_polled_ = started->offered && std::ranges::count(*started->offered, "leader") > 0;
+      is_polled_ = started->offered && std::ranges::contains(*started->offered, "leader");
     if (const auto* leader = run::get_event<run::LeaderSeen>(event); leader && !is_polled_)
       progress_->term = leader->term.value;
     if (run::get_event<run::FaultStarted>(event)) ++progress_->faults;

@@ -25,8 +25,7 @@ void add_words_of_command(const std::vector<std::string>& words, report::Secrets
   for (std::size_t i = 0; i < words.size(); ++i) {
     add_word_of_command(words[i], secrets);
     const bool is_value_of_flag = i > 0 && words[i - 1].starts_with('-') &&
-                                  words[i - 1].find('=') == std::string::npos &&
-                                  !words[i].starts_with('-');
+                                  !words[i - 1].contains('=') && !words[i].starts_with('-');
     if (is_value_of_flag) secrets.add_credentials_in(words[i - 1] + '=' + words[i]);
   }
 }
@@ -67,7 +66,7 @@ void add_secrets_in_keys(const scenario::YamlNode& node, report::Secrets& secret
   if (node.key == "body" || node.key == "line" || node.key == "frame")
     add_fields_of_body(node, secrets);
   // A script may begin with an assignment, and is then no variable as a whole.
-  if (node.text.find(' ') == std::string::npos) return add_word_of_command(node.text, secrets);
+  if (!node.text.contains(' ')) return add_word_of_command(node.text, secrets);
   if (node.key != "description") secrets.add_credentials_in(node.text);
 }
 

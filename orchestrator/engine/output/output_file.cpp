@@ -44,8 +44,7 @@ bool is_evidence(const fs::path& file) {
     return evidence::log_exists(evidence::RunFolder{folder}.faults_log());
   };
   const evidence::RunFolder run{file.parent_path()};
-  if (is_run(run.root))
-    return file == run.result() || file.filename().string().find(".jsonl") != std::string::npos;
+  if (is_run(run.root)) return file == run.result() || file.filename().string().contains(".jsonl");
   for (fs::path folder = run.root; folder.has_relative_path(); folder = folder.parent_path()) {
     if (folder.filename() == "nodes" && is_run(folder.parent_path())) return true;
   }
@@ -54,8 +53,8 @@ bool is_evidence(const fs::path& file) {
 
 // Of Jepsen, in JSON, or of etcd's tests.
 bool is_history(std::string_view text) {
-  const auto has = [text](std::string_view part) { return text.find(part) != text.npos; };
-  return has(":invoke") || has(R"("invoke")") || (has(R"("Input")") && has(R"("Call")"));
+  return text.contains(":invoke") || text.contains(R"("invoke")") ||
+         (text.contains(R"("Input")") && text.contains(R"("Call")"));
 }
 
 // "a scenario"; empty if squall does not read such a file.
@@ -74,7 +73,7 @@ std::string_view input_in(const fs::path& file) {
   constexpr std::array kEndings = {".yaml", ".yml", ".edn", ".jsonl", ".ndjson", ".py",
                                    ".rb",   ".js",  ".jar", ".c",     ".h",      ".cc",
                                    ".cpp",  ".go",  ".rs",  ".java",  ".sh"};
-  const bool is_named_so = std::ranges::count(kEndings, file.extension().string()) > 0;
+  const bool is_named_so = std::ranges::contains(kEndings, file.extension().string());
   return is_named_so ? "by its name an input of squall" : "";
 }
 
@@ -91,7 +90,7 @@ report::Stream* own_stream(const fs::path& path) {
 // The file is written in place, so that it keeps its owner, its mode and its hard links. Returns an
 // errno, or 0.
 int replace_content(int file, std::string_view text) {
-  struct stat before {};
+  struct stat before{};
   if (::fstat(file, &before) != 0) return errno;
   const bool is_regular = S_ISREG(before.st_mode);
   const auto size = static_cast<off_t>(text.size());
@@ -110,8 +109,8 @@ int replace_content(int file, std::string_view text) {
 
 bool is_open_as(const fs::path& path, int descriptor) {
   if (path == "-") return descriptor == STDOUT_FILENO;
-  struct stat named {};
-  struct stat opened {};
+  struct stat named{};
+  struct stat opened{};
   return ::stat(path.c_str(), &named) == 0 && ::fstat(descriptor, &opened) == 0 &&
          named.st_dev == opened.st_dev && named.st_ino == opened.st_ino;
 }
@@ -121,7 +120,7 @@ std::optional<OutputProblem> output_problem(const fs::path& path) {
   const auto failed = [&](int error) {
     return OutputProblem{kHarnessError, cannot_write(path, error)};
   };
-  struct stat status {};
+  struct stat status{};
   if (::stat(path.c_str(), &status) != 0) {
     if (errno != ENOENT) return failed(errno);
     const fs::path folder = link_target(path).parent_path();

@@ -58,7 +58,7 @@ bool is_for_replaced_server(const scenario::Scenario& scenario, const fs::path& 
                             const RunOptions& options) {
   const fs::path folder = path.parent_path();
   const bool is_for_one_server = folder.parent_path().filename() == "servers" &&
-                                 std::ranges::count(scenario.tags, folder.filename().string()) > 0;
+                                 std::ranges::contains(scenario.tags, folder.filename().string());
   const auto is_chosen_tag = [&](const std::string& tag) {
     return tag == "known_bug" || tag == folder.filename();
   };
@@ -69,8 +69,8 @@ bool is_for_replaced_server(const scenario::Scenario& scenario, const fs::path& 
 // For one of many scenarios. Empty if it runs.
 std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path,
                         const RunOptions& options) {
-  if (std::ranges::count(scenario.tags, "known_bug") > 0 &&
-      std::ranges::count(options.tags, "known_bug") == 0 && !is_named_by_user(path, options)) {
+  if (std::ranges::contains(scenario.tags, "known_bug") &&
+      !std::ranges::contains(options.tags, "known_bug") && !is_named_by_user(path, options)) {
     return "it is meant to fail on a known bug; name the file or its folder to run it";
   }
   // The user's own scenarios must run: skipping one would pass what was not tested.
@@ -130,7 +130,7 @@ std::vector<ScenarioFile> read_variant(const std::vector<fs::path>& paths, const
       // Combinations and variants share most of their text, and so its mistakes.
       for (const scenario::Error& error : *found) {
         const std::string line = report::printable(error.text()) + '\n';
-        if (errors.find(line) == std::string::npos) errors += line;
+        if (!errors.contains(line)) errors += line;
       }
       continue;
     }
@@ -146,7 +146,7 @@ std::vector<ScenarioFile> read_variant(const std::vector<fs::path>& paths, const
     }
     if (const std::string why = paths.size() > 1 ? why_skipped(scenario, path, options) : "";
         !why.empty()) {
-      const bool is_known_bug = std::ranges::count(scenario.tags, "known_bug") > 0;
+      const bool is_known_bug = std::ranges::contains(scenario.tags, "known_bug");
       skip(why, is_known_bug ? "`--tag known_bug`" : "a program or a feature on this machine");
       continue;
     }

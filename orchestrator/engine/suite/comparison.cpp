@@ -18,7 +18,7 @@ namespace {
 
 struct Column {
   const char* heading;
-  Sample Repetitions::*sample;
+  Sample Repetitions::* sample;
   int digits;
 };
 constexpr std::array<Column, 5> kComparedColumns{{{"failover (s)", &Repetitions::failover, 2},

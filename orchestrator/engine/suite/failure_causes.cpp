@@ -21,7 +21,7 @@ std::vector<std::string> signatures_of(const RunRecord& run) {
   for (checks::BrokenRule broken : run.broken) {
     // The detail is the text of a step, which tells scenarios apart and not causes.
     if (broken.rule == checks::kUnmet.id) broken.detail.clear();
-    if (std::ranges::count(signatures, signature_of(broken)) == 0)
+    if (!std::ranges::contains(signatures, signature_of(broken)))
       signatures.push_back(signature_of(broken));
   }
   if (!run.proof.clue.empty()) signatures.front() += " (" + run.proof.clue + ')';

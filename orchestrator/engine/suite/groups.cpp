@@ -13,15 +13,15 @@ Group& add_to_groups(std::vector<Group>& groups, const Group& more) {
   if (group == groups.end()) return groups.emplace_back(more);
   group->count += more.count;
   group->counted_elsewhere += more.counted_elsewhere;
-  group->seeds.insert(group->seeds.end(), more.seeds.begin(), more.seeds.end());
+  group->seeds.append_range(more.seeds);
   std::sort(group->seeds.begin(), group->seeds.end());
   group->seeds.resize(std::min(group->seeds.size(), Group::kSeeds));
   std::erase_if(group->faults,
-                [&](const auto& fault) { return std::ranges::count(more.faults, fault) == 0; });
+                [&](const auto& fault) { return !std::ranges::contains(more.faults, fault); });
   std::erase_if(group->options,
-                [&](const auto& option) { return std::ranges::count(more.options, option) == 0; });
+                [&](const auto& option) { return !std::ranges::contains(more.options, option); });
   for (const checks::BrokenRule& rule : more.broken) {
-    if (std::ranges::count(group->broken, rule) == 0) group->broken.push_back(rule);
+    if (!std::ranges::contains(group->broken, rule)) group->broken.push_back(rule);
   }
   return *group;
 }

@@ -27,9 +27,9 @@ constexpr std::string_view kWhen = "when ";
 constexpr std::string_view kPanicLine = "panic:";
 
 bool has_panic_as_detail(const checks::BrokenRule& broken) {
-  const bool is_of_sanitizer = broken.rule == checks::kForbiddenText.id &&
-                               (broken.detail.find("Sanitizer") != std::string::npos ||
-                                broken.detail.find(": runtime error") != std::string::npos);
+  const bool is_of_sanitizer =
+      broken.rule == checks::kForbiddenText.id &&
+      (broken.detail.contains("Sanitizer") || broken.detail.contains(": runtime error"));
   return is_of_sanitizer || broken.rule == checks::kCrashed.id ||
          broken.rule == checks::kClerksFailed.id;
 }
@@ -172,7 +172,7 @@ KnownFailures KnownFailures::for_run(const std::vector<std::string>& options,
   KnownFailures known = *this;
   for (Entry& entry : known.entries_) {
     std::erase_if(entry.needs, [&](const std::string& word) {
-      return std::ranges::count(options, word) + std::ranges::count(faults, word) > 0 ||
+      return std::ranges::contains(options, word) || std::ranges::contains(faults, word) ||
              names_scenario(word, path);
     });
   }

@@ -189,7 +189,7 @@ class Rounds {
         has_several_(scenarios_among(files_) > 1) {
     // Files that the user names one by one keep their order.
     const auto is_named = [&options](const ScenarioFile& file) {
-      return std::ranges::count(options.paths, file.path) > 0;
+      return std::ranges::contains(options.paths, file.path);
     };
     if (!std::ranges::all_of(files_, is_named)) put_telling_first(files_);
   }
@@ -321,7 +321,7 @@ SuiteResult run_rounds(const std::vector<ScenarioFile>& files, std::size_t skipp
   if (result.runs.size() > 1) print_caveats(files, result, console);
   BrokenRules seen;
   for (const RunRecord& run : result.runs)
-    seen.insert(seen.end(), run.broken.begin(), run.broken.end());
+    seen.append_range(run.broken);
   console.prose(options.known.unused_text(seen));
   return result;
 }

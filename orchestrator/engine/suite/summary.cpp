@@ -33,7 +33,7 @@ Case case_of(const RunRecord& run) {
     one.reason =
         fmt::format("seed {}, after {}: {}", run.seed, run.exceptions.front(), run.message);
   for (const checks::BrokenRule& broken : run.broken)
-    if (std::ranges::count(one.rules, broken.rule) == 0) one.rules.push_back(broken.rule);
+    if (!std::ranges::contains(one.rules, broken.rule)) one.rules.push_back(broken.rule);
   return one;
 }
 
@@ -58,7 +58,7 @@ std::vector<Case> cases_of(const RunRecords& runs, const std::vector<SkippedScen
 
 bool violates(const RunRecord& run, const checks::RaftRule& rule) {
   return std::ranges::any_of(rule.violated_by, [&run](const checks::Rule* own) {
-    return std::ranges::count(run.broken, own->id, &checks::BrokenRule::rule) > 0;
+    return std::ranges::contains(run.broken, own->id, &checks::BrokenRule::rule);
   });
 }
 
@@ -66,7 +66,7 @@ bool violates(const RunRecord& run, const checks::RaftRule& rule) {
 bool has_unexplained_failure(const RunRecord& run) {
   const auto is_in_table = [](const checks::BrokenRule& broken) {
     return std::ranges::any_of(checks::raft_rules(), [&broken](const checks::RaftRule& rule) {
-      return std::ranges::count(rule.violated_by, broken.rule, &checks::Rule::id) > 0;
+      return std::ranges::contains(rule.violated_by, broken.rule, &checks::Rule::id);
     });
   };
   return !std::ranges::all_of(run.broken, is_in_table);

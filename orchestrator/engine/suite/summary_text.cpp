@@ -149,7 +149,7 @@ std::string skip_lines(const std::vector<SuiteSummary::Skips>& skips) {
 std::string markup_escaped(std::string_view raw) {
   std::string text;
   for (const char c : report::printable(raw)) {
-    const bool is_markup = std::string_view("&<>\"\\`*[]|~!@$").find(c) != std::string_view::npos;
+    const bool is_markup = std::string_view("&<>\"\\`*[]|~!@$").contains(c);
     text += is_markup ? fmt::format("&#{};", int{c}) : std::string(1, c);
   }
   return text;

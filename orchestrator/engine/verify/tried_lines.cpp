@@ -141,7 +141,7 @@ TriedLines try_missing_lines(const scenario::NodeKind& kind, unsigned nodes,
   std::vector<MissingLine> others;
   for (MissingLine& line : scenario::missing_lines(kind))
     (trials.bears_out(line) ? borne_out : others).push_back(line);
-  borne_out.insert(borne_out.end(), others.begin(), others.end());
+  borne_out.append_range(others);
   return {std::move(borne_out), trials.interrupted_with()};
 }
 

@@ -49,7 +49,7 @@ std::optional<std::string> confirmed_write_of(const WireSurvey* survey) {
 std::string fault_of_server(const scenario::NodeKind& kind, const FinishedRun& run) {
   if (run.exit_code != kFail) return {};
   if (run.reason.check == "no_crash") return "The server is at fault: it has crashed.";
-  if (std::ranges::count(kChecksOfWire, run.reason.check) == 0) return {};
+  if (!std::ranges::contains(kChecksOfWire, run.reason.check)) return {};
   const node::WireSpec& wire = kind.server().spec.wire;
   return fmt::format(
       "The server is at fault: its messages were decoded, and they break a rule of Raft.{}{}",
@@ -86,7 +86,7 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
       kind.server().has_client ? client_advice_for(verify_step, survey, run) : "";
   const bool may_be_stale = kind.server().has_client && kind.server().promises.fresh_reads &&
                             verify_step.shows != kServes && !verify_step.wipes_all &&
-                            verify_step.steps.find("- get: ") != std::string::npos;
+                            verify_step.steps.contains("- get: ");
   return std::string(on_client.empty() ? verify_step.advice : on_client) +
          (may_be_stale ? " If a node answers reads from its own copy, they can be stale: say "
                          "`promises: {stale: [read]}`."

@@ -49,8 +49,7 @@ std::string suspects_in(const std::string& library) {
   std::ifstream file(library, std::ios::binary);
   std::set<std::string> found;
   for (std::string name; std::getline(file, name, '\0');) {
-    if (std::count(std::begin(kImpureFunctions), std::end(kImpureFunctions), name) > 0)
-      found.insert(name);
+    if (std::ranges::contains(kImpureFunctions, name)) found.insert(name);
   }
   return found.empty()
              ? "Look for a clock, a thread, a socket, a file, random numbers or a global variable."

@@ -36,7 +36,7 @@ void explain_failure(std::string_view advice, const FinishedRun& run, const Reco
                      Page& page) {
   print_detail(page, full_cause(run));
   if (run.folder.empty()) return;
-  const bool is_on_wire = std::ranges::count(kChecksOfWire, run.reason.check) > 0;
+  const bool is_on_wire = std::ranges::contains(kChecksOfWire, run.reason.check);
   page.print((is_on_wire ? "" : recorder.quotes(kIndent)) + text_of(run.clues));
   if (const auto& replies = run.result.operations.indeterminate; !replies.empty())
     print_detail(page, replies.front().text());

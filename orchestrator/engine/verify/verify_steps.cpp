@@ -165,8 +165,7 @@ scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
   if (!can_read(kind)) scenario.workload.value().type = workloads::type_named("queue");
   if (!kind.takes_requests()) scenario.workload.reset();
   if (verify_step.word == "replicas") scenario.checks.emplace_back("state_machine_safety");
-  if (verify_step.word == "wire")
-    scenario.checks.insert(scenario.checks.end(), kChecksOfWire.begin(), kChecksOfWire.end());
+  if (verify_step.word == "wire") scenario.checks.append_range(kChecksOfWire);
   if (workloads::named(verify_step.word) != nullptr)
     scenario.workload.value().type = workloads::type_named(verify_step.word);
   return scenario::fitted_to_time_scale(scenario, kind.time_scale.value_or(5));
@@ -225,7 +224,7 @@ bool applies(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
   if (verify_step.wipes_all && !can_read(kind)) return false;
   if (verify_step.word == "wire") return kind.has_wire();
   const auto lists_it = [&verify_step](const scenario::NodeKind::Words* words) {
-    return std::ranges::count(*words, verify_step.word) > 0;
+    return std::ranges::contains(*words, verify_step.word);
   };
   return verify_step.word.empty() ||
          std::ranges::any_of(
@@ -234,7 +233,7 @@ bool applies(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
 }
 
 scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
-  if (std::ranges::count(kind.server().workloads, verify_step.word) > 0 ||
+  if (std::ranges::contains(kind.server().workloads, verify_step.word) ||
       verify_step.word == "replicas" || verify_step.word == "wire")
     return scenario_of_workload(verify_step, kind);
   const std::string text = fmt::format(

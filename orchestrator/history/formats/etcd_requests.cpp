@@ -102,7 +102,7 @@ class RequestReader {
   void allow_only(const Form& map, std::initializer_list<std::string_view> names) {
     for (Form name = map.first(); !name.is_absent(); name = name.next().next()) {
       const std::string_view word = name.scalar().text;
-      if (is_unset(name.next()) || std::count(names.begin(), names.end(), word) > 0) continue;
+      if (is_unset(name.next()) || std::ranges::contains(names, word)) continue;
       fail(fmt::format("squall does not know the field {} of etcd", report::brief(word)));
     }
   }
@@ -120,8 +120,8 @@ class RequestReader {
 
   Request::Refusal refusal_in(const Form& output) {
     const std::string_view error = text(output, "ClientError");
-    if (error.find("compacted") != error.npos) return Request::Refusal::compacted;
-    return error.find("future") != error.npos ? Request::Refusal::future : Request::Refusal::none;
+    if (error.contains("compacted")) return Request::Refusal::compacted;
+    return error.contains("future") ? Request::Refusal::future : Request::Refusal::none;
   }
 
   void read_by_type(const Form& input, const Form& output, Request& request) {

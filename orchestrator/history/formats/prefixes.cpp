@@ -17,8 +17,8 @@ std::size_t begin_of_map(std::string_view line) {
 }
 
 bool has_field(std::string_view line, const std::string& name) {
-  return line.find(':' + name + ' ') != line.npos || line.find(name + '"') != line.npos ||
-         line.find(name + '\'') != line.npos || line.find(name + "\\\"") != line.npos;
+  return line.contains(':' + name + ' ') || line.contains(name + '"') ||
+         line.contains(name + '\'') || line.contains(name + "\\\"");
 }
 
 // The part of the line from its first map on, if that may be an event. A line with the fields of
@@ -28,7 +28,7 @@ std::string_view event_in(std::string_view line) {
   if (begin == line.npos) return has_field(line, "process") && has_field(line, "type") ? line : "";
   line.remove_prefix(begin);
   for (const std::string_view name : {":process ", ":type ", "\"process\"", "\"type\""}) {
-    if (line.find(name) != line.npos) return line;
+    if (line.contains(name)) return line;
   }
   return {};
 }

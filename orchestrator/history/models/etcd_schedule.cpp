@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <ranges>
 #include <utility>
 
 #include <fmt/format.h>
@@ -143,9 +144,9 @@ class Scheduler {
 
   void find_witnesses() {
     const Request* earliest = nullptr;
-    for (auto at = witnesses_.rbegin(); at != witnesses_.rend(); ++at) {
-      if (earliest && earliest->ret < at->second->ret) at->second = earliest;
-      earliest = at->second;
+    for (auto& at : witnesses_ | std::views::reverse) {
+      if (earliest && earliest->ret < at.second->ret) at.second = earliest;
+      earliest = at.second;
     }
   }
 

@@ -14,7 +14,7 @@ constexpr std::uint64_t kConflictBudget = 500'000'000;  // edges followed: a few
 
 template <class Value>
 void merge_into(std::vector<Value>& set, const std::vector<Value>& more) {
-  set.insert(set.end(), more.begin(), more.end());
+  set.append_range(more);
   std::ranges::sort(set);
   set.erase(std::unique(set.begin(), set.end()), set.end());
 }

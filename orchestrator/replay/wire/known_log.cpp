@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/replay/wire/known_log.h"
 
+#include <ranges>
+
 #include "raft/assert.h"
 
 namespace replay::wire {
@@ -30,8 +32,8 @@ void KnownLog::add_prefix(const KnownLog& other, std::uint64_t last_index) {
 }
 
 Position KnownLog::last_up_to(std::uint64_t index) const {
-  for (auto one = terms_.rbegin(); one != terms_.rend(); ++one)
-    if (one->second.first <= index) return {one->first, std::min(one->second.last, index)};
+  for (const auto& one : terms_ | std::views::reverse)
+    if (one.second.first <= index) return {one.first, std::min(one.second.last, index)};
   return {};
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/replay/wire/membership.h"
 
+#include <ranges>
+
 #include "raft/assert.h"
 
 namespace replay::wire {
@@ -25,8 +27,8 @@ Share share_of(const NodeSet& nodes, const Configurations& possible) {
 void Membership::on_formed(const NodeSet& voters) {
   changes_when_formed_ = changes_.size();
   NodeSet founders = voters;
-  for (auto one = changes_.rbegin(); one != changes_.rend(); ++one) {
-    const Change& change = one->second;
+  for (const auto& one : changes_ | std::views::reverse) {
+    const Change& change = one.second;
     if (change.change == WireChange::keep) continue;
     if (change.change != WireChange::add ||
         (change.nodes.empty() && !nodes_.contains(change.member)))
@@ -72,7 +74,7 @@ raft::NodeId Membership::node_of(const node::WireEntry& change) const {
 void Membership::note_named(const std::vector<raft::NodeId>& voters) {
   named_.insert(voters.begin(), voters.end());
   for (const raft::NodeId node : named_)
-    if (std::ranges::count(voters, node) == 0) removed_.insert(node);
+    if (!std::ranges::contains(voters, node)) removed_.insert(node);
 }
 
 void Membership::on_unseen_changes(Position last) {

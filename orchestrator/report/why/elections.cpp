@@ -100,7 +100,7 @@ std::string answers_of_voter(const Stall& stall, NodeId voter, const Message& fi
   });
   if (!requests) return "received no request";
   if (!replies) {
-    const bool is_own_voter = std::ranges::count(stall.trace.machines.at(voter).voters, voter) > 0;
+    const bool is_own_voter = std::ranges::contains(stall.trace.machines.at(voter).voters, voter);
     return fmt::format("received {} and answered none{}",
                        evidence::count(requests.count, "request"),
                        is_own_voter ? "" : ", and does not list itself as a voter");
@@ -153,7 +153,7 @@ void explain_no_campaign(const Stall& stall, NodeId node, Clues& clues) {
   const Machine& machine = stall.trace.machines.at(node);
   const Found led = stall.group.since(
       Time{}, [node](const Message& m) { return m.node == node && m.replicates(); });
-  if (!led || std::ranges::count(machine.voters, node) == 0) return;
+  if (!led || !std::ranges::contains(machine.voters, node)) return;
   const Time alone = std::max(led.last->at, machine.started);
   const Found asked = stall.group.since(
       alone, [node](const Message& m) { return m.left(node) && m.asks_for_vote(); });

@@ -267,9 +267,8 @@ class MissedWrite {
 Clues explain_missed_write(const Trace& trace, const Group& group,
                            const std::vector<evidence::Where>& cited) {
   const auto is_cited = [&cited](const Call& call) {
-    return is_ok(call) && std::ranges::count(cited, call.ended.where) +
-                                  std::ranges::count(cited, call.invoked.where) >
-                              0;
+    return is_ok(call) && (std::ranges::contains(cited, call.ended.where) ||
+                           std::ranges::contains(cited, call.invoked.where));
   };
   const auto read = std::find_if(trace.calls.rbegin(), trace.calls.rend(),
                                  [&](const Call& call) { return call.reads && is_cited(call); });

@@ -10,8 +10,8 @@ namespace report::why {
 Clues explain_repeated_write(const Trace& trace, const Group& group,
                              const std::vector<evidence::Where>& cited) {
   const auto is_cited = [&cited](const Call& call) {
-    return std::ranges::count(cited, call.ended.where) > 0 ||
-           std::ranges::count(cited, call.invoked.where) > 0;
+    return std::ranges::contains(cited, call.ended.where) ||
+           std::ranges::contains(cited, call.invoked.where);
   };
   // A second entry may explain why a read has found a write, but not why it has missed one.
   const bool cites_read = std::ranges::any_of(

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Why a leader commits nothing, or a follower does not catch up.
+#include <ranges>
+
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
@@ -210,16 +212,16 @@ void explain_no_resignation(const Stall& stall, NodeId node, Clues& clues) {
       !stall.trace.machines.at(node).says_it_leads)
     return;
   std::set<NodeId> heard{node};
-  for (auto m = stall.group.messages.rbegin(); m != stall.group.messages.rend(); ++m) {
-    if (!m->reached(node)) continue;
-    heard.insert(m->peer);
+  for (const auto& m : stall.group.messages | std::views::reverse) {
+    if (!m.reached(node)) continue;
+    heard.insert(m.peer);
     if (!stall.trace.is_majority(heard, node)) continue;
-    if (!stall.is_long_ago(m->at + stall.trace.election_timeout)) return;
+    if (!stall.is_long_ago(m.at + stall.trace.election_timeout)) return;
     return clues.push_back(
-        m->clue("no_quorum", node,
-                fmt::format("{} last heard from a majority here, and {} later still calls itself "
-                            "the leader of term {}.",
-                            name(node), seconds_text(stall.trace.now - m->at), state.term)));
+        m.clue("no_quorum", node,
+               fmt::format("{} last heard from a majority here, and {} later still calls itself "
+                           "the leader of term {}.",
+                           name(node), seconds_text(stall.trace.now - m.at), state.term)));
   }
 }
 
@@ -239,7 +241,7 @@ void explain_replication(const Stall& stall, Clues& clues) {
         stall.group.since(stall.from, [&](const Message& m) { return m.left(leader, follower); })
             .count > 0;
     const bool is_member =
-        is_addressed || std::ranges::count(stall.trace.machines.at(leader).voters, node) > 0;
+        is_addressed || std::ranges::contains(stall.trace.machines.at(leader).voters, node);
     if (node != leader && is_member && stall.trace.absence_of(node, leader).empty())
       explain_lag(stall, leader, node, clues);
   }

@@ -128,7 +128,7 @@ const checks::CheckResult* first_with(checks::Verdict verdict,
                                       const std::array<std::string_view, Size>& names,
                                       const checks::Result& result) {
   const auto found = std::ranges::find_if(result.checks, [&](const checks::CheckResult& check) {
-    return check.verdict == verdict && std::ranges::count(names, check.name) > 0;
+    return check.verdict == verdict && std::ranges::contains(names, check.name);
   });
   return found == result.checks.end() ? nullptr : &*found;
 }
@@ -150,7 +150,7 @@ std::vector<std::string> operations_in(const std::string& message,
                                        const ServiceEvidence& seen) {
   std::vector<std::string> names;
   const auto add = [&](const std::string& name) {
-    if (seen.calls.contains(name) && std::ranges::count(names, name) == 0 &&
+    if (seen.calls.contains(name) && !std::ranges::contains(names, name) &&
         names.size() < kMaxOperationsShown)
       names.push_back(name);
   };

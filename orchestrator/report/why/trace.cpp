@@ -152,7 +152,7 @@ bool Trace::runs(NodeId node) const {
   const auto stops_it = [node](const auto& one) {
     const evidence::FaultStarted& fault = one.second;
     return (fault.fault == node::Pause::kName || !fault.process.empty()) &&
-           std::ranges::count(fault.targets, node) > 0;
+           std::ranges::contains(fault.targets, node);
   };
   return machines.contains(node) && machines.at(node).is_up &&
          std::ranges::none_of(in_force_, stops_it);
@@ -170,7 +170,7 @@ bool Trace::is_cut(NodeId a, NodeId b) const {
 
 bool Trace::has_fault(NodeId node) const {
   return std::ranges::any_of(in_force_, [node](const auto& one) {
-    return !one.second.rule && std::ranges::count(one.second.targets, node) > 0;
+    return !one.second.rule && std::ranges::contains(one.second.targets, node);
   });
 }
 

@@ -89,7 +89,7 @@ Clues explain_stalls(const Trace& trace, Time from, evidence::Where failure) {
   clues.insert(clues.begin(), later - std::min(kMaxFaults, later - trace.faults.begin()), later);
   constexpr std::size_t kMaxWithFaults = 14;
   for (const Clue& fault : trace.lasting_faults()) {
-    if (clues.size() < kMaxWithFaults && std::ranges::count(clues, fault.text, &Clue::text) == 0)
+    if (clues.size() < kMaxWithFaults && !std::ranges::contains(clues, fault.text, &Clue::text))
       clues.push_back(fault);
   }
   return clues;

@@ -91,7 +91,7 @@ FinalReads::FinalReads(Caller& reader, RunContext& context)
   if (context.formed.serving.size() < 2) return;
   for (const raft::NodeId node : context.formed.serving) {
     // A server may refuse clients while it is a learner.
-    if (std::ranges::count(context.view().configuration().learners, node) > 0 &&
+    if (std::ranges::contains(context.view().configuration().learners, node) &&
         scenario::kind_of(context.scenario().cluster.settings).speaks.is_binary())
       continue;
     if (context.view().configuration().contains(node)) owing_.insert(node);

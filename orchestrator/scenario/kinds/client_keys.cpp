@@ -81,7 +81,7 @@ bool has_bare_placeholder(const YamlNode& node) {
   static const NodeKind::Words kNames{"key", "value", "from", "to", "id", "member"};
   const bool is_one = node.kind == YamlKind::map && node.children.size() == 1 &&
                       node.children[0].kind == YamlKind::nothing &&
-                      std::ranges::count(kNames, node.children[0].key) > 0;
+                      std::ranges::contains(kNames, node.children[0].key);
   return is_one || std::ranges::any_of(node.children, has_bare_placeholder);
 }
 
@@ -92,7 +92,7 @@ bool has_number_beyond_json(const YamlNode& node) {
 }
 
 bool mentions_id(const YamlNode* node) {
-  return node != nullptr && (node->text.find("{id}") != std::string::npos ||
+  return node != nullptr && (node->text.contains("{id}") ||
                              std::ranges::any_of(node->children, [](const YamlNode& one) {
                                return mentions_id(&one);
                              }));

@@ -53,7 +53,7 @@ void add_twins_to_steps(YamlNode& node, bool is_experiment) {
 }
 
 bool is_of_guide(const Scenario& scenario) {
-  return !scenario.points.empty() && std::ranges::count(scenario.tags, "guide") > 0;
+  return !scenario.points.empty() && std::ranges::contains(scenario.tags, "guide");
 }
 
 std::string text_or(const YamlNode& map, std::string_view key, const char* otherwise) {
@@ -110,7 +110,7 @@ void use_plain_writes(YamlNode& file) {
 }
 
 bool needs_twins(const Scenario& scenario) {
-  const bool is_experiment = std::ranges::count(scenario.tags, "experiment") > 0;
+  const bool is_experiment = std::ranges::contains(scenario.tags, "experiment");
   return (is_of_guide(scenario) || is_experiment) && scenario.cluster.nodes == 3 &&
          size_for(kind_of(scenario.cluster.settings), 3) == 5;
 }
@@ -118,7 +118,7 @@ bool needs_twins(const Scenario& scenario) {
 void add_twins(YamlNode& file) {
   const YamlNode* tags = file.find("tags");
   const bool is_experiment =
-      tags != nullptr && std::ranges::count(tags->children, "experiment", &YamlNode::text) > 0;
+      tags != nullptr && std::ranges::contains(tags->children, "experiment", &YamlNode::text);
   for (YamlNode& entry : file.children) {
     if (entry.key == "steps") add_twins_to_steps(entry, is_experiment);
     if (entry.key == "description")
@@ -127,8 +127,8 @@ void add_twins(YamlNode& file) {
 }
 
 bool times_a_server(const Scenario& scenario) {
-  return std::ranges::count(scenario.needs, "speed") > 0 &&
-         std::ranges::count(scenario.tags, "lab") > 0 &&
+  return std::ranges::contains(scenario.needs, "speed") &&
+         std::ranges::contains(scenario.tags, "lab") &&
          kind_of(scenario.cluster.settings).speaks.sends_packets;
 }
 

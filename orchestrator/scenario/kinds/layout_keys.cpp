@@ -17,7 +17,7 @@ namespace {
 constexpr std::size_t kMaxHostLength = 60;  // with a number, it fits the kernel's limit of 64
 
 bool has_number_placeholder(const std::string& text) {
-  return text.find(node::kNumberPlaceholder) != std::string::npos;
+  return text.contains(node::kNumberPlaceholder);
 }
 
 template <class Item>
@@ -71,7 +71,7 @@ Value loopback_value(node::NodeLayout& layout) {
 bool is_told_of_peers(const NodeKind& kind) {
   const auto tells = [](const std::string& text) {
     return std::ranges::any_of(std::array{"{peers:", "{members:", "_lines:", "_args:", "{nodes}"},
-                               [&](const char* one) { return text.find(one) != text.npos; });
+                               [&](const char* one) { return text.contains(one); });
   };
   const auto value_tells = [&](const auto& entry) { return tells(entry.second); };
   const node::ServerSpec& spec = kind.server().spec;
@@ -152,7 +152,7 @@ Value port_value(node::Port& field, node::NodeLayout& layout) {
     } else {
       field = read_number(node);
     }
-    if (field.is_set() && std::ranges::count(layout.ports, field) == 0)
+    if (field.is_set() && !std::ranges::contains(layout.ports, field))
       layout.ports.push_back(field);
   };
   return without_default(value);

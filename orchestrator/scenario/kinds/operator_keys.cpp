@@ -109,7 +109,7 @@ Value forbidden_value(node::ForbiddenOutput& rule, const ServerKind& kind) {
     rule.is_assertion = f.has("assertion");
     f.check(f.has("text") != f.has("assertion"), {"text", "assertion"},
             "an entry of 'forbidden' needs either 'text' or 'assertion'");
-    f.check(rule.text.find('\n') == std::string::npos, {"text", "assertion"},
+    f.check(!rule.text.contains('\n'), {"text", "assertion"},
             "a forbidden text must fit on one line");
   });
 }

@@ -39,8 +39,8 @@ std::vector<std::string> texts_under(std::string_view key, const std::vector<Key
 
 bool is_installed_server(const std::vector<KeyedText>& kind) {
   const std::vector<std::string> command = texts_under("command", kind);
-  const bool is_server = std::ranges::count(texts_under("speaks", kind), "ip") > 0;
-  const bool names_program = !command.empty() && command.front().find('{') == std::string::npos;
+  const bool is_server = std::ranges::contains(texts_under("speaks", kind), "ip");
+  const bool names_program = !command.empty() && !command.front().contains('{');
   return is_server && names_program && is_program(command.front());
 }
 
@@ -54,7 +54,7 @@ std::set<std::string> packages_of_kind(const std::string& source,
   if (!packages.empty() && is_installed_server(kind)) packages.erase(packages.begin());
 
   const auto runs_python = [](const KeyedText& one) {
-    return one.text.find("/usr/bin/python3") != std::string::npos;
+    return one.text.contains("/usr/bin/python3");
   };
   if (std::ranges::any_of(kind, runs_python)) packages.emplace_back("python3");
   return {packages.begin(), packages.end()};

@@ -55,7 +55,7 @@ std::string process_name_error(const std::string& name) {
     return fmt::format("the name of a process has 1 to {} letters, digits, '_', '-' or '.'",
                        kMaxProcessNameLength);
   }
-  if (std::ranges::count(kOwnProcessNames, name) == 0) return {};
+  if (!std::ranges::contains(kOwnProcessNames, name)) return {};
   return fmt::format("the log has lines of its own under the name '{}': choose another one", name);
 }
 

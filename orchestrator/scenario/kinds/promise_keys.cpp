@@ -33,19 +33,16 @@ Value promised_level(Enum& field) {
 
 void fields_of_promises(Form& f, ServerKind& kind) {
   node::Promises& promises = kind.promises;
-  const auto lists = [](const NodeKind::Words& words, const char* one) {
-    return std::ranges::count(words, one) > 0;
-  };
   NodeKind::Words stale;
   f.optional("stale", any_of_words(stale, {"read", "read_set", "fetch"}));
-  promises.fresh_reads = !lists(stale, "read");
-  promises.fresh_set_reads = !lists(stale, "read_set");
-  promises.fresh_fetches = !lists(stale, "fetch");
+  promises.fresh_reads = !std::ranges::contains(stale, "read");
+  promises.fresh_set_reads = !std::ranges::contains(stale, "read_set");
+  promises.fresh_fetches = !std::ranges::contains(stale, "fetch");
 
   NodeKind::Words survives{"power_loss", "failover"};
   f.optional("survives", any_of_words(survives, {"power_loss", "failover"}));
-  promises.survives_power_loss = lists(survives, "power_loss");
-  promises.survives_failover = lists(survives, "failover");
+  promises.survives_power_loss = std::ranges::contains(survives, "power_loss");
+  promises.survives_failover = std::ranges::contains(survives, "failover");
 
   f.optional("writes",
              word<bool>(promises.writes_once, {{"at_most_once", true}, {"at_least_once", false}}));
@@ -85,7 +82,7 @@ squall::Result<void> combine_promises(ServerKind& kind, const ServerKind& plain,
   };
   const auto combined = [&](auto value_in) { return *changed_values(value_in).rbegin(); };
   using node::Promises;
-  for (bool Promises::*flag :
+  for (bool Promises::* flag :
        {&Promises::fresh_reads, &Promises::fresh_set_reads, &Promises::survives_power_loss,
         &Promises::survives_failover, &Promises::writes_once, &Promises::leader_resigns,
         &Promises::fresh_fetches, &Promises::queues_keep_order,
@@ -101,9 +98,9 @@ squall::Result<void> combine_promises(ServerKind& kind, const ServerKind& plain,
   const auto available =
       changed_values([](const ServerKind& one) { return one.process.available; });
   kind.process.available = available.contains("all") ? "all" : *available.rbegin();
-  const auto combine_list = [&](NodeKind::Words ServerKind::*list, NodeKind::Words words) {
+  const auto combine_list = [&](NodeKind::Words ServerKind::* list, NodeKind::Words words) {
     std::erase_if(words, [&](const std::string& word) {
-      return !combined([&](const auto& one) { return std::ranges::count(one.*list, word) > 0; });
+      return !combined([&](const auto& one) { return std::ranges::contains(one.*list, word); });
     });
     kind.*list = std::move(words);
   };

@@ -13,8 +13,7 @@ namespace {
 bool draws_own_timeouts(const NodeKind* kind) {
   return !has(*kind, can::kElectionTimeout) ||
          (kind->speaks.is_binary() &&
-          node::encode_server_spec(kind->server().spec).find("{election_timeout_max_ms}") ==
-              std::string::npos);
+          !node::encode_server_spec(kind->server().spec).contains("{election_timeout_max_ms}"));
 }
 
 Duration own_election_timeout_of(const std::vector<const NodeKind*>& kinds) {

@@ -33,7 +33,7 @@ bool speaks_of_raft(const Step* step) {
 
 bool has_timers_in_clock(const NodeKind& kind) {
   return (kind.has_wire() || has(kind, can::kLeader)) &&
-         std::ranges::count(kind.server().tolerated_clocks, "rate") > 0;
+         std::ranges::contains(kind.server().tolerated_clocks, "rate");
 }
 
 bool controls_timers(const Step& step) {

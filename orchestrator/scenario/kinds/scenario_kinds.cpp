@@ -52,7 +52,7 @@ bool may_get_wrong_clock(const Scenario& scenario, raft::NodeId node) {
     if (machine == nullptr || !std::holds_alternative<node::SetClock>(machine->effect))
       return false;
     const Target& target = machine->target;
-    return target.kind != Target::Kind::nodes || std::ranges::count(target.nodes, node) > 0;
+    return target.kind != Target::Kind::nodes || std::ranges::contains(target.nodes, node);
   });
 }
 
@@ -106,15 +106,13 @@ std::optional<unsigned> other_size_for(const YamlNode& file, const Scenario& sce
   const unsigned size = size_for(kind_of(scenario.cluster.settings), scenario.cluster.nodes);
   const YamlNode* cluster = file.find("cluster");
   const bool states_size = cluster != nullptr && cluster->find("nodes") != nullptr;
-  const bool is_allowed = !states_size || std::ranges::count(scenario.other_sizes, size) > 0;
+  const bool is_allowed = !states_size || std::ranges::contains(scenario.other_sizes, size);
   return size != scenario.cluster.nodes && is_allowed ? std::optional(size) : std::nullopt;
 }
 
 bool stands_by_for_kills(const Scenario& scenario) {
   const NodeKind& kind = kind_of(scenario.cluster.settings);
-  const auto is_of_restart = [](const std::string& point) {
-    return point.find("restart") != std::string::npos;
-  };
+  const auto is_of_restart = [](const std::string& point) { return point.contains("restart"); };
   const auto is_of_disk = [](const std::string& tag) {
     return lists({"crash", "disk", "persistence", "membership"}, tag);
   };

@@ -49,7 +49,7 @@ Value private_dir_value(std::string& field) {
     field = std::filesystem::path(field).lexically_normal();
     if (field.ends_with('/')) field.pop_back();
     const auto holds_it = [&field](const char* dir) { return lies_within(field, dir); };
-    if (!field.starts_with('/') || field.find('{') != std::string::npos) {
+    if (!field.starts_with('/') || field.contains('{')) {
       reading.refuse(node, "an absolute path below /, without placeholders");
     } else if (std::ranges::any_of(std::array{"/dev", "/proc", "/sys"}, holds_it)) {
       reading.refuse(node, "a folder outside /dev, /proc and /sys",
@@ -203,7 +203,7 @@ squall::Result<std::string> vary_server(NodeKind& kind, std::string_view text,
       const std::size_t sign = word.find('=');
       kind.as_server().spec.environment[word.substr(0, sign)] = with_home(word.substr(sign + 1));
     } else if (whole.empty() && !word.starts_with('-')) {
-      if (word.find('/') != std::string::npos) word = (beside / word).lexically_normal();
+      if (word.contains('/')) word = (beside / word).lexically_normal();
       replace_binary(kind, word);
     } else {
       for (ServerCommand* command : main_commands_of(kind))
@@ -268,7 +268,7 @@ void process_field(Form& f, std::string& process) {
   if (f.reading() == nullptr || !f.has("process")) return;
   const NodeKind& kind = kind_of(f.reading()->cluster.settings);
   const NodeKind::Words names = process_names(kind);
-  f.check_kind(std::ranges::count(names, process) > 0, "process",
+  f.check_kind(std::ranges::contains(names, process), "process",
                fmt::format("'process: {}'", shown(process)),
                names.empty() ? "has no key 'processes'"
                              : fmt::format("has the processes {}", fmt::join(names, ", ")));

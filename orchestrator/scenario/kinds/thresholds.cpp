@@ -80,8 +80,7 @@ bool is_of_version(const KindThreshold& threshold, const std::string& version) {
 void read_threshold(ServerKind& kind, const YamlNode& entry, Reading& reading) {
   const std::string& name = entry.key;
   const bool is_variable = is_assignment(name + '=');
-  if (!needs_no_quotes(name) || name.find('=') != std::string::npos ||
-      !(is_variable || name.starts_with('-'))) {
+  if (!needs_no_quotes(name) || name.contains('=') || !(is_variable || name.starts_with('-'))) {
     return reading.fail(entry.key_at,
                         "expected a flag such as --batch-size, or a variable such as BATCH_SIZE");
   }
@@ -108,8 +107,7 @@ void fill_threshold(std::string& text, const std::string& name, const std::strin
 bool is_set_in(const std::string& source, const std::string& name) {
   const std::string words = source + ' ';
   return std::ranges::any_of(std::string_view(": '"), [&](char before) {
-    return words.find(before + name + '=') != words.npos ||
-           words.find(before + name + ' ') != words.npos;
+    return words.contains(before + name + '=') || words.contains(before + name + ' ');
   });
 }
 

@@ -133,7 +133,7 @@ std::string advice_on_relative_paths(const NodeKind& kind) {
   std::error_code ignored;
   for (const NodeKind::Words* command : commands_of(kind)) {
     for (const std::string& word : *command) {
-      if (word.find('{') != std::string::npos) continue;  // {here}/../x would reduce to x
+      if (word.contains('{')) continue;  // {here}/../x would reduce to x
       // The path may be the value of a flag.
       const std::size_t from = word.starts_with('-') ? word.find('=') + 1 : 0;
       const fs::path path = fs::path(word.substr(from)).lexically_normal();

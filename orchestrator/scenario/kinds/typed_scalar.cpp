@@ -56,7 +56,7 @@ bool is_beyond_json(std::string_view text) {
   if (const auto number = json_of_decimal(text))
     return std::isinf(std::strtod(number->c_str(), nullptr));
   take_run_of("+-", text, 1);
-  return std::ranges::count(kWords, text) > 0;
+  return std::ranges::contains(kWords, text);
 }
 
 }  // namespace scenario

@@ -20,7 +20,7 @@ Value departure_value(std::string& id) {
     std::vector<std::string_view> ids;
     for (const checks::Rule* rule : checks::all_rules())
       if (rule->permits(checks::by::kDeparture)) ids.push_back(rule->id);
-    if (!id.empty() && std::ranges::count(ids, id) == 0)
+    if (!id.empty() && !std::ranges::contains(ids, id))
       reading.refuse(node, "the id of a rule that squall checks on the wire",
                      did_you_mean(id, ids));
   });

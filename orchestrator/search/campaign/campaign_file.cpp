@@ -13,7 +13,7 @@ namespace search {
 namespace {
 
 std::optional<ino_t> inode_of(const std::filesystem::path& file) {
-  struct stat status {};
+  struct stat status{};
   return ::lstat(file.c_str(), &status) == 0 ? std::optional(status.st_ino) : std::nullopt;
 }
 

@@ -13,7 +13,7 @@ std::string fenced_block(std::string_view raw, std::size_t max_bytes) {
   const std::string whole = report::printable_lines(raw);
   const std::string_view text = squall::first_bytes(whole, max_bytes);
   std::string fence = "```";
-  while (text.find(fence) != text.npos)
+  while (text.contains(fence))
     fence += '`';
   return fmt::format("\n{0}text\n{1}{2}\n{0}\n", fence, text, text == whole ? "" : " ...");
 }
@@ -21,7 +21,7 @@ std::string fenced_block(std::string_view raw, std::size_t max_bytes) {
 std::string without_markup(std::string_view raw, std::size_t max_columns) {
   std::string text;
   for (const char c : report::brief(raw, max_columns)) {
-    if (std::string_view("\\`*_[]<>&#|~!$@").find(c) != std::string_view::npos) text += '\\';
+    if (std::string_view("\\`*_[]<>&#|~!$@").contains(c)) text += '\\';
     text += c;
   }
   return text;

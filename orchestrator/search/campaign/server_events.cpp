@@ -80,7 +80,7 @@ void ServerEvents::on_members(Server& server, const evidence::NamedMembers& memb
   if (members.voters.empty() || members == server.members) return;
   if (!server.members.voters.empty()) ++server.changes;
   for (const raft::NodeId learner : members.learners)
-    server.learners += std::ranges::count(server.members.learners, learner) == 0 ? 1U : 0U;
+    server.learners += std::ranges::contains(server.members.learners, learner) ? 0U : 1U;
   server.members = members;
 }
 

@@ -41,7 +41,7 @@ void check_fault_words(std::string_view option, const std::vector<std::string>& 
 void check_left_out_faults(const Grammar& grammar, const Limits& limits) {
   if (limits.without.empty()) return;
   for (const std::string& fault : limits.without) {
-    if (std::ranges::count(limits.faults, fault) > 0)
+    if (std::ranges::contains(limits.faults, fault))
       throw GrammarError({}, fmt::format("both --faults and --without name '{}'", fault));
   }
   Limits with_all = limits;
@@ -56,18 +56,18 @@ void check_workloads(const Grammar& grammar, const Limits& limits) {
   with_any.workloads.clear();
   const scenario::Scenario sample = generate(grammar, {1}, with_any);
   for (const std::string& workload : limits.workloads) {
-    if (std::ranges::count(workloads::names_with_registers(), workload) == 0)
+    if (!std::ranges::contains(workloads::names_with_registers(), workload))
       refuse_unknown("--workload", workload, workloads::names_with_registers());
     for (const scenario::NodeKind* kind : scenario::kinds_of(sample)) {
       if (workload == workloads::kRegisters ||
-          std::ranges::count(kind->server().workloads, workload) > 0)
+          std::ranges::contains(kind->server().workloads, workload))
         continue;
       throw GrammarError({},
                          fmt::format("--workload: the kind {} does not list '{}' under 'workloads'",
                                      kind->name, workload));
     }
   }
-  if (std::ranges::count(limits.workloads, workload_of(generate(grammar, {1}, limits))) == 0)
+  if (!std::ranges::contains(limits.workloads, workload_of(generate(grammar, {1}, limits))))
     throw GrammarError({}, "--workload: the grammar draws none of these workloads");
 }
 
@@ -129,7 +129,7 @@ std::string why_in_vain(const Limits& limits, const std::string& fault) {
 
 std::string why_not_drawn(const Grammar& grammar, Limits limits, const std::string& fault) {
   if (limits.spares_disks && is_disk_fault(fault)) return "this soak draws no disk faults";
-  if (std::ranges::count(limits.without, fault) > 0) return "this machine does not allow it";
+  if (std::ranges::contains(limits.without, fault)) return "this machine does not allow it";
   limits.without.clear();
   if (draws_faults(grammar, limits, fault)) return "it needs a fault that --without names";
   if (std::exchange(limits.max_down, {}) && draws_faults(grammar, limits, fault))
@@ -208,7 +208,7 @@ std::string long_run_text(const Grammar& grammar, const Limits& limits) {
                     "history in memory. --workload selects one anyway.",
                     fmt::join(unbounded, ", ")));
   }
-  if (limits.faults.empty() && std::ranges::count(grammar.faults, "corrupt_file") > 0)
+  if (limits.faults.empty() && std::ranges::contains(grammar.faults, "corrupt_file"))
     lines.emplace_back("A long run corrupts no files, since a node might then stay down for good.");
   std::string text;
   for (const std::string& line : lines)

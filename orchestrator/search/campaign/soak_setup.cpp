@@ -35,7 +35,7 @@ void drop_clock_faults_if_needed(SoakOptions& options, report::ConsoleLog& conso
   const std::string why = kind == nullptr ? "" : engine::why_no_clock_faults(*kind);
   if (why.empty()) return;
   for (const std::string_view fault : {node::SetClock::kName, node::FreezeTimers::kName}) {
-    if (std::ranges::count(options.limits.without, fault) == 0)
+    if (!std::ranges::contains(options.limits.without, fault))
       options.limits.without.emplace_back(fault);
   }
   console.warn("This soak draws no clock faults: " + why);

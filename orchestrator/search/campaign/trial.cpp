@@ -110,7 +110,7 @@ report::Reason reason_to_report(const engine::FinishedRun& run,
     return check.verdict != checks::Verdict::fail || known.covers(check.broken);
   });
   const bool has_reason =
-      std::ranges::count(news.checks, run.reason.check, &checks::CheckResult::name) > 0;
+      std::ranges::contains(news.checks, run.reason.check, &checks::CheckResult::name);
   return has_reason || news.checks.empty() ? run.reason : report::reason_for(news, run.folder);
 }
 
@@ -182,7 +182,7 @@ std::vector<std::string> traits_of_cluster(const scenario::Scenario& scenario) {
   const auto& settings = scenario.cluster.settings;
   const auto is_set = [&settings](const char* name) {
     const auto& taken = scenario::kind_of(settings).settings;
-    return std::ranges::count(taken, name) + std::ranges::count(taken, "all") > 0;
+    return std::ranges::contains(taken, name) || std::ranges::contains(taken, "all");
   };
   if (is_set("pre_vote") && !settings.raft.pre_vote) traits.emplace_back("no pre-vote");
   if (is_set("check_quorum") && !settings.raft.check_quorum) traits.emplace_back("no quorum check");

@@ -65,19 +65,18 @@ std::string choose_workload(const Grammar& grammar, const Tree& settings, const 
                             const std::vector<std::string>& wanted, std::uint64_t turn) {
   const Tree* workload = settings.find("workload");
   const std::string stated = workload != nullptr ? text_at(*workload, "type") : "";
-  const bool is_beyond_registers =
-      std::ranges::count(workloads::names_with_registers(), stated) > 0;
+  const bool is_beyond_registers = std::ranges::contains(workloads::names_with_registers(), stated);
   std::vector<std::string> possible{is_beyond_registers ? stated
                                                         : std::string(workloads::kRegisters)};
   if (workload != nullptr && stated.empty()) {
     for (const Tree& other : grammar.workloads.children) {
-      if (std::ranges::count(kind.workloads, other.key) > 0) possible.push_back(other.key);
+      if (std::ranges::contains(kind.workloads, other.key)) possible.push_back(other.key);
     }
   }
   if (kind.is_broker && possible.size() > 1) std::erase(possible, workloads::kRegisters);
   std::vector<std::string> left = possible;
   std::erase_if(left, [&](const std::string& one) {
-    return !wanted.empty() && std::ranges::count(wanted, one) == 0;
+    return !wanted.empty() && !std::ranges::contains(wanted, one);
   });
   if (left.empty()) {
     throw GrammarError({}, fmt::format("with this kind, the grammar has no workload but {}",
@@ -98,14 +97,14 @@ bool applies(const Motif& motif, const std::string& workload, const KindFeatures
              const std::vector<std::string>& wanted) {
   if (motif.only_for == "clerks")  // they use registers, beside any workload
     return kind.takes_requests &&
-           (wanted.empty() || std::ranges::count(wanted, workloads::kRegisters) > 0);
+           (wanted.empty() || std::ranges::contains(wanted, workloads::kRegisters));
   if (motif.only_for == "data_files") return !kind.data_files.empty();
   if (motif.only_for == "members") return kind.changes_members;
   if (motif.only_for == "learners") return kind.changes_members && kind.has_learners;
   if (motif.only_for == "actions") return !kind.actions.empty();
   if (motif.only_for == "through_proxy") return kind.has_remote_clients;
   if (motif.only_for == "processes") return !kind.processes.empty();
-  if (std::ranges::count(kind.tolerated_network, motif.only_for) > 0) return true;
+  if (std::ranges::contains(kind.tolerated_network, motif.only_for)) return true;
   for (const std::string& clock : kind.tolerated_clocks) {
     if (motif.only_for == "clock_" + clock) return true;
   }

@@ -24,7 +24,7 @@ Tree* inner_steps_of(Tree& step) {
 
 bool is_drawn_aim(const Tree& value) {
   constexpr std::array<std::string_view, 4> kDrawn{"one", "minority", "majority", "some"};
-  return scenario::is_aim_key(value.key) && std::ranges::count(kDrawn, value.text) > 0;
+  return scenario::is_aim_key(value.key) && std::ranges::contains(kDrawn, value.text);
 }
 
 const char* aim_key_of(const Tree& step) {

@@ -119,7 +119,7 @@ std::vector<std::uint64_t> ProcessCode::addresses_of(std::string_view file,
                                                      std::string_view found) const {
   if (!mappings_) mappings_ = code_mappings(caller_);
   const auto mapping = std::ranges::find_if(
-      *mappings_, [file](const Mapping& one) { return one.path.find(file) != std::string::npos; });
+      *mappings_, [file](const Mapping& one) { return one.path.contains(file); });
   if (mapping == mappings_->end()) return {};
   const auto is_there = [&](std::uint64_t address) {
     std::string text(found.size(), '\0');

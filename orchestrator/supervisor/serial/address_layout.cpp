@@ -28,7 +28,7 @@ std::optional<Mapping> vdso_area(const std::string& maps) {
   std::optional<Mapping> area;
   std::istringstream lines(maps);
   for (std::string line; std::getline(lines, line);) {
-    if (!line.ends_with(" [vdso]") && line.find(" [vvar") == std::string::npos) continue;
+    if (!line.ends_with(" [vdso]") && !line.contains(" [vvar")) continue;
     const Mapping part = parse_mapping(line);
     if (!area) area = part;
     area->to = part.to;

@@ -92,7 +92,7 @@ std::string deterministic_status(const std::string& text) {
     if (line.ends_with(" kB")) line = key + "\t   40000 kB";
     if (key.ends_with("_switches:") || key == "Cpus_allowed_list:") line = key + "\t0";
     if (key == "Cpus_allowed:") line = key + "\t1";
-    if (key == "State:" && line.find('Z') == std::string::npos) line = key + "\tS (sleeping)";
+    if (key == "State:" && !line.contains('Z')) line = key + "\tS (sleeping)";
     if (key != "SigQ:") fixed += line + '\n';
   }
   return fixed;
@@ -132,7 +132,7 @@ std::optional<std::string> deterministic_text_of(const TimedCall& call, std::str
     return fmt::format("{:08x}-0000-4000-8000-{:012x}\n", bits >> 32, bits & UINT32_MAX);
   }
   const std::string entry = path.substr(path.rfind('/') + 1);
-  if (!path.starts_with("/proc/") || path.find("/net/") != std::string::npos) return std::nullopt;
+  if (!path.starts_with("/proc/") || path.contains("/net/")) return std::nullopt;
   for (const auto& [known, text] : kFixedProcessEntries) {
     if (entry == known) return std::string(text);
   }
@@ -176,7 +176,7 @@ Answer serve_statfs(const TimedCall& call) {
   const std::optional<Handle> file =
       call.syscall == Syscall::fstatfs ? call.caller.fetch(call.integer(0))
                                        : call.caller.locate(AT_FDCWD, call.argument(0), true).file;
-  struct statfs system {};
+  struct statfs system{};
   if (!file || ::fstatfs(file->get(), &system) != 0 || system.f_blocks == 0) return Answer::pass();
   system.f_blocks = system.f_files = kBlocks;
   system.f_bfree = system.f_bavail = system.f_ffree = kBlocks / 2;
@@ -185,7 +185,7 @@ Answer serve_statfs(const TimedCall& call) {
 }
 
 Answer serve_sysinfo(const TimedCall& call) {
-  struct sysinfo machine {};
+  struct sysinfo machine{};
   machine.uptime = call.now.mono / std::chrono::seconds(1);
   machine.totalram = kMemory;
   machine.freeram = kMemory / 2;
@@ -252,8 +252,7 @@ void hide_hardware_random(const TimedCall& call, std::span<const Mapping> mappin
   bool may_be_new = call.syscall == Syscall::program_start && call.caller.thread() == call.process;
   if (call.syscall == Syscall::mprotect) {
     for (const Mapping& mapping : mappings) {
-      if (mapping.to <= call.argument(0))
-        may_be_new = mapping.path.find(kLibrary) != std::string::npos;
+      if (mapping.to <= call.argument(0)) may_be_new = mapping.path.contains(kLibrary);
     }
   }
   if (may_be_new) cpu::hide_random_instructions(call.caller, kLibrary);

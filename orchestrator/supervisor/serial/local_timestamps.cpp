@@ -24,11 +24,12 @@ bool is_within_node(const sockaddr_in6& peer, std::uint32_t own_ip) {
 
 bool LocalTimestamps::is_of_peer(const sockaddr_in6& address) const {
   const bool is_ipv4 = address.sin6_family == AF_INET || IN6_IS_ADDR_V4MAPPED(&address.sin6_addr);
-  return is_ipv4 && std::ranges::count(loopback.of_peers, ntohs(address.sin6_port)) > 0;
+  return is_ipv4 && std::ranges::contains(loopback.of_peers, ntohs(address.sin6_port));
 }
 
 bool LocalTimestamps::is_reserved(std::uint16_t port) const {
-  return std::ranges::count(loopback.own, port) + std::ranges::count(loopback.of_peers, port) > 0;
+  return std::ranges::contains(loopback.own, port) ||
+         std::ranges::contains(loopback.of_peers, port);
 }
 
 int LocalTimestamps::connect(int socket, const sockaddr_in6& peer, socklen_t size) const {

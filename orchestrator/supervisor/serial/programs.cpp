@@ -108,7 +108,7 @@ void Programs::settle() {
 void Programs::tend(Program& program) {
   const std::vector<Process*> running = running_in(program);
   const auto runs = [&running](pid_t pid) {
-    return std::ranges::count(running, pid, &Process::pid) > 0;
+    return std::ranges::contains(running, pid, &Process::pid);
   };
   if (!program.end) {
     if (runs(program.first)) return;

@@ -30,7 +30,7 @@ Scheduler::Scheduler(std::uint64_t seed, Nanos max_starvation)
       priorities_(random_.next()) {}
 
 Nanos Scheduler::make_ready(ThreadId id, int program, Nanos now) {
-  RAFT_ASSERT(std::ranges::count(ready_, id, &Ready::id) == 0);
+  RAFT_ASSERT(!std::ranges::contains(ready_, id, &Ready::id));
   ready_.push_back({id, program, now + draw_hold(now)});
   return ready_.back().from - now;
 }

@@ -157,7 +157,7 @@ Answer SocketCalls::serve_listen(const Thread& thread, const TimedCall& call,
   give_port(socket);
   if (::listen(socket.get(), call.integer(1)) != 0) return Answer::error(errno);
   steer_reused_port(call.caller, socket);
-  if (std::ranges::count(listeners_, socket.handle.id(), &KnownSocket::id) == 0)
+  if (!std::ranges::contains(listeners_, socket.handle.id(), &KnownSocket::id))
     listeners_.push_back({thread.process->id, call.integer(0), socket.handle.id()});
   return result_of(0);
 }
@@ -279,7 +279,7 @@ Answer SocketCalls::serve_setsockopt(const TimedCall& call, const OpenFile& sock
     constexpr std::array kStampOptions{SO_TIMESTAMP_OLD,    SO_TIMESTAMP_NEW,
                                        SO_TIMESTAMPNS_OLD,  SO_TIMESTAMPNS_NEW,
                                        SO_TIMESTAMPING_OLD, SO_TIMESTAMPING_NEW};
-    may_stamp_packets_ = may_stamp_packets_ || std::ranges::count(kStampOptions, option) > 0;
+    may_stamp_packets_ = may_stamp_packets_ || std::ranges::contains(kStampOptions, option);
   }
   if (level == SOL_SOCKET && option == SO_LINGER && socket.is_internet_socket()) {
     // close() would wait in the kernel. Without the option, it sends the data all the same.

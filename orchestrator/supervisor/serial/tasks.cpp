@@ -295,7 +295,7 @@ void Tasks::attend_debugger() {
 }
 
 bool Tasks::is_held(const Thread& thread) const {
-  return !thread.is_suspended && !thread.is_in_vfork && std::ranges::count(running_, &thread) == 0;
+  return !thread.is_suspended && !thread.is_in_vfork && !std::ranges::contains(running_, &thread);
 }
 
 void Tasks::restart(Thread& thread) {
@@ -391,7 +391,7 @@ std::optional<Caller> Tasks::await_blocked(Thread& thread) {
   if (thread.is_suspended) return std::nullopt;
   try {
     // After an error of the watchdog, a thread may still run, and would never block.
-    if (std::ranges::count(running_, &thread) == 0) {
+    if (!std::ranges::contains(running_, &thread)) {
       Caller caller = thread.caller();
       await_thread(thread, [&] { return (caller = thread.caller()).state() != 'R'; });
       const bool is_killed = (caller.signals().for_thread & bit_of_signal(SIGKILL)) != 0;

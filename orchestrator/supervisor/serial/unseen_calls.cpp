@@ -25,7 +25,7 @@ namespace {
 // The copy of the descriptor shares its position.
 Answer list_directory(const Caller& caller, const Arguments& arguments) {
   const std::optional<Handle> folder = caller.fetch(static_cast<int>(arguments[0]));
-  struct statfs system {};
+  struct statfs system{};
   if (!folder || ::fstatfs(folder->get(), &system) != 0 || system.f_type == PROC_SUPER_MAGIC)
     return Answer::pass();
   const std::span<char> records = transfer_buffer(static_cast<unsigned>(arguments[2]));

@@ -2,6 +2,7 @@
 #include "orchestrator/supervisor/time/cycle_counter.h"
 
 #include <mutex>
+#include <ranges>
 #include <set>
 #include <sstream>
 #include <tuple>
@@ -49,7 +50,7 @@ std::string sites_as_text(const FileSites& sites) {
 FileSites sites_of(const Caller& caller, const Mapping& mapping) {
   std::vector<CounterSite> sites;
   // The loader has timed its start already, only for its statistics.
-  if (mapping.path.find("/ld-linux") != std::string::npos) return sites;
+  if (mapping.path.contains("/ld-linux")) return sites;
   const std::string text = memoized("counter sites " + identity_of_file(caller, mapping), [&] {
     return sites_as_text(sites_in_file(path_through_root(caller, mapping.path)));
   });
@@ -143,8 +144,8 @@ void replace_counter_reads(const Caller& caller, std::span<const Mapping> mappin
     patch.address = *address;
     const auto [trampolines, jumps] = cpu::trampolines_for(sites, patch);
     code.write(*address, trampolines);
-    for (std::size_t i = 0; i < sites.size(); ++i)
-      code.write(address_of(sites[i]), jumps[i]);
+    for (const auto& [site, jump] : std::views::zip(sites, jumps))
+      code.write(address_of(site), jump);
   }
 }
 

@@ -69,7 +69,7 @@ bool may_be_recent(const TimedCall& call, const Subject& subject, const Timestam
 bool is_of_installation(std::string_view path) {
   return (path.starts_with("/usr/lib/") || path.starts_with("/lib/") ||
           path.starts_with("/usr/share/")) &&
-         path.find("..") == std::string_view::npos;
+         !path.contains("..");
 }
 
 Nanos nanos_of_stamp(const statx_timestamp& stamp) {

@@ -58,7 +58,7 @@ void HeldCalls::expire(ClockReading now) {
 void HeldCalls::watch(std::vector<pollfd>& watched) const {
   for (const auto& [thread, held] : held_) {
     const std::vector<pollfd>& own = held.blocking.descriptors;
-    if (held.cause == Cause::none) watched.insert(watched.end(), own.begin(), own.end());
+    if (held.cause == Cause::none) watched.append_range(own);
   }
 }
 

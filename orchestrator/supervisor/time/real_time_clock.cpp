@@ -109,7 +109,7 @@ const RealTimeClock::Thread& RealTimeClock::thread_of(const Caller& caller) {
 std::vector<pid_t> RealTimeClock::processes() const {
   std::vector<pid_t> own;
   for (const node::TaskStat& one : node::descendants_of(::getpid())) {
-    if (threads_.contains(one.pid) || std::ranges::count(own, one.parent) > 0)
+    if (threads_.contains(one.pid) || std::ranges::contains(own, one.parent))
       own.push_back(one.pid);
   }
   return own;

@@ -45,7 +45,7 @@ FileStamps Timestamps::of_file(node::FileId file, const FileStamps& stamps, Nano
       on_change(file, Change::creation, wall_now);
     own = files_.at(file).stamps;
   }
-  const auto chosen = [&](Nanos FileStamps::*which, bool can_be_set) {
+  const auto chosen = [&](Nanos FileStamps::* which, bool can_be_set) {
     const Nanos stamp = stamps.*which;
     return !is_recent(stamp) || (can_be_set && set_by_programs_.contains(stamp)) ? stamp
                                                                                  : own.*which;

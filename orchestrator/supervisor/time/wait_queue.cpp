@@ -8,7 +8,7 @@
 namespace supervisor {
 
 void WaitQueue::add(ThreadId thread, const Wait& wait) {
-  RAFT_ASSERT(std::ranges::count(waiting_, thread, &Waiting::thread) == 0);
+  RAFT_ASSERT(!std::ranges::contains(waiting_, thread, &Waiting::thread));
   waiting_.push_back({thread, wait});
 }
 

@@ -443,7 +443,7 @@ class LockDecision {
   void add_shape(std::size_t lane, const Call& call, raft::Time to, Severity severity,
                  std::string label, std::vector<std::size_t> violations = {}) {
     if (const auto wrong = wrong_calls_.find(&call); wrong != wrong_calls_.end())
-      violations.insert(violations.end(), wrong->second.begin(), wrong->second.end());
+      violations.append_range(wrong->second);
     analysis_.picture.shapes.push_back({lane, call.ended.at, std::max(call.ended.at, to), severity,
                                         call.ended.line, std::move(label), std::move(violations)});
   }

@@ -18,7 +18,7 @@ bool have_equal_members(const Replicas& replicas) {
     if (!replica.members.empty()) lists.insert(replica.members);
   return lists.empty() || (lists.size() == 1 && std::ranges::all_of(replicas, [&](const auto& one) {
                              const bool is_listed =
-                                 std::ranges::count(*lists.begin(), node::node_name(one.first)) > 0;
+                                 std::ranges::contains(*lists.begin(), node::node_name(one.first));
                              return is_listed != one.second.members.empty();
                            }));
 }
@@ -28,7 +28,7 @@ bool have_members_of(const node::RequestFields& change, const Replicas& replicas
     const std::vector<std::string>& members = one.second.members;
     if (members.empty() || !resizes(change.change)) return true;
     if (change.change == node::QueueChange::scale) return std::ssize(members) == change.count;
-    return (std::ranges::count(members, change.peer) > 0) ==
+    return (std::ranges::contains(members, change.peer)) ==
            (change.change == node::QueueChange::add_peer);
   });
 }

@@ -61,7 +61,7 @@ class EndingOfQueue {
     const Replicas compared = replicas();
     for (raft::NodeId node{1}; node.value <= record_.incidents.nodes(); ++node) {
       if (compared.contains(node)) continue;
-      const bool has_answered = std::ranges::count(queue_.inspections, node, &Call::node) > 0;
+      const bool has_answered = std::ranges::contains(queue_.inspections, node, &Call::node);
       if (has_answered) {
         allow(kQueueCopiesDiffer, fmt::format("no comparison of {} on {}, which is damaged or down",
                                               quoted_name(), node::node_name(node)));

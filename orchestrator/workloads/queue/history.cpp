@@ -9,7 +9,7 @@ namespace {
 // An ack is for messages of its client's previous call.
 void add_ack(QueueHistory& queue, const Call& ack, const Call& fetch) {
   for (const node::QueueDelivery& one : fetch.reply.messages) {
-    if (std::ranges::count(ack.asked.receipts, one.receipt) == 0) continue;
+    if (!std::ranges::contains(ack.asked.receipts, one.receipt)) continue;
     queue.messages[one.value].acks.push_back(&ack);
     if (one.position != 0) queue.acks_by_position.emplace(one.position, &ack);
   }

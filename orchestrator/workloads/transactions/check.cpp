@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <ranges>
 #include <set>
 #include <span>
 
@@ -205,7 +206,7 @@ class TransactionDecision {
       const FinalList* with = nullptr;
       const FinalList* without = nullptr;
       for (const FinalList& read : lists_.finals_of(append.first)) {
-        if (std::ranges::count(read.step->list, append.second) > 0) {
+        if (std::ranges::contains(read.step->list, append.second)) {
           with = &read;
         } else if (writer->precedes(*read.call)) {
           without = &read;
@@ -390,7 +391,7 @@ class TransactionDecision {
     Violation& violation = analysis_.add(kForkedRead, account, {&final, fork.reader, fork.missing});
     violation.subject_at = fork.reader->ended.at;
     if (fork.missing != nullptr) violation.missing = fork.missing->as_write();
-    if (fork.missing != nullptr && std::ranges::count(fork.final->step->list, fork.element) == 0)
+    if (fork.missing != nullptr && !std::ranges::contains(fork.final->step->list, fork.element))
       violation.last_read_at = last_fresh_read_of({fork.key, fork.element});
     mark(*fork.reader, "contradicted");
   }
@@ -409,7 +410,7 @@ class TransactionDecision {
       if (!reported_.insert(broken->id).second) continue;
       std::vector<const Call*> involved;  // the latest first
       for (const Call* call : examined.calls)
-        if (std::ranges::count(anomaly.lines, call->ended.line) > 0) involved.push_back(call);
+        if (std::ranges::contains(anomaly.lines, call->ended.line)) involved.push_back(call);
       RAFT_ASSERT(!involved.empty());
       const Write earliest = involved.front()->as_write();
       std::ranges::sort(involved, std::greater{}, [](const Call* one) { return one->ended.line; });
@@ -483,8 +484,8 @@ class TransactionDecision {
     if (!examined.found.cycle.empty())
       return draw_cycle(examined, Severity::good, {analysis_.latest()});
     analysis_.picture.title += ", with an anomaly: " + anomaly.name;
-    for (auto call = involved.rbegin(); call != involved.rend(); ++call)
-      draw_in_own_lane(**call, Severity::good, {analysis_.latest()});
+    for (const auto* call : involved | std::views::reverse)
+      draw_in_own_lane(*call, Severity::good, {analysis_.latest()});
   }
 
   void draw_clients() {

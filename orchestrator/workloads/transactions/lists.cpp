@@ -80,7 +80,7 @@ Survivors survivors_of(const Lists& lists, const std::set<const Call*>& aside) {
   Survivors survivors;
   for (const auto& [append, writer] : lists.writers) {
     const FinalList* final = longest_final(lists, append.first);
-    if (final != nullptr && std::ranges::count(final->step->list, append.second) == 0)
+    if (final != nullptr && !std::ranges::contains(final->step->list, append.second))
       survivors.undone.insert(writer);
   }
   for (const Call* call : lists.calls) {

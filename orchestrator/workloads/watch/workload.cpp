@@ -87,7 +87,7 @@ class WatchGenerator final : public OperationGenerator {
     const Key& key = keys_[key_of(client)];
     const auto last = key.final_revisions.find(key.last_value);
     const bool began_later = last != key.final_revisions.end() && watcher.floor >= last->second;
-    return !began_later && std::ranges::count(watcher.final_values, key.last_value) == 0;
+    return !began_later && !std::ranges::contains(watcher.final_values, key.last_value);
   }
 
   // The checks of registers know no deletes.

@@ -111,7 +111,7 @@ void set_option(int socket, int level, int option, int value) {
 }
 
 void handle(int signal, int flags) {
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = [](int) { handled = handled + 1; };
   action.sa_flags = flags;
   ::sigaction(signal, &action, nullptr);
@@ -152,7 +152,7 @@ int main(int count, char** arguments) {
   const std::vector<std::string> named(arguments + 1, arguments + count);
   std::map<pid_t, std::string> children;
   for (const auto& [name, check] : behaviours()) {
-    if (named.empty() || std::ranges::count(named, name) > 0) children[in_child(check)] = name;
+    if (named.empty() || std::ranges::contains(named, name)) children[in_child(check)] = name;
   }
   int status = 0;
   for (pid_t child = 0; (child = ::wait(&status)) > 0;) {

@@ -234,9 +234,7 @@ BEHAVIOUR(locks_are_handed_to_their_waiters) {
 BEHAVIOUR(crossed_record_locks_fail) {
   const int fd = ::open("crossed", O_CREAT | O_RDWR, 0600);
   const auto lock = [fd](off_t byte) {
-    struct flock range {
-      F_WRLCK, SEEK_SET, byte, 1, 0
-    };
+    struct flock range{F_WRLCK, SEEK_SET, byte, 1, 0};
     return ::fcntl(fd, F_SETLKW, &range) == 0 ? 0 : errno;
   };
   const Ends locked = new_pipe();
@@ -266,7 +264,7 @@ BEHAVIOUR(input_sends_a_signal) {
 
 BEHAVIOUR(file_locks_wait) {
   const int fd = ::open("locked", O_CREAT | O_RDWR, 0600);
-  struct flock whole {};
+  struct flock whole{};
   whole.l_type = F_WRLCK;
   CHECK(::fcntl(fd, F_SETLKW, &whole) == 0 && ::flock(fd, LOCK_EX) == 0);
   const pid_t child = in_child([&] {

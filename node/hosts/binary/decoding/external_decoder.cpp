@@ -60,7 +60,7 @@ std::string ExternalDecoder::await_line() {
   constexpr std::size_t kMaxLineBytes = 128 << 20;
   raft::Duration waited{};
   raft::Time last_poll = proxy::monotonic_now();
-  while (unread_.find('\n') == std::string::npos) {
+  while (!unread_.contains('\n')) {
     if (program_.end()) fail("ended with " + program_.end()->text());
     if (waited >= kPatience)
       fail("does not answer. It must end each answer with an empty line, and flush stdout");

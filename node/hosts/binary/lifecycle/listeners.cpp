@@ -24,7 +24,7 @@ std::string address_text(int family, const void* bytes) {
   ::inet_ntop(family, bytes, text.data(), text.size());
   std::string address = text.data();
   if (address.starts_with("::ffff:")) address.erase(0, 7);  // Java listens on IPv4 in this way
-  return address.find(':') == std::string::npos ? address : '[' + address + ']';
+  return !address.contains(':') ? address : '[' + address + ']';
 }
 
 }  // namespace

@@ -33,7 +33,7 @@ MovedPaths& moved_paths() {
 }
 
 bool can_move_paths() {
-  struct statx root {};
+  struct statx root{};
   return ::statx(AT_FDCWD, "/", 0, 0, &root) == 0 &&
          (root.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
 }

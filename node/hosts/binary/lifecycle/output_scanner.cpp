@@ -39,7 +39,7 @@ std::size_t find_report(std::string_view line, const ForbiddenOutput& report) {
       (has_column ||
        std::ranges::any_of(std::array{".c", ".cc", ".cpp", ".cxx", ".h", ".hpp"}, ends_file));
   const bool is_place = has_line || before.ends_with("<unknown>");
-  return is_place && before.find("panic") == std::string_view::npos ? at : std::string_view::npos;
+  return is_place && !before.contains("panic") ? at : std::string_view::npos;
 }
 
 // Tells the reports of one sanitizer apart: by the error's type, and by its place if the line has
@@ -119,8 +119,8 @@ std::optional<ForbiddenLine> OutputScanner::on_sdk_line(std::string_view line) {
   if (assertion->state != SdkAssertion::State::failed) return std::nullopt;
   const std::string& message = assertion->message;
   const auto rule = std::ranges::find_if(forbidden_, [&message](const ForbiddenOutput& one) {
-    return one.is_assertion && (one.text == ForbiddenOutput::kAnyAssertion ||
-                                message.find(one.text) != std::string::npos);
+    return one.is_assertion &&
+           (one.text == ForbiddenOutput::kAnyAssertion || message.contains(one.text));
   });
   if (rule == forbidden_.end() || !is_news(*rule, message)) return std::nullopt;
   return ForbiddenLine{&*rule, std::string(squall::first_bytes(message, kMaxQuotedBytes)),

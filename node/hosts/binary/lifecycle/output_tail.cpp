@@ -84,7 +84,7 @@ std::string OutputTail::last_lines() const {
   if (text.empty()) return "; it printed nothing";
   // A stack can push the reason out of sight.
   const std::string reason(squall::first_bytes(read_crash(tail_).cause, kBytesOfLastLine / 2));
-  const bool is_hidden = text.find(reason) == std::string::npos;
+  const bool is_hidden = !text.contains(reason);
   return fmt::format("; its last lines: {}{}", is_hidden ? reason + " | ... | " : "", text);
 }
 
@@ -92,7 +92,7 @@ std::string OutputTail::first_and_last_lines() const {
   const std::string_view line = std::string_view(head_).substr(0, head_.find_first_of("\r\n"));
   const std::string first(squall::first_bytes(line, kBytesOfFirstLine));
   std::string last = last_lines();
-  if (last.find(first) != std::string::npos) return last;
+  if (last.contains(first)) return last;
   return fmt::format("; its first line: {}{}", first, last);
 }
 

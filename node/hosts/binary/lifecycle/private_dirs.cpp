@@ -53,7 +53,7 @@ void remove_all_but(const std::filesystem::path& folder,
     if (is_link_to_machine(entry.path())) continue;
     if (!entry.is_symlink() && entry.is_directory()) {
       remove_all_but(entry.path(), mounted);
-      if (std::ranges::count(mounted, entry.path()) > 0 || !std::filesystem::is_empty(entry.path()))
+      if (std::ranges::contains(mounted, entry.path()) || !std::filesystem::is_empty(entry.path()))
         continue;
     }
     std::filesystem::remove(entry.path());

@@ -19,8 +19,7 @@ bool may_refuse_root(std::string_view printed) {
   const std::string output = squall::lower_case(printed);
   constexpr std::array kWords{" root",     "\"root\"",     "'root'",
                               "superuser", "unprivileged", "non-root"};
-  return std::ranges::any_of(
-      kWords, [&output](const char* word) { return output.find(word) != std::string::npos; });
+  return std::ranges::any_of(kWords, [&output](const char* word) { return output.contains(word); });
 }
 
 // The script of `sh -c` may name programs that only the user's PATH has. Only their folders are
@@ -33,8 +32,7 @@ std::string path_for_script(const ServerSpec::Command& command, std::string path
   if (command.end() - shell < 3) return path;
   std::string script = shell[2];
   std::ranges::replace_if(
-      script,
-      [](char c) { return std::string_view(";&|()`'\"").find(c) != std::string_view::npos; }, ' ');
+      script, [](char c) { return std::string_view(";&|()`'\"").contains(c); }, ' ');
   std::istringstream words(script);
   for (std::string word; words >> word;) {
     if (!find_program(word, path, "/").empty()) continue;
@@ -87,7 +85,7 @@ WatchedProcess::Plan ServerCommands::in_config_folder(std::string_view what,
 WatchedProcess::Plan ServerCommands::driver() const {
   ServerSpec::Command command = spec_.driver;
   for (std::string& word : command) {
-    const bool is_list = word.find("{member") != word.npos || word.find("{peer") != word.npos;
+    const bool is_list = word.contains("{member") || word.contains("{peer");
     if (addresses_.has_remote_drivers && !is_list)
       word = squall::replaced(word, "{address}", addresses_.address_of(kMirror));
   }
@@ -121,9 +119,8 @@ ServerSpec::Command ServerCommands::with_folders(const ServerSpec::Command& comm
   constexpr std::string_view kStates = "{states}";
   ServerSpec::Command filled;
   for (std::string word : command) {
-    if (word.find(kShared) != std::string::npos)
-      word = squall::replaced(word, kShared, folder_.shared().native());
-    if (states.empty() || word.find(kStates) == std::string::npos) {
+    if (word.contains(kShared)) word = squall::replaced(word, kShared, folder_.shared().native());
+    if (states.empty() || !word.contains(kStates)) {
       filled.push_back(std::move(word));
       continue;
     }
@@ -192,7 +189,7 @@ WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,
   const std::string name = plan.command[0];
   plan.command[0] = find_program(name, folders, folder);
   if (!plan.command[0].empty()) return plan;
-  const bool is_path = name.find('/') != std::string::npos;
+  const bool is_path = name.contains('/');
   throw std::runtime_error(
       fmt::format("cannot run {}: '{}' is {}", what, name,
                   is_path ? "not an executable file" : "not installed, or not in PATH"));

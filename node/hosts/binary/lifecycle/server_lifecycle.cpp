@@ -269,7 +269,7 @@ void ServerLifecycle::start_process(NodeProcess& process) {
   if ((has_joined_ || joins_first_node) && process.is_main() && !spec_.join.empty())
     command = &spec_.join;
   ServerSpec::Command words = *command;
-  if (process.is_main()) words.insert(words.end(), flags_once_.begin(), flags_once_.end());
+  if (process.is_main()) words.append_range(flags_once_);
   if (process.is_main()) flags_once_.clear();
   WatchedProcess::Plan plan = commands_.in_work_folder(title_of(spec), words);
   plan.fill = [this](std::string_view text) { return commands_.fill(text); };

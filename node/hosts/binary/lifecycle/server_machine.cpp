@@ -164,8 +164,7 @@ std::string search_path_with(const std::string& folders) {
 
 std::string find_program(const std::string& name, const std::string& search_path,
                          const std::filesystem::path& folder) {
-  if (name.find('/') != std::string::npos)
-    return is_executable_file(folder / name) ? (folder / name).string() : "";
+  if (name.contains('/')) return is_executable_file(folder / name) ? (folder / name).string() : "";
   std::istringstream folders(search_path);
   for (std::string one; std::getline(folders, one, ':');) {
     if (is_executable_file(folder / one / name)) return folder / one / name;

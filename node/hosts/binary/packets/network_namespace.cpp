@@ -149,7 +149,7 @@ bool route_ports_of_peers(Netlink& netlink, const std::vector<std::uint16_t>& po
 
 std::string reserved_ports_of(const LoopbackPorts& ports) {
   std::vector<std::uint16_t> all = ports.own;
-  all.insert(all.end(), ports.of_peers.begin(), ports.of_peers.end());
+  all.append_range(ports.of_peers);
   return fmt::format("{}", fmt::join(all, ","));
 }
 

@@ -6,7 +6,7 @@
 namespace node {
 
 std::optional<std::string> GoEvents::on_line(const std::string& line, std::uint64_t now_us) try {
-  if (!line.starts_with('{') || line.find("\"Action\":") == line.npos) return std::nullopt;
+  if (!line.starts_with('{') || !line.contains("\"Action\":")) return std::nullopt;
   const nlohmann::json event = nlohmann::json::parse(line);
   if (!event.contains("Test") && !event.contains("Package") && !event.contains("ImportPath"))
     return std::nullopt;

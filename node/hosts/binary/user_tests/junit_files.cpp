@@ -13,12 +13,11 @@ bool is_stub_of_report(const std::filesystem::path& path) {
   std::string start(100, '\0');
   std::ifstream file(path);
   file.read(start.data(), std::ssize(start));
-  const bool has_element =
-      file.good() || start.find("</") != start.npos || start.find("/>") != start.npos;
+  const bool has_element = file.good() || start.contains("</") || start.contains("/>");
   const std::string name = path.filename();
   return !has_element &&
          std::ranges::any_of(std::array{"TEST-", "pytest", "junit", "report", "result"},
-                             [&name](const char* word) { return name.find(word) != name.npos; });
+                             [&name](const char* word) { return name.contains(word); });
 }
 
 }  // namespace

@@ -214,8 +214,8 @@ JunitReport read_junit_report(std::istream& xml) {
     const bool is_last = !xml.good();
     const bool is_valid = XML_Parse(parser.get(), piece.data(), static_cast<int>(piece.size()),
                                     is_last ? XML_TRUE : XML_FALSE) == XML_STATUS_OK;
-    const bool is_report = reading.root.empty() ? piece.find("<testsuite") != piece.npos
-                                                : reading.root.starts_with("testsuite");
+    const bool is_report =
+        reading.root.empty() ? piece.contains("<testsuite") : reading.root.starts_with("testsuite");
     if (!is_report) return {};
     if (!is_valid) {
       return {reading.finish(), fmt::format("line {}: {}", current_xml_line(parser.get()),

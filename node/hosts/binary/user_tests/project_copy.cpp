@@ -38,7 +38,7 @@ bool is_tagged_build_folder(const fs::path& folder) {
   constexpr std::array kUsualNames{"target", "build", "builddir", "out", "bin", "dist"};
   return has_any_file(folder, {"CACHEDIR.TAG"}) &&
          (has_any_file(folder, {".rustc_info.json", "build.ninja", "CMakeCache.txt"}) ||
-          std::ranges::count(kUsualNames, folder.filename().native()) > 0);
+          std::ranges::contains(kUsualNames, folder.filename().native()));
 }
 
 // Runners look upwards for their settings, and a Go module may replace one with `../api`. So the
@@ -139,7 +139,7 @@ void ProjectCopy::list_products(const fs::path& folder) {
     const fs::path path = folder / original.filename();
     if (fs::is_symlink(original) || ::access(original.c_str(), R_OK | X_OK) != 0) continue;
     if (fs::is_directory(original)) {
-      if (std::ranges::count(kIntermediate, original.filename().native()) == 0) list_products(path);
+      if (!std::ranges::contains(kIntermediate, original.filename().native())) list_products(path);
     } else if (fs::is_regular_file(original) &&
                product_bytes_ + fs::file_size(original) <= kMaxProjectBytes) {
       entries_.push_back({Entry::Type::file, path, {}, fs::last_write_time(original)});

@@ -45,8 +45,7 @@ std::string place_and_details(const nlohmann::json& assertion) {
 
 // The C++ SDK copies any bytes into its strings, and Python's writes NaN and Infinity.
 std::string as_strict_json(std::string text) {
-  std::ranges::replace_if(
-      text, [](unsigned char c) { return c < ' ' || c >= 0x80; }, '?');
+  std::ranges::replace_if(text, [](unsigned char c) { return c < ' ' || c >= 0x80; }, '?');
   for (const std::string_view word :
        {"-Infinity", "Infinity", "NaN", "-nan", "nan", "-inf", "inf"}) {
     for (std::size_t at = 1; (at = text.find(word, at)) != std::string::npos; ++at) {
@@ -75,7 +74,7 @@ std::optional<SdkAssertion> read_sdk_assertion(std::string_view line) try {
 }
 
 bool looks_like_sdk_assertion(std::string_view line) {
-  return line.find("antithesis_assert") != std::string_view::npos;
+  return line.contains("antithesis_assert");
 }
 
 }  // namespace node

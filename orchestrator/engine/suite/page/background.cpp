@@ -21,8 +21,7 @@ KeptRun kept_run(const fs::path& folder, const fs::path& out) {
   std::string url = "./";
   for (const char c : fs::proximate(folder, out, none).string()) {
     const auto byte = static_cast<unsigned char>(c);
-    const bool is_plain =
-        std::isalnum(byte) != 0 || std::string_view("/._-").find(c) != std::string_view::npos;
+    const bool is_plain = std::isalnum(byte) != 0 || std::string_view("/._-").contains(c);
     url += is_plain ? std::string(1, c) : fmt::format("%{:02X}", byte);
   }
   return {url + '/', fs::exists(folder / "report.html", none)};

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -28,9 +29,8 @@ class Grid {
   std::string html(const ScenarioList& list, std::size_t number, bool is_alone) const {
     const SuiteSummary::Counts counts = outcomes([](const Combination&) { return true; });
     std::vector<std::string> score;
-    for (std::size_t i = 0; i < counts.size(); ++i)
-      if (counts.at(i) > 0)
-        score.push_back(fmt::format("{} {}", counts.at(i), SuiteSummary::kOutcomeNames.at(i)));
+    for (const auto& [count, name] : std::views::zip(counts, SuiteSummary::kOutcomeNames))
+      if (count > 0) score.push_back(fmt::format("{} {}", count, name));
     std::string columns;
     for (const Combination& one : file_.combinations)
       columns += column(one, list);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -39,7 +40,7 @@ std::string rules_with(const checks::PointCounts& points) {
 // A run names a check's rule, and the reader may know it only by its title in Raft.
 std::string titles_of(const std::vector<std::string>& ids) {
   const auto is_among = [&ids](const checks::Rule* own) {
-    return std::ranges::count(ids, own->id) > 0;
+    return std::ranges::contains(ids, own->id);
   };
   std::vector<std::string_view> titles;
   for (const checks::RaftRule& rule : checks::raft_rules())
@@ -179,11 +180,8 @@ std::string list_controls(const SuiteSummary& summary) {
       R"(<input type="search" aria-label="Search" autocomplete="off" )"
       R"(placeholder="Search names, paths, topics and rules"><button value="">all {}</button>)",
       summary.cases.size());
-  for (std::size_t i = 0; i < summary.totals.size(); ++i) {
-    if (summary.totals.at(i) > 0)
-      html += fmt::format(R"(<button value="{0}">{0} {1}</button>)",
-                          SuiteSummary::kOutcomeNames.at(i), summary.totals.at(i));
-  }
+  for (const auto& [total, name] : std::views::zip(summary.totals, SuiteSummary::kOutcomeNames))
+    if (total > 0) html += fmt::format(R"(<button value="{0}">{0} {1}</button>)", name, total);
   return html + "<output class=\"soft\"></output></div>\n";
 }
 

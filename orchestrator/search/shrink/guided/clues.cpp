@@ -40,17 +40,16 @@ class StepTimeline {
     Span& step = steps_.back();
     if (!is_finishing_ || std::holds_alternative<evidence::Finishing>(event.detail))
       step.end = event.at;
-    const bool is_cited = std::ranges::count(cited_, event.where) > 0;
+    const bool is_cited = std::ranges::contains(cited_, event.where);
     const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail);
     is_killed_by_finish_ |= is_finishing_ && killed != nullptr && killed->node == guilty_;
     if (is_cited && std::holds_alternative<evidence::NodeExited>(event.detail))
       needs_final_restart_ = is_killed_by_finish_;
     if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
-      if (std::ranges::count(fault->targets, guilty_) > 0)
+      if (std::ranges::contains(fault->targets, guilty_))
         step.suspicion |= suspected::kHitsGuiltyNode;
       if (is_cited) step.suspicion |= suspected::kIsNamed;
-      if (fault->traits().touches_disk())
-        step.disks.insert(step.disks.end(), fault->targets.begin(), fault->targets.end());
+      if (fault->traits().touches_disk()) step.disks.append_range(fault->targets);
     } else if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
       if (is_cited) cited_disks_.emplace_back(steps_.size(), disk->node);
     } else if (is_cited && killed != nullptr) {
@@ -85,7 +84,7 @@ class StepTimeline {
   // A write may fail long after the step that began its fault.
   void blame_disk_faults() {
     for (auto [end, node] : cited_disks_) {
-      while (end > 0 && std::ranges::count(steps_[end - 1].disks, node) == 0)
+      while (end > 0 && !std::ranges::contains(steps_[end - 1].disks, node))
         --end;
       if (end > 0) steps_[end - 1].suspicion |= suspected::kIsNamed;
     }

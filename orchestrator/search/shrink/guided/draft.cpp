@@ -133,7 +133,7 @@ Draft draft_of(const scenario::Scenario& failing, const Tree& tree, const Clues&
 
 Draft with_only(Draft draft, const std::vector<std::size_t>& motifs) {
   std::erase_if(draft.steps, [&motifs](const Draft::Step& step) {
-    return step.motif != Draft::kWarmUp && std::ranges::count(motifs, step.motif) == 0;
+    return step.motif != Draft::kWarmUp && !std::ranges::contains(motifs, step.motif);
   });
   return draft;
 }

@@ -126,8 +126,7 @@ std::vector<Edit> edits_of_other_steps(const Draft& draft) {
   add_removals(
       draft, [](const Tree& step) { return !disturbs(step) && !step.find("sleep"); }, edits);
   const std::size_t first_sleep = edits.size();
-  add_removals(
-      draft, [](const Tree& step) { return step.find("sleep") != nullptr; }, edits);
+  add_removals(draft, [](const Tree& step) { return step.find("sleep") != nullptr; }, edits);
   for (std::size_t i = first_sleep; i < edits.size(); ++i)
     edits[i].chances = Edit::Chances::fewer;
   return edits;

@@ -76,7 +76,7 @@ class LinePicker final : public evidence::Observer {
   }
 
  private:
-  bool is_proof(evidence::Where line) const { return std::ranges::count(proof_, line) > 0; }
+  bool is_proof(evidence::Where line) const { return std::ranges::contains(proof_, line); }
 
   // A stack trace is printed at once, and says the most in its first lines.
   std::string last_output() const {

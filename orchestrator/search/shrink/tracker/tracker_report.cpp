@@ -65,7 +65,7 @@ std::string commands_of_node(const scenario::Scenario& scenario, raft::NodeId no
   for (const auto& [file, content] : server.files) {
     const std::string filled = values.fill(content);
     std::string end = "EOF";
-    while (filled.find(end) != std::string::npos)
+    while (filled.contains(end))
       end += '_';
     text += fmt::format("cat >{0} <<'{1}'\n{2}{3}{1}\n",
                         engine::shell_quoted(values.config + '/' + file), end, filled,
@@ -92,18 +92,15 @@ std::string comments_on(const std::vector<std::string>& assignments, const std::
   std::istringstream lines(kind_file);
   for (std::string line; std::getline(lines, line);) {
     const std::size_t begin = line.find_first_not_of(' ');
-    comments +=
-        begin != std::string::npos && line[begin] == '#' && line.find("SPDX-") == std::string::npos
-            ? line.substr(begin + 1)
-            : ". ";
+    comments += begin != std::string::npos && line[begin] == '#' && !line.contains("SPDX-")
+                    ? line.substr(begin + 1)
+                    : ". ";
   }
   std::string chosen;
   for (std::size_t begin = 0, end = 0; begin < comments.size(); begin = end + 2) {
     end = std::min(comments.find(". ", begin), comments.size());
     const std::string sentence = comments.substr(begin, end - begin);
-    const auto is_in_it = [&sentence](const std::string& one) {
-      return sentence.find(one) != std::string::npos;
-    };
+    const auto is_in_it = [&sentence](const std::string& one) { return sentence.contains(one); };
     if (std::ranges::any_of(assignments, is_in_it))
       chosen += ' ' + sentence.substr(sentence.find_first_not_of(' ')) +
                 (sentence.ends_with('.') ? "" : ".");

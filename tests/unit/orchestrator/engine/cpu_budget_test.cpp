@@ -36,7 +36,9 @@ TEST(CpuPin, a_name_has_one_holder_until_that_closes_its_socket) {
   const proxy::Descriptor second = new_socket();
   EXPECT_TRUE(engine::claim_name(first, name));
   EXPECT_FALSE(engine::claim_name(second, name));
-  { const proxy::Descriptor closed = std::move(first); }
+  {
+    const proxy::Descriptor closed = std::move(first);
+  }
   EXPECT_TRUE(engine::claim_name(second, name));
 }
 

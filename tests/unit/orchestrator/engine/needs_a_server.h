@@ -10,13 +10,12 @@
 inline bool needs_a_server(const std::filesystem::path& scenario) {
   std::string text;
   std::getline(std::ifstream(scenario), text, '\0');
-  return scenario.string().find("/scenarios/servers/") != std::string::npos ||
-         text.find("kind: etcd") != std::string::npos;
+  return scenario.string().contains("/scenarios/servers/") || text.contains("kind: etcd");
 }
 
 // Its combinations are too many for each way to run a scenario.
 inline bool has_parts(const std::filesystem::path& file) {
   std::string text;
   std::getline(std::ifstream(file), text, '\0');
-  return text.find("\nparts:") != std::string::npos;
+  return text.contains("\nparts:");
 }

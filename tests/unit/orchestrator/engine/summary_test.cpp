@@ -21,7 +21,7 @@ RunRecord run_that_breaks(const std::string& path, const std::vector<std::string
 
 SuiteSummary::RuleRow row_with(const SuiteSummary& summary, Point point) {
   return *std::ranges::find_if(summary.rules, [point](const auto& row) {
-    return std::ranges::count(row.rule->situations, point, &checks::Situation::point) > 0;
+    return std::ranges::contains(row.rule->situations, point, &checks::Situation::point);
   });
 }
 

@@ -49,7 +49,7 @@ class GuidedShrinking : public testing::Test {
     clues_.steps[kKill].suspicion = suspected::kIsNamed;
   }
 
-  bool has(const std::string& words) const { return text_.find(words) != std::string::npos; }
+  bool has(const std::string& words) const { return text_.contains(words); }
 
   void shrink(const Chance& chance, void (GuidedShrinker::*how)() = &GuidedShrinker::shrink) {
     const scenario::Scenario failing = scenario_of(tree_from(kSoaked)).value();

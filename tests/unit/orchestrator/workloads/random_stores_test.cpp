@@ -189,7 +189,7 @@ class RandomLists final : public RandomStore {
         continue;
       }
       step.list = snapshot[step.key];
-      step.list.insert(step.list.end(), own[step.key].begin(), own[step.key].end());
+      step.list.append_range(own[step.key]);
     }
     if (appends) states_.push_back(std::move(latest));
     return node::ReplyFields{.txn = std::move(steps)};

@@ -123,7 +123,7 @@ TEST(WatchCheck, a_put_hides_a_power_loss_unless_its_key_is_watched) {
     check->attach(replay);
     run.tell(*check);
     const std::string gap = check->finish("service", {}).message;
-    EXPECT_EQ(gap.find("still had its write") == std::string::npos, is_watched) << gap;
+    EXPECT_EQ(!gap.contains("still had its write"), is_watched) << gap;
   }
 }
 
