@@ -119,7 +119,7 @@ std::uint16_t RequestTemplates::port_of(const Tree& described) const {
   const Tree* port = setting(described, "port");
   if (port != nullptr && !port->children.empty())
     port = &port->children[std::min(self_ - layout_.first_number, port->children.size() - 1)];
-  return port != nullptr ? static_cast<std::uint16_t>(std::atoi(port->shown().c_str())) : 0;
+  return port != nullptr ? squall::leading_number<std::uint16_t>(port->shown()).value_or(0) : 0;
 }
 
 const Tree* RequestTemplates::setting(const Tree& request, std::string_view key) const {

@@ -161,7 +161,8 @@ Command declare_serve(CLI::App& serve) {
 Command declare_play(CLI::App& play) {
   auto options = std::make_shared<web::PlayOptions>();
   options->commit = commands::built_from();
-  const auto add = [&](const char* name, auto& number, const char* help, CLI::Validator range) {
+  const auto add = [&](const char* name, auto& number, const char* help,
+                       const CLI::Validator& range) {
     play.add_option(name, number, help)->check(range)->type_name("N")->capture_default_str();
   };
   add("--nodes", options->nodes, "the number of nodes", whole_number(1, 15));

@@ -152,6 +152,7 @@ squall::Result<std::vector<TestCommand>> commands_of_test(TestWords words) {
   const auto program = std::ranges::find_if_not(words, node::is_assignment);
   const bool states_path = std::any_of(
       words.begin(), program, [](const std::string& word) { return word.starts_with("PATH="); });
+  // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): *program changes below
   const std::string named = *program;
   std::error_code unreadable;
   if (const auto script = TestCommand{words}.script()) {

@@ -51,6 +51,7 @@ ActingAs::ActingAs(const Identity& identity) {
   checked(set_effective(identity.capabilities), "take the capabilities of a node");
 }
 
+// NOLINTNEXTLINE(bugprone-exception-escape): own() throws only at its first call
 ActingAs::~ActingAs() {
   if (!is_changed_) return;
   const int error = errno;

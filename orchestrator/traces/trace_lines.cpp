@@ -87,7 +87,7 @@ std::string TraceLines::repeated_field() const {
 }
 
 squall::Result<std::optional<checks::TracedState>> TraceLines::read(std::string_view line) {
-  const squall::Error damaged{"is not a JSON object"};
+  squall::Error damaged{"is not a JSON object"};
   if (line.contains('\0')) return squall::Error{"is binary data or UTF-16"};
   const std::string_view name =
       std::string_view(mapping_.node).substr(mapping_.node.rfind('.') + 1);

@@ -253,7 +253,8 @@ class Node {
     const Number leader_commit = in.number();
     for (std::uint32_t i = 0; i < message.entries; ++i) {
       Entry entry{in.number(), in.text()};
-      if (++index <= last() && log_[index].term != entry.term) {
+      ++index;
+      if (index <= last() && log_[index].term != entry.term) {
         host_->truncate(host_, index);
         log_.resize(index);
       }

@@ -65,7 +65,7 @@ int main(int count, char** arguments) {
   if (flaw == "overrun") {
     const auto bytes = std::make_unique<char[]>(8);
     escaped = bytes.get();
-    escaped[8] = 1;
+    escaped[8] = 1;  // NOLINT(clang-analyzer-security.ArrayBound): the planted flaw
   }
   if (flaw == "overflow") unguarded = INT_MAX - 1 + count;
   if (flaw == "race") {

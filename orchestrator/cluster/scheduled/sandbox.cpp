@@ -172,7 +172,8 @@ node::MissingRequirements probe_mounts() {
   if (child == 0) {
     report.failed = mount_own_proc();
     if (report.failed == nullptr && ::sethostname("n1", 2) != 0) report.failed = "name a node";
-    if (report.failed == nullptr && ::chroot("/") != 0) report.failed = "enter a node's root";
+    if (report.failed == nullptr && (::chroot("/") != 0 || ::chdir("/") != 0))
+      report.failed = "enter a node's root";
     report.error = errno;
     ::_exit(::write(reports.writer.get(), &report, sizeof report) < 0 ? 1 : 0);
   }

@@ -114,7 +114,7 @@ ResolvedScenario resolve_kinds(scenario::Scenario scenario, bool simulate, KindS
   squall::Result<scenario::Scenario> surveyed =
       surveys.complete(std::move(resolved.scaled), simulate);
   if (!surveyed) resolved.why_not_here = surveyed.error();
-  resolved.scaled = surveyed ? *std::move(surveyed) : written;
+  resolved.scaled = std::move(surveyed).value_or(written);
   resolved.system = system_of(written);
   resolved.provenance = provenance_of(written, simulate);
   resolved.is_reproducible = reproduces(written, simulate);

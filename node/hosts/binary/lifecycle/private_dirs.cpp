@@ -35,7 +35,8 @@ void link_to_machine(const std::filesystem::path& path, const std::filesystem::p
   const fs::path inside = is_for_all ? *entry : path.lexically_relative(dir);
   fs::path link = own;
   for (const fs::path& name : inside) {
-    if (fs::is_symlink(link /= name)) return;
+    link /= name;
+    if (fs::is_symlink(link)) return;
   }
   if (fs::exists(link)) return;
   fs::create_directories(link.parent_path());

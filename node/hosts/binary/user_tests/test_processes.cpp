@@ -209,7 +209,7 @@ void TestProcesses::report_assertions(std::uint64_t id, const std::vector<std::s
     const bool is_decisive = !assertion || report.what == TestNews::assertion_failed ||
                              reported_.contains({TestNews::sometimes_missed, report.assertion});
     if (!is_decisive && reported_.size() >= kMaxReportedAssertions) continue;
-    if (reported_.emplace(report.what, report.assertion).second) report_(std::move(report));
+    if (reported_.emplace(report.what, report.assertion).second) report_(report);
   }
 }
 

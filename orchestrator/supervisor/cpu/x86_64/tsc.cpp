@@ -113,8 +113,9 @@ class TrampolineWriter {
     using namespace std::string_view_literals;
     if (one.kind == Kind::rdtsc || one.kind == Kind::rdtscp) {
       code_ += "\x48\x8d\x64\x24\x80"sv;  // lea -128(%rsp), %rsp: past the red zone
-      code_ += transfer('\xe8', end(),
-                        address_ + static_cast<std::uint64_t>(squall_tsc_read - squall_tsc_begin));
+      // NOLINTNEXTLINE(clang-analyzer-security.PointerSub): both label one block of assembly
+      const auto read_offset = static_cast<std::uint64_t>(squall_tsc_read - squall_tsc_begin);
+      code_ += transfer('\xe8', end(), address_ + read_offset);
       code_ += "\x48\x8d\xa4\x24\x80\0\0\0"sv;                  // lea 128(%rsp), %rsp
       if (one.kind == Kind::rdtscp) code_ += "\xb9\0\0\0\0"sv;  // mov $0, %ecx: the CPU
       return;

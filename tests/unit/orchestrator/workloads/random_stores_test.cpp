@@ -101,7 +101,7 @@ class RandomStore {
     } else if (!open.reply) {
       open.reply = apply(open.request);
       return;
-    } else if ((learned = *open.reply)) {
+    } else if (learned = *open.reply; learned) {
       run_.answer(client, *learned, 1 + static_cast<unsigned>(below(3)));
     } else {
       run_.refuse(client);
