@@ -109,8 +109,9 @@ target_compile_definitions(squall PRIVATE SQUALL_VERSION="${PROJECT_VERSION}")
 add_dependencies(squall ask_for_the_commit squall-node squall-proxy squall-client)
 
 squall_use_pch(model_pch squall)
-squall_optimize("${SQUALL_COLD}" node_decoders node_rpc node_client node_hosts policy workloads
-  scenario supervisor inspect run traces report engine debugging search web commands squall)
+squall_optimize("${SQUALL_COLD}" node_process node_output node_decoders node_rpc node_client
+  node_hosts node_loop text policy workloads scenario supervisor inspect run traces report engine
+  debugging search web commands squall squall-client squall-node squall-proxy)
 squall_optimize(-O1 history)
 
 # squall looks for the shipped scenarios in ../share/squall, seen from its program.
