@@ -107,7 +107,9 @@ class Suites(CounterCase):
                     for test in json.loads(self.text_of("result.json"))["tests"]))
 
     def test_node_passes_only_if_a_test_has_run(self):
-        for exit_code, body in [(PASS, "it('answers', () => {});"), (UNKNOWN, ""),
+        for exit_code, body in [(PASS, "it('prints', () => console.log('\\u2716 retry (1ms)'));"),
+                                (PASS, "it('has', (t) => t.test('more', {skip: true}));"),
+                                (UNKNOWN, ""),
                                 (UNKNOWN, "it('later', (t) => t.skip('too old'));")]:
             for command in self.node_suite(body)[::2]:
                 with self.subTest(command=command, body=body):

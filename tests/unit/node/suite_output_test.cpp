@@ -76,13 +76,16 @@ TEST(SuiteOutput, NodesSpecBlamesAGroupOnlyIfNoTestInItFailed) {
 test at a.js:3:5
 ✖ are fresh (1.5ms)
   Error: stale
+
+test at a.js:9:1
+✖ hooks (2ms)
 npm error)")
                               .take_results();
   EXPECT_EQ(outcomes_of(cases),
-            "store > reads > are fresh failed;store > answers (fast) passed;"
-            "store > planned skipped;hooks > runs passed;hooks failed;");
-  EXPECT_EQ(cases.at(0).output, "Error: stale\n");
-  EXPECT_EQ(cases.at(0).took_us, 1500U);
+            "store > answers (fast) passed;store > planned skipped;hooks > runs passed;"
+            "store > reads > are fresh failed;hooks failed;");
+  EXPECT_EQ(cases.at(3).output, "Error: stale\n");
+  EXPECT_EQ(cases.at(3).took_us, 1500U);
 }
 
 TEST(SuiteOutput, NodesSignsAloneAreNoResults) {

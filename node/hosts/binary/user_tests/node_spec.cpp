@@ -46,11 +46,8 @@ void NodeSpec::on_line(std::string_view line, std::uint64_t now_us) {
   const std::size_t depth = indent / kIndent;
   std::optional<TestCase> test = spec_test_in(text);
   if (test && is_repeat) {
-    const auto failure = std::ranges::find_if(results_, [&test](const TestCase& one) {
-      return is_failure(one) && one.output.empty() &&
-             (one.name == test->name || one.name.ends_with(" > " + test->name));
-    });
-    if (failure != results_.end()) repeated_ = static_cast<std::size_t>(failure - results_.begin());
+    test->ended_us = now_us;
+    on_repeat(*std::move(test));
   } else if (test && depth <= groups_.size()) {
     test->ended_us = now_us;
     on_result(*std::move(test), depth);
@@ -70,15 +67,35 @@ void NodeSpec::on_result(TestCase test, std::size_t depth) {
     group.has_failure = group.has_failure || is_failure(test);
     test.name.insert(0, group.name + " > ");
   }
-  if (counts) hold_test(unconfirmed_, std::move(test));
+  if (counts || is_pass(test)) hold_test(counts ? unconfirmed_ : passed_groups_, std::move(test));
 }
 
-// A suite without tests is printed like a test that has passed, but is not counted as one.
-void NodeSpec::on_summary(bool has_passes) {
-  for (TestCase& test : std::exchange(unconfirmed_, {})) {
-    if (!has_passes && !is_failure(test)) test.outcome = TestCase::Outcome::skipped;
-    hold_test(results_, std::move(test));
+// Only the first mention of a failure shows its groups.
+void NodeSpec::on_repeat(TestCase test) {
+  const auto first = std::ranges::find_if(awaiting_repeat_, [&test](const TestCase& one) {
+    return one.name == test.name || one.name.ends_with(" > " + test.name);
+  });
+  if (first != awaiting_repeat_.end()) {
+    test = *first;
+    awaiting_repeat_.erase(first);
   }
+  const std::size_t place = results_.size();
+  if (is_failure(test)) hold_test(results_, std::move(test));
+  if (results_.size() > place) repeated_ = place;
+}
+
+// A suite without tests is printed like a test that has passed, and a test with subtests like a
+// suite. Only the count of passes tells them apart.
+void NodeSpec::on_summary(bool has_passes) {
+  if (has_passes && std::ranges::none_of(unconfirmed_, is_pass))
+    unconfirmed_.append_range(passed_groups_);
+  awaiting_repeat_.clear();
+  for (TestCase& test : std::exchange(unconfirmed_, {})) {
+    if (!has_passes && is_pass(test)) test.outcome = TestCase::Outcome::skipped;
+    TestCases& cases = is_failure(test) ? awaiting_repeat_ : results_;
+    hold_test(cases, std::move(test));
+  }
+  passed_groups_.clear();
   groups_.clear();
 }
 

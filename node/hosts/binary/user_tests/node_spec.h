@@ -27,12 +27,16 @@ class NodeSpec {
   };
 
   void on_result(TestCase test, std::size_t depth);
+  void on_repeat(TestCase test);
   void on_summary(bool has_passes);
 
   std::vector<Group> groups_;  // the open ones, outermost first
   TestCases unconfirmed_;      // other programs print these signs too, but not the summary
+  TestCases passed_groups_;
   TestCases results_;
-  // After its summary, Node.js repeats each failure with its error, below the test's location.
+  // After its summary, Node.js repeats each failure with its error, below the test's location. That
+  // tells them from lines that a test has printed.
+  TestCases awaiting_repeat_;
   bool is_below_location_ = false;
   std::optional<std::size_t> repeated_;  // in results_
 };

@@ -127,6 +127,7 @@ void TapStream::on_diagnostic(std::string_view text) {
   if (!open_) return;
   // Node.js calls a suite ok even if it has no tests.
   if (text == "type: 'suite'" && !is_failure(*open_)) open_->outcome = TestCase::Outcome::skipped;
+  if (text == "type: 'test'") open_has_body_ = true;
   if (text.starts_with(kDuration))
     open_->took_us = test_duration_us(decimal_at_start(text.substr(kDuration.size())) / 1000);
   if (std::ranges::none_of(kBookkeeping, [text](auto start) { return text.starts_with(start); }))
@@ -136,6 +137,7 @@ void TapStream::on_diagnostic(std::string_view text) {
 void TapStream::close_test() {
   if (open_) collect_subtests(open_depth_, *open_);
   open_.reset();
+  open_has_body_ = false;
 }
 
 // The parent decides whether the failure of a subtest counts, since it may expect one.
@@ -149,7 +151,9 @@ void TapStream::collect_subtests(std::size_t depth, TestCase parent) {
     if (is_failure(test) && !is_failure(parent)) test.outcome = TestCase::Outcome::skipped;
   }
   const bool fails_by_itself = is_failure(parent) && std::ranges::none_of(all, is_failure);
-  if (all.empty() || fails_by_itself) all.push_back(std::move(parent));
+  const bool passes_by_itself =
+      open_has_body_ && is_pass(parent) && std::ranges::none_of(all, is_pass);
+  if (all.empty() || fails_by_itself || passes_by_itself) all.push_back(std::move(parent));
   for (TestCase& test : all)
     hold_test(depth == 0 ? results_ : subtests_.back(), std::move(test));
 }

@@ -39,6 +39,7 @@ class TapStream {
   std::map<std::string, Namesakes> namesakes_;  // by title
   std::optional<TestCase> open_;                // its diagnostics may follow
   std::size_t open_depth_ = 0;
+  bool open_has_body_ = false;       // it is a test of Node.js, and no mere group of subtests
   std::vector<TestCases> subtests_;  // by the depth of their parent, which comes after them
   std::optional<std::size_t> yaml_indent_;
   std::optional<std::uint64_t> planned_;

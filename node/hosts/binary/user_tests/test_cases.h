@@ -19,6 +19,10 @@ inline bool is_failure(const TestCase& test) {
   return test.outcome == TestCase::Outcome::failed;
 }
 
+inline bool is_pass(const TestCase& test) {
+  return test.outcome == TestCase::Outcome::passed;
+}
+
 // A script may print "ok" for hours. Failures have room of their own.
 inline void hold_test(TestCases& cases, TestCase test) {
   constexpr std::size_t kMaxHeld = 10'000;
