@@ -9,6 +9,7 @@ import includes
 LICENCE = "SPDX-License-Identifier: Apache-2.0"
 CPP_SUFFIXES = (".h", ".cpp", ".hpp", ".hh", ".cc", ".cxx")
 SCRIPT_ENDINGS = ("CMakeLists.txt", ".cmake", ".sh", ".py")
+SCRIPTS = ("squall", ".ci/run", ".ci/toolchain")
 IMPURE_FILES = "tests/lint/impure.txt"
 
 SLOW_HEADER = re.compile(
@@ -75,8 +76,7 @@ def problems(root: Path, paths: list[str]) -> Iterator[str]:
         if not any(path.startswith(prefix) for path in paths):
             yield f"{IMPURE_FILES}: no file starts with {prefix}"
     for path in paths:
-        if path.endswith(CPP_SUFFIXES + SCRIPT_ENDINGS) or path in ("squall", ".ci/run",
-                                                                     ".ci/toolchain"):
+        if path.endswith(CPP_SUFFIXES + SCRIPT_ENDINGS) or path in SCRIPTS:
             for line, problem in file_problems(path, (root / path).read_text(), impure):
                 yield f"{path}:{line}: {problem}"
         if path.endswith(CPP_SUFFIXES):
