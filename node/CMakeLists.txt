@@ -43,5 +43,13 @@ endforeach()
 target_link_libraries(squall-client PRIVATE stdc++)
 target_link_options(squall-client PRIVATE LINKER:--as-needed)
 squall_use_pch(standard_pch squall-client)
+# The loader's search for its libraries is part of a simulated run. Without the folder that the
+# compiler may add, a seed from the package replays in a checkout. Sanitizers need that folder.
+if(CMAKE_INSTALL_RPATH AND NOT SQUALL_SANITIZE)
+  set(script ${CMAKE_CURRENT_BINARY_DIR}/client_search_path.cmake)
+  file(GENERATE OUTPUT ${script} CONTENT
+    "file(RPATH_SET FILE [[$<TARGET_FILE:squall-client>]] NEW_RPATH [[${CMAKE_INSTALL_RPATH}]])")
+  add_custom_command(TARGET squall-client POST_BUILD COMMAND ${CMAKE_COMMAND} -P ${script} VERBATIM)
+endif()
 
 add_subdirectory(adapters)

@@ -3,6 +3,7 @@
 # usage: install.sh CMAKE BUILD_DIRECTORY PREFIX
 # Installs squall in PREFIX and runs a scenario with the installed program.
 set -euo pipefail
+build=$(realpath "$2")
 rm -rf "$3"
 "$1" --install "$2" --prefix "$3" >/dev/null
 cd "$3"
@@ -24,4 +25,6 @@ for program in bin/*; do
       { echo "$program loads $library, which is in no package" >&2; exit 1; }
   done
 done
+# A seed replays in both only if the client's loader searches the same folders.
+diff <(readelf --dynamic bin/squall-client) <(readelf --dynamic "$build/bin/squall-client")
 bin/squall run --simulate --keep never --out runs share/squall/scenarios/first_light.yaml
