@@ -68,7 +68,7 @@ add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 # make exceptions uncatchable: see tests/format/unwind_tables.sh.
 include(CheckLinkerFlag)
 check_linker_flag(CXX -fuse-ld=gold SQUALL_HAS_GOLD)
-if(SQUALL_HAS_GOLD)
+if(SQUALL_HAS_GOLD AND NOT SQUALL_FUZZ)  # gold warns of each local symbol of clang's sanitizers
   add_link_options(-fuse-ld=gold)
 endif()
 
