@@ -18,6 +18,7 @@ std::string test_runner_of(const std::vector<std::string>& command) {
   if (name == "python" && command.end() - next > 1 && *next == "-m") name = next[1];
   if (name == "npx" && next != command.end() && *next == "jest") name = *next;
   if (name == "go" && (command.size() < 2 || command[1] != "test")) return {};
+  if (name == "node" && std::ranges::contains(command, "--test")) return name;
   return std::ranges::contains(kRunners, name) ? name : "";
 }
 

@@ -92,8 +92,7 @@ class Suites(CounterCase):
         self.write("package.json", '{"scripts": {"test": "node --test"}}')
         self.write(".npmrc", "update-notifier=false\n")
         self.write("store.test.js", NODE_SUITE % body)
-        return ["SQUALL_PROJECT=. node --test", "npm test",
-                "SQUALL_PROJECT=. node --test --test-reporter=spec"]
+        return ["node --test", "npm test", "node --test --test-reporter=spec"]
 
     def test_node_names_each_test(self):
         for command in self.node_suite("it('answers', () => {}); it.skip('later');"
@@ -114,6 +113,8 @@ class Suites(CounterCase):
             for command in self.node_suite(body)[::2]:
                 with self.subTest(command=command, body=body):
                     self.outcomes_of(exit_code, command)
+        self.node_suite("it('answers', () => {});")
+        self.outcomes_of(UNKNOWN, "node --test --test-name-pattern=typo")
 
     def test_a_doubtful_result_is_no_pass(self):
         for exit_code, script in [(PASS, 'echo "<testsuite/>" >r.xml'),

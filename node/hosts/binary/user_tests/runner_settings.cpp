@@ -36,8 +36,7 @@ void ask_node_for_tap(std::vector<std::string>& words, const Variables& environm
     return text.contains("--test-reporter") || text.contains("-config-file");
   };
   const auto options = environment.find("NODE_OPTIONS");
-  if (std::filesystem::path(words.front()).filename() == "node" &&
-      std::ranges::contains(words, "--test") && std::ranges::none_of(words, names_reporter) &&
+  if (std::ranges::none_of(words, names_reporter) &&
       (options == environment.end() || !names_reporter(options->second)))
     words.insert(words.begin() + 1, "--test-reporter=tap");
 }
@@ -49,7 +48,6 @@ void set_up_runner(WatchedProcess::Plan& plan, const std::filesystem::path& resu
   Variables& environment = plan.options.environment;
   // Any script would leave a __pycache__ beside each module that it imports.
   environment.try_emplace("PYTHONDONTWRITEBYTECODE", "1");
-  ask_node_for_tap(plan.command, environment);
   const std::string runner = test_runner_of(plan.command);
   if (runner.empty()) return;
   environment.merge(toolchain_variables(exported));
@@ -63,6 +61,7 @@ void set_up_runner(WatchedProcess::Plan& plan, const std::filesystem::path& resu
     words.insert((module == words.end() || module[-1] != "-m" ? words.begin() : module) + 1,
                  {"--junitxml=" + (results / "pytest.xml").string(), "-o", "junit_logging=all"});
   }
+  if (runner == "node") ask_node_for_tap(words, environment);
   // Go's -C must come first.
   if (runner == "go" && (words.size() == 2 || !words[2].starts_with("-C")))
     words.insert(words.begin() + 2, {"-json", "-vet=off"});

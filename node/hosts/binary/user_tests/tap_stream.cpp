@@ -103,9 +103,11 @@ void TapStream::on_line(std::string_view line, std::uint64_t now_us) {
     if (is_tap_ && is_failure(*test) && depth == 0 && subtests_.empty()) hold_test(results_, *test);
     open_ = std::move(test);
     open_depth_ = depth;
+    open_follows_empty_plan_ = std::exchange(has_empty_plan_, false);
   } else if (const auto plan = tap_plan_in(line)) {
     planned_ = planned_.value_or(0) + *plan;
     is_tap_ = file_has_plan_ = true;
+    has_empty_plan_ = *plan == 0;
   } else if (text.starts_with("# Subtest")) {
     close_test();
     has_subtests_ = true;
@@ -115,7 +117,10 @@ void TapStream::on_line(std::string_view line, std::uint64_t now_us) {
     is_of_prove_ = true;
     file_has_plan_ = false;
   }
-  is_tap_ = is_tap_ || line.starts_with("TAP version ");
+  if (line.starts_with("TAP version ")) {
+    is_tap_ = true;
+    has_empty_plan_ = false;
+  }
   has_bailed_out_ = has_bailed_out_ || line.starts_with("Bail out!");
 }
 
@@ -127,7 +132,11 @@ void TapStream::on_diagnostic(std::string_view text) {
   if (!open_) return;
   // Node.js calls a suite ok even if it has no tests.
   if (text == "type: 'suite'" && !is_failure(*open_)) open_->outcome = TestCase::Outcome::skipped;
-  if (text == "type: 'test'") open_has_body_ = true;
+  if (text == "type: 'test'") {
+    open_has_body_ = true;
+    // So it does with a file in which a filter has left no test, right after that file's own plan.
+    if (open_follows_empty_plan_ && is_pass(*open_)) open_->outcome = TestCase::Outcome::skipped;
+  }
   if (text.starts_with(kDuration))
     open_->took_us = test_duration_us(decimal_at_start(text.substr(kDuration.size())) / 1000);
   if (std::ranges::none_of(kBookkeeping, [text](auto start) { return text.starts_with(start); }))

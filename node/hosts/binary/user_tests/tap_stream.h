@@ -49,6 +49,8 @@ class TapStream {
   bool has_bailed_out_ = false;
   bool is_of_prove_ = false;
   bool file_has_plan_ = false;
+  bool has_empty_plan_ = false;  // since the last test of this stream
+  bool open_follows_empty_plan_ = false;
 };
 
 }  // namespace node
