@@ -117,6 +117,9 @@ add_library(wire_parsers INTERFACE)
 target_include_directories(wire_parsers SYSTEM INTERFACE ${PROTOZERO_INCLUDE_DIR}
   ${MSGPACK_INCLUDE_DIR})
 target_link_libraries(wire_parsers INTERFACE nlohmann_json::nlohmann_json)
+if(SQUALL_SANITIZE)  # with -Og, g++ inlines msgpack's operator delete, but not its operator new
+  target_compile_options(wire_parsers INTERFACE -Wno-mismatched-new-delete)
+endif()
 find_path(XXHASH_INCLUDE_DIR xxhash.h REQUIRED)
 find_path(ZSTD_INCLUDE_DIR zstd.h REQUIRED)
 find_library(ZSTD_LIBRARY zstd REQUIRED)
