@@ -145,7 +145,8 @@ class Losses(Server):
     def test_one_followers_loss_excuses_no_commit_without_a_quorum(self):
         # The bug needs a write at a leader that has long heard no quorum. By then the workload's
         # clients may all be waiting for a paused node.
-        steps = ("sleep: 300ms, {fault: power_loss, target: follower, loses: all, "
+        steps = ("put: {key: y, value: lost}, sleep: 300ms, "
+                 "{fault: power_loss, target: follower, loses: all, "
                  "restart_after: 100ms}, sleep: 300ms, {fault: blackout, restart_after: 100ms}, "
                  "put: {key: x, value: old}, {fault: pause, target: followers, duration: 2s}, "
                  "sleep: 1s, "
@@ -155,7 +156,8 @@ class Losses(Server):
         self.breaks("commit_safety.no_quorum", self.weak("no_sync,commits_alone"), steps)
 
     def test_one_followers_loss_excuses_no_stale_read_of_a_later_write(self):
-        steps = ("sleep: 1s, {fault: power_loss, target: follower, loses: all, "
+        steps = ("put: {key: y, value: lost}, sleep: 1s, "
+                 "{fault: power_loss, target: follower, loses: all, "
                  "restart_after: 100ms}, {fault: partition, id: cut, isolate: leader}, sleep: 2s, "
                  "put: {key: x, value: new}, get: {key: x, at: cut, may_fail: true, timeout: 1s}")
         for setup, verdict in ("", PASS), ("SETUP=local_reads", FAIL):
