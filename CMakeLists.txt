@@ -234,11 +234,13 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 
 # Lowers the optimization of a release build, to compile faster.
-# g++ refuses the precompiled header of -O2 without the flag that -O2 implies on x86.
+# g++ refuses the precompiled header of -O2 without the flag that -O2 implies on this CPU.
 # Only -fno-expensive-optimizations keeps -O2 from implying -mvzeroupper as well.
 function(squall_optimize flags)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     list(APPEND flags -munroll-only-small-loops)
+  elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+    list(APPEND flags -mearly-ra=all)
   endif()
   foreach(target ${ARGN})
     target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:${flags}>"
