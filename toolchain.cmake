@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Requires GCC 16, and gives the programs its runtime libraries where the system's may be older.
 set(compiler "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}")
-set(SQUALL_GCC ${CMAKE_CXX_COMPILER})
+separate_arguments(words UNIX_COMMAND "${CMAKE_CXX_COMPILER_ARG1}")  # as with CXX="ccache g++"
+set(SQUALL_GCC ${CMAKE_CXX_COMPILER} ${words})
 set(gcc_version ${CMAKE_CXX_COMPILER_VERSION})
 # The fuzzers need clang. It would take the system's standard library, and not that of g++.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 22)

@@ -31,11 +31,13 @@ require() {  # COMMAND NAME MINIMUM VERSION. It adds to its caller's `needed` an
   found+="${found:+ and }$1 $state"
 }
 
-# has_older_toolchain CACHE: a build directory keeps the tools with which it was configured.
+# has_older_toolchain BUILD: a build directory keeps the tools with which it was configured.
 has_older_toolchain() {
-  local compiler cmake
-  compiler=$(sed -n 's/^CMAKE_CXX_COMPILER:[A-Z]*=//p' "$1" 2>/dev/null)
-  cmake=$(sed -n 's/^CMAKE_COMMAND:[A-Z]*=//p' "$1" 2>/dev/null)
-  [[ $compiler ]] || return 1
-  ! is_at_least "$(gcc_version "$compiler")" 16 || ! is_at_least "$(cmake_version "$cmake")" 4.4
+  local cmake compiler
+  cmake=$(sed -nE 's/^CMAKE_CACHE_(MAJOR|MINOR|PATCH)_VERSION:.*=//p' "$1/CMakeCache.txt" \
+    2>/dev/null | paste -sd .)
+  [[ $cmake ]] || return 1
+  compiler=$(sed -n 's/^set(CMAKE_CXX_COMPILER_VERSION "\(.*\)")/\1/p' \
+    "$1/CMakeFiles/$cmake"*/CMakeCXXCompiler.cmake 2>/dev/null)
+  ! is_at_least "$cmake" 4.4 || ! is_at_least "$compiler" 16
 }

@@ -113,11 +113,12 @@ class Packages(unittest.TestCase):
                 self.assertFalse((self.home / "apt").exists() or (self.home / "build").exists())
 
     def test_only_a_build_with_older_tools_is_configured_afresh(self):
-        self.write("bin/cmake", f'#!/bin/sh\n{CMAKE.replace("4.4", "4.10")}\n')
-        self.write("bin/g++-12", "#!/bin/sh\necho __clang__ 12\n")
-        for compiler, is_kept in ("c++", True), ("g++-12", False), ("removed", False):
-            self.write("build/CMakeCache.txt", "CMAKE_COMMAND:INTERNAL=cmake\n"
-                       f"CMAKE_CXX_COMPILER:FILEPATH={self.home}/bin/{compiler}\n")
+        for minor, compiler, is_kept in (10, 16, True), (4, 12, False), (3, 16, False):
+            self.write("build/CMakeCache.txt", "".join(
+                f"CMAKE_CACHE_{part}_VERSION:INTERNAL={number}\n"
+                for part, number in (("MAJOR", 4), ("MINOR", minor), ("PATCH", 1))))
+            self.write(f"build/CMakeFiles/4.{minor}.1/CMakeCXXCompiler.cmake",
+                       f'set(CMAKE_CXX_COMPILER_VERSION "{compiler}.2.0")\n')
             self.provided("ls")
             self.assertEqual((self.home / "build/CMakeCache.txt").exists(), is_kept)
 
