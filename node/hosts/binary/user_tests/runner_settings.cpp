@@ -30,7 +30,7 @@ void offer_pytest_plugin(Variables& environment, const std::filesystem::path& re
   environment["SQUALL_PYTEST_EVENTS"] = results / kPytestEvents;
 }
 
-// Node.js refuses a second reporter without a destination, so the user's own must stand alone.
+// Node.js refuses a second reporter without a destination, so it must be the only one.
 void ask_node_for_tap(std::vector<std::string>& words, const Variables& environment) {
   const auto names_reporter = [](const std::string& text) {
     return text.contains("--test-reporter") || text.contains("-config-file");

@@ -130,11 +130,11 @@ void TapStream::on_diagnostic(std::string_view text) {
   constexpr auto kBookkeeping = std::to_array<std::string_view>(
       {"---", "...", kDuration, "type: ", "location: ", "failureType: ", "error: |"});
   if (!open_) return;
-  // Node.js calls a suite ok even if it has no tests.
+  // Node.js prints "ok" for a suite even if it has no tests.
   if (text == "type: 'suite'" && !is_failure(*open_)) open_->outcome = TestCase::Outcome::skipped;
   if (text == "type: 'test'") {
     open_has_body_ = true;
-    // So it does with a file in which a filter has left no test, right after that file's own plan.
+    // If a filter leaves no test in a file, Node.js prints "1..0", and then "ok" for the file.
     if (open_follows_empty_plan_ && is_pass(*open_)) open_->outcome = TestCase::Outcome::skipped;
   }
   if (text.starts_with(kDuration))
