@@ -20,6 +20,7 @@
 #include "orchestrator/commands/packages.h"
 #include "orchestrator/commands/unknown_flag.h"
 #include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/page.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/help_formatter.h"
@@ -196,6 +197,7 @@ int main(int argc, char** argv) {
   report::standard_error().hurry_when(cluster::Interrupts::has_come);
   std::set_new_handler([] { throw command_line::OutOfMemory(); });
   if (report::is_on_github_actions()) report::guard_workflow();
+  if (report::is_in_ci()) engine::mask_console({argv + 1, argv + argc});
   proxy::diagnostics::begin("squall");
   if (argc > 0) engine::set_program(argv[0]);
   try {

@@ -43,6 +43,8 @@ std::FILE* open_guarded(GuardedFile& file) {
 
 void Stream::print(std::string_view text) {
   if (error_ != 0) return;
+  const std::string masked = masked_ != nullptr ? masked_(text) : "";
+  if (masked_ != nullptr) text = masked;
   kept_ += guard_ ? guard_->guarded(text) : text;
   write_kept(false);
 }
@@ -99,6 +101,12 @@ void occupy_closed_streams() {
 bool is_on_github_actions() {
   const char* variable = std::getenv("GITHUB_ACTIONS");
   return variable != nullptr && std::string_view(variable) == "true";
+}
+
+bool is_in_ci() {
+  const char* variable = std::getenv("CI");
+  const std::string_view value = variable != nullptr ? variable : "";
+  return is_on_github_actions() || (!value.empty() && value != "false" && value != "0");
 }
 
 void guard_workflow() {

@@ -24,6 +24,8 @@ class Stream {
   void print(std::string_view text);
   // From now on, no printed text is a command of GitHub Actions.
   void guard_workflow() { guard_.emplace(); }
+  // From now on, all printed text passes through this function.
+  void mask_with(std::string (*masked)(std::string_view)) { masked_ = masked; }
   // Prints whole lines that are meant as such commands.
   void print_workflow_command(std::string_view lines);
   // Waits until the reader has taken everything, or has gone.
@@ -43,6 +45,7 @@ class Stream {
   int descriptor_;
   int error_ = 0;
   bool (*is_hurried_)() = [] { return false; };
+  std::string (*masked_)(std::string_view) = nullptr;
   std::string kept_;
   std::optional<WorkflowGuard> guard_;
 };
@@ -62,6 +65,8 @@ void print_error(fmt::format_string<Arguments...> format, Arguments&&... argumen
 // stdout still counts as lost. Call it first in main().
 void occupy_closed_streams();
 
+// The console is then a job's log, which many may read.
+bool is_in_ci();
 bool is_on_github_actions();
 // Guards both streams, and stdout and stderr of C and C++, on which libraries print. Call it
 // before anything is printed.

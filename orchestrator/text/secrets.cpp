@@ -66,6 +66,19 @@ bool is_setting(std::string_view value) {
   return value.size() < kShortestOpaque || is_number || is_words || is_path(value);
 }
 
+// As in RUST_LOG=info,raft::log=debug or GODEBUG=gctrace=1. A single colon may precede a password.
+bool is_list_of_settings(std::string_view value) {
+  const std::string list = squall::replaced(std::string(value), "::", ",");
+  return list.find_first_of(":@") == list.npos &&
+         std::ranges::all_of(squall::split_at_any(list, ",;="), is_setting);
+}
+
+// As with etcdctl and curl.
+bool takes_user_and_password(std::string_view flag) {
+  return flag == "-u" || (flag.starts_with("--") && flag.ends_with("-user")) ||
+         flag.ends_with("_USER");
+}
+
 // "a{name}b" has the parts "a" and "b". What follows a folder of the node is a path.
 std::vector<std::string_view> parts_between_placeholders(std::string_view value) {
   for (const char* folder : {"{state}", "{config}", "{here}", "{shared}"}) {
@@ -148,7 +161,7 @@ void Secrets::add_variable(std::string_view name, std::string_view value) {
     if (names_credential(name)) {
       add_credential(name, part);
       add_credential(name, part.substr(part.rfind(' ') + 1));  // without "Bearer"
-    } else if (is_setting(part)) {
+    } else if (is_setting(part) || is_list_of_settings(part)) {
       continue;
     } else {
       secrets_.insert({std::string(part), ""});
@@ -159,6 +172,17 @@ void Secrets::add_variable(std::string_view name, std::string_view value) {
     }
   }
   add_credentials_in(value);
+  add_login(name, value);
+}
+
+void Secrets::add_login(std::string_view flag, std::string_view value) {
+  const std::size_t colon = value.find(':');
+  if (!takes_user_and_password(flag) || colon == value.npos) return;
+  value = value.substr(0, value.find_last_not_of(";&|)") + 1);  // the shell's
+  const std::string_view password = value.substr(colon + 1);
+  const bool is_group_id = has_only(value, "0123456789:");  // as with docker
+  if (!is_group_id && password.find_first_of("{$") == password.npos)
+    add_credential(value.substr(0, colon), password);
 }
 
 void Secrets::add_credentials_in(std::string_view text) {
@@ -174,6 +198,12 @@ void Secrets::add_credentials_in(std::string_view text) {
       add_credential(authority.substr(0, colon), password);
   }
   for (const std::string_view line : squall::split_at_any(text, "\n")) {
+    const std::vector<std::string_view> arguments = squall::split_at_any(line, " \t\"'");
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+      const std::size_t sign = arguments[i].find('=');
+      if (sign != line.npos) add_login(arguments[i].substr(0, sign), arguments[i].substr(sign + 1));
+      if (i > 0) add_login(arguments[i - 1], arguments[i]);
+    }
     const std::vector<std::string_view> words = squall::split_at_any(line, " \t=:\"'&?;,");
     for (std::size_t i = 0; i + 1 < words.size(); ++i) {
       const std::string_view name = words[i];

@@ -36,6 +36,8 @@ class Secrets {
   };
 
   void add_credential(std::string_view name, std::string_view value);
+  // "--user" and "root:password"
+  void add_login(std::string_view flag, std::string_view value);
   std::size_t length_of_secret_at(std::string_view text, std::size_t at) const;
 
   std::set<Secret> secrets_;

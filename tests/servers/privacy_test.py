@@ -37,6 +37,14 @@ def command_lines_below(pid):
 
 
 class Sharing(Server):
+    def test_the_log_of_a_job_has_no_secret(self):
+        scenario = self.alone(self.server("echo up; sleep 0.1; echo panic: $API_TOKEN; exit 2"))
+        for variable, is_masked in ("true", True), ("", False):
+            with mock.patch.dict(os.environ, CI=variable, GITHUB_ACTIONS=""):
+                said = self.squall(FAIL, "run", "--simulate", scenario,
+                                   "--kind", "kind.yaml:API_TOKEN=made-up-1")
+            self.assertEqual("made-up-1" not in said, is_masked)
+
     def test_no_report_has_a_secret_that_the_server_prints(self):
         # With so many lines, the page packs its tables.
         script = ('echo up; seq 30000 | sed "s/$/ $IN_FILE/"; '

@@ -10,6 +10,7 @@
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/evidence/provenance.h"
 #include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/report/terminal.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/scenario/yaml_tree.h"
 
@@ -136,6 +137,14 @@ report::Secrets& secrets_of_command() {
 
 std::string for_sharing(std::string_view text) {
   return also_in_crashes(secrets_of_command()).masked(text);
+}
+
+void mask_console(const std::vector<std::string>& arguments) {
+  static report::Secrets of_arguments;
+  for (const std::string& argument : arguments)
+    of_arguments.add_credentials_in(argument);
+  for (report::Stream* stream : {&report::standard_output(), &report::standard_error()})
+    stream->mask_with([](std::string_view text) { return of_arguments.masked(for_sharing(text)); });
 }
 
 bool needs_private_copies(const std::filesystem::path& out) {

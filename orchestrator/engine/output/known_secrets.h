@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "orchestrator/scenario/scenario.h"
 #include "orchestrator/text/secrets.h"
@@ -24,6 +25,8 @@ report::Secrets secrets_of_run(const std::filesystem::path& folder);
 report::Secrets& secrets_of_command();
 // The text without them.
 std::string for_sharing(std::string_view text);
+// Masks them on stdout and stderr too. An error may quote the arguments before any kind is read.
+void mask_console(const std::vector<std::string>& arguments);
 
 // Whether this command has a secret, or has read a file that fewer users can reach than `out`.
 // Nobody else may then read the copies that it makes there.

@@ -27,8 +27,9 @@ TEST(Secrets, any_sign_may_be_a_numeric_entity) {
 }
 
 TEST(Secrets, a_setting_stays) {
-  for (const char* value : {"1", "64mb", "100000000", "longer_log_wins", "/usr/lib/jvm",
-                            "{state}/Data-Folder", "http://{address}:2379"})
+  for (const char* value :
+       {"1", "64mb", "100000000", "longer_log_wins", "/usr/lib/jvm", "{state}/Data-Folder",
+        "http://{address}:2379", "info,raft::log=debug", "gctrace=1"})
     EXPECT_EQ(masked_with("MODE", value, std::string("MODE=") + value),
               std::string("MODE=") + value);
   EXPECT_EQ(masked_with("AUTH", "on", "AUTH=on"), "AUTH=on");
@@ -59,6 +60,20 @@ TEST(Secrets, no_escape_wrap_or_cut_hides_one) {
     EXPECT_EQ(masked_with("X", R"(a_b<c"d'e-long-secret)", std::string(spelling) + '.'),
               "REDACTED.")
         << spelling;
+}
+
+TEST(Secrets, a_list_with_an_opaque_part_is_masked) {
+  for (const char* value : {"user=me,word=Zm9vYmFyZm9v", "admin:longword"})
+    EXPECT_EQ(masked_with("X", value, value), "REDACTED");
+}
+
+TEST(Secrets, the_password_of_a_login_is_masked) {
+  Secrets secrets;
+  secrets.add_credentials_in(
+      "etcdctl --user root:first-one; curl -u 'me:second-one'\n"
+      "ctl --user=me:third-one; docker run -u 100000:100000");
+  EXPECT_EQ(secrets.masked("root:first-one second-one third-one 100000:100000"),
+            "root:REDACTED REDACTED REDACTED 100000:100000");
 }
 
 TEST(Secrets, credentials_are_found_in_commands_and_files) {
