@@ -279,13 +279,23 @@ void UndoLog::forget_changes(FileId file) {
 }
 
 // The sync commits the journal up to the last record that the file needs: that of its name or size.
-void UndoLog::file_synced(FileId file) {
+// ext4's fdatasync waits only for the last record that created the inode, changed its size or gave
+// it blocks (i_datasync_tid), and a rename does none of that. New data gets its blocks late:
+//
+//   write, fdatasync, rename, fdatasync   the rename may be lost
+//   write, rename, fdatasync              it is durable
+void UndoLog::file_synced(FileId file, SyncOf what) {
   std::uint64_t resized_after = 0;
+  bool may_get_blocks = false;
   if (const auto found = files_.find(file); found != files_.end()) {
     resized_after = found->second.resized_after;
     std::uint64_t first = UINT64_MAX;
     for (const FileChange& change : found->second.changes) {
-      if (!change.is_resize()) first = std::min(first, change.offset);
+      if (change.is_resize()) continue;
+      first = std::min(first, change.offset);
+      // Zeros may be a hole, or space that is only reserved.
+      may_get_blocks = may_get_blocks || change.offset + change.length > change.old_size ||
+                       change.old_bytes.find_first_not_of('\0') == std::string::npos;
     }
     if (first != UINT64_MAX) {
       tails_[file].from = first;
@@ -295,20 +305,26 @@ void UndoLog::file_synced(FileId file) {
   const bool may_have_unseen_changes =
       tracking_stopped_ || unseen_.contains(file) || moved_in_.contains(file);
   if (may_have_unseen_changes) marks_.unseen_change_synced();
-  marks_.file_synced(file);
+  const bool covers_renames = what == SyncOf::all || may_get_blocks || may_have_unseen_changes;
+  const auto is_its_rename = [file](const NameChange& change) {
+    return change.file == file && change.from && !change.durable_on_linux;
+  };
+  if (covers_renames || has_unsynced_data(file) || std::ranges::none_of(names_, is_its_rename))
+    marks_.file_synced(file);
   forget_changes(file);
   moved_in_.erase(file);
   commit_up_to_last(names_, [=](const NameChange& change) {
-    return change.file == file || change.number <= resized_after;
+    return (change.file == file && (covers_renames || !change.from)) ||
+           change.number <= resized_after;
   });
 }
 
 // Linux writes those pages, and the size that they need. A plain append before them becomes a hole.
 // With a change of the size among the others, file systems differ, so all of it is durable.
-void UndoLog::pages_synced(Medium& medium, FileId file, FileRange written) {
+void UndoLog::pages_synced(Medium& medium, FileId file, FileRange written, SyncOf what) {
   if (!has_unsynced_data(file) ||
       std::ranges::any_of(files_.at(file).changes, &FileChange::is_resize))
-    return file_synced(file);
+    return file_synced(file, what);
   const FileRange pages{written.from / kPageBytes * kPageBytes,
                         (written.to + kPageBytes - 1) / kPageBytes * kPageBytes};
   const std::uint64_t durable_size = std::min(pages.to, medium.size(file));
@@ -324,7 +340,7 @@ void UndoLog::pages_synced(Medium& medium, FileId file, FileRange written) {
     }
   }
   const std::string path = files_.at(file).path;
-  file_synced(file);
+  file_synced(file, what);
   for (FileChange& change : rest) {
     if (UnsyncedFile* unsynced = changing(file, path)) add(*unsynced, std::move(change));
   }

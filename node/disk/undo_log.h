@@ -27,6 +27,9 @@ struct FileRange {
   std::uint64_t to = UINT64_MAX;
 };
 
+// fsync, or fdatasync and its likes, which leave out what a read of the file does not need.
+enum class SyncOf : std::uint8_t { all, data };
+
 // A write, or a resize, which replaces everything from the new size on.
 struct FileChange {
   bool is_resize() const { return length == 0; }
@@ -85,9 +88,9 @@ class UndoLog {
   std::vector<FileId> mapped_files() const;
   void mappings_ended() { mapped_.clear(); }
 
-  void file_synced(FileId file);
+  void file_synced(FileId file, SyncOf what = SyncOf::all);
   // The sync of a synchronous write, which covers only the pages of that write.
-  void pages_synced(Medium& medium, FileId file, FileRange written);
+  void pages_synced(Medium& medium, FileId file, FileRange written, SyncOf what = SyncOf::all);
   void file_sync_failed(Medium& medium, FileId file);
   // Returns the changes that have become durable.
   std::vector<NameChange> folder_synced(FileId folder);

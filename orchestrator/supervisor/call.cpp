@@ -160,7 +160,7 @@ std::optional<Answer> Call::admit(node::DiskCall call, const std::string& path,
   return std::nullopt;
 }
 
-std::optional<Answer> Call::sync(const Handle& file, const std::string& path,
+std::optional<Answer> Call::sync(const Handle& file, const std::string& path, node::SyncOf what,
                                  node::FileRange range) {
   const auto kind = file.is_folder() ? node::DiskCall::sync_folder : node::DiskCall::sync;
   if (const std::optional<Answer> answer = wait(kind, path)) return answer;
@@ -169,18 +169,18 @@ std::optional<Answer> Call::sync(const Handle& file, const std::string& path,
     disk.undo().file_sync_failed(folder, file.id());
     return Answer::error(error);
   }
-  note_sync(file, path);
+  note_sync(file, path, what);
   return std::nullopt;
 }
 
 // A restart finds a file by the names that it has now. So the sync of a log that was replaced
 // counts for nothing, and that of an O_TMPFILE counts once the file is linked as the log.
-void Call::note_sync(const Handle& file, const std::string& path) {
+void Call::note_sync(const Handle& file, const std::string& path, node::SyncOf what) {
   if (file.is_folder()) return disk.folder_synced(file.id());
   if (request.written) {
-    disk.undo().pages_synced(folder, file.id(), request.written->range);
+    disk.undo().pages_synced(folder, file.id(), request.written->range, what);
   } else {
-    disk.undo().file_synced(file.id());
+    disk.undo().file_synced(file.id(), what);
   }
   if (!disk.watches_syncs()) return;
   for (const std::string& name : folder.names_of(file, path)) {

@@ -124,10 +124,10 @@ struct Call {
 
   // Returns nothing if the sync has succeeded in the model. Of the writes through a mapping, it
   // covers only those in `range`. After a synchronous write, it covers only the pages of that.
-  std::optional<Answer> sync(const Handle& file, const std::string& path,
+  std::optional<Answer> sync(const Handle& file, const std::string& path, node::SyncOf what,
                              node::FileRange range = {});
   // For a sync that has succeeded: the changes are durable, and it counts if the file is watched.
-  void note_sync(const Handle& file, const std::string& path);
+  void note_sync(const Handle& file, const std::string& path, node::SyncOf what);
 
   // Notes what the server has done to a file outside the folder. In real time its host runs under
   // the supervisor too, and has files of its own.
@@ -171,6 +171,7 @@ Answer serve_io_submit(Call& call);
 
 // Whether a write with these RWF_* flags syncs before it returns.
 bool is_synchronous_write(const InsideFile& file, int flags);
+node::SyncOf sync_of_write(const InsideFile& file, int flags);
 // Writes the caller's buffers as pwritev2 does. Without an offset it uses that of the descriptor.
 // After a synchronous write the request has `written`, and the sync is still to come.
 Answer write_buffers(Call& call, const InsideFile& file, std::vector<iovec> parts,

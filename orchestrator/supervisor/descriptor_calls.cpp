@@ -5,6 +5,7 @@
 
 #include <fcntl.h>
 #include <linux/fs.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "orchestrator/supervisor/call.h"
@@ -86,7 +87,9 @@ Answer serve_fsync(Call& call) {
     return Answer::pass();
   }
   if ((file->flags & O_PATH) != 0) return Answer::pass();
-  return call.sync(file->handle, file->path).value_or(Answer::pass());
+  const bool is_of_data = call.request.notification.data.nr == SYS_fdatasync;
+  return call.sync(file->handle, file->path, is_of_data ? node::SyncOf::data : node::SyncOf::all)
+      .value_or(Answer::pass());
 }
 
 Answer serve_sync_of_all(Call& call) {

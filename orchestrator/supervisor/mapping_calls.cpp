@@ -54,8 +54,9 @@ Answer serve_msync(Call& call) {
     if (!inside || !mapped.is_writable) continue;
     // A file that cannot be found has no name and no unsynced change, but its disk may still fail.
     const std::optional<Handle> file = call.folder.find(mapped);
-    const std::optional<Answer> answer = file ? call.sync(*file, *inside, {mapped.from, mapped.to})
-                                              : call.admit(node::DiskCall::sync, *inside);
+    const std::optional<Answer> answer =
+        file ? call.sync(*file, *inside, node::SyncOf::data, {mapped.from, mapped.to})
+             : call.admit(node::DiskCall::sync, *inside);
     if (answer) return *answer;
   }
   return range.has_hole ? Answer::error(ENOMEM) : Answer::pass();

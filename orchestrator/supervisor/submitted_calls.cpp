@@ -33,7 +33,8 @@ std::optional<Answer> write_block(Call& call, const InsideFile& file, const iocb
     // The kernel would append the bytes a second time.
     const Answer answer = call.pass_untracked_write(file, "by appending through io_submit");
     if (answer.kind != Answer::Kind::pass) return answer;
-    if (is_synchronous_write(file, flags)) call.note_sync(file.handle, file.path);
+    if (is_synchronous_write(file, flags))
+      call.note_sync(file.handle, file.path, sync_of_write(file, flags));
     return std::nullopt;
   }
   const std::vector<iovec> parts = block.aio_lio_opcode == IOCB_CMD_PWRITE
@@ -65,7 +66,9 @@ std::optional<Answer> serve_block(Call& call, const iocb& block) {
     if (const std::optional<Answer> answer = write_block(call, *file, block)) return answer;
   }
   if (writes && !call.request.written) return std::nullopt;
-  return call.sync(file->handle, file->path);
+  const node::SyncOf asked = opcode == IOCB_CMD_FDSYNC ? node::SyncOf::data : node::SyncOf::all;
+  return call.sync(file->handle, file->path,
+                   writes ? sync_of_write(*file, static_cast<int>(block.aio_rw_flags)) : asked);
 }
 
 }  // namespace

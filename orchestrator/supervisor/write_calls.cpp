@@ -222,7 +222,9 @@ Answer splice_pipe(Call& call, const InsideFile& file) {
 // If it fails, the data stays in the cache. But Linux leaves the offset, so that a second attempt
 // writes the same pages again.
 Answer sync_written(Call& call, const InsideFile& file, const Written& written, bool is_copy) {
-  const std::optional<Answer> answer = call.sync(file.handle, file.path);
+  const int flags = call.syscall == Syscall::pwritev2 ? call.integer(5) : 0;
+  const std::optional<Answer> answer =
+      call.sync(file.handle, file.path, sync_of_write(file, flags));
   if (!answer) return Answer::of(written.bytes);
   if (answer->kind == Answer::Kind::hold || call.request.listener->is_cut_off) return *answer;
   if (written.moved_from) ::lseek(file.handle.get(), *written.moved_from, SEEK_SET);
@@ -239,6 +241,11 @@ Answer sync_written(Call& call, const InsideFile& file, const Written& written, 
 // O_SYNC includes the bit of O_DSYNC.
 bool is_synchronous_write(const InsideFile& file, int flags) {
   return (file.flags & O_DSYNC) != 0 || (flags & kSyncFlags) != 0;
+}
+
+node::SyncOf sync_of_write(const InsideFile& file, int flags) {
+  const bool is_full = (file.flags & O_SYNC) == O_SYNC || (flags & RWF_SYNC) != 0;
+  return is_full ? node::SyncOf::all : node::SyncOf::data;
 }
 
 std::vector<iovec> buffers_at(const Call& call, std::uint64_t address, std::uint64_t count) {

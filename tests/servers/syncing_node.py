@@ -162,6 +162,13 @@ def exchange():
     call(LIBC.renameat2, here, b"other", here, b"log", rename_exchange)
 
 
+def synced_and_renamed():
+    file = written("other")
+    os.fsync(file)
+    os.rename("other", "log")
+    return file
+
+
 def sync_folder():
     os.fsync(os.open(".", os.O_RDONLY))
 
@@ -211,6 +218,7 @@ DURABLE = {
     "without_io_uring": with_io_uring,
     "rename_when_synced": in_order(lambda: os.fsync(written("other")),
                                    lambda: os.rename("other", "log"), sync_folder),
+    "fsync_after_rename": lambda: os.fsync(synced_and_renamed()),
     "link_when_synced": in_order(link_when_synced, sync_folder),
     "exchange_when_synced": exchange,
 }

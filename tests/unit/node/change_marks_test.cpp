@@ -67,6 +67,16 @@ TEST_F(ChangeMarksTest, only_the_sync_of_a_later_write_counts) {
   EXPECT_TRUE(is_durable());
 }
 
+TEST_F(ChangeMarksTest, fdatasync_covers_a_rename_only_if_it_writes_new_blocks) {
+  arrive();
+  save_by_rename();
+  undo_.file_synced(last_file_, SyncOf::data);
+  EXPECT_FALSE(is_durable());
+  write(last_file_, kPageBytes);
+  undo_.file_synced(last_file_, SyncOf::data);
+  EXPECT_TRUE(is_durable());
+}
+
 TEST_F(ChangeMarksTest, a_rename_hides_its_file_until_the_folder_is_synced) {
   arrive();
   save_by_rename();
