@@ -75,8 +75,9 @@ class Cluster {
 
   // Starts a node that is down, from its persisted state. `incarnation` exceeds the node's last
   // one. The node sends Ready and then waits for Go. A killed node can start at once: NodeExited of
-  // the old incarnation may come after this call.
-  virtual void start(NodeId node, std::uint32_t incarnation) = 0;
+  // the old incarnation may come after this call. A kind with processes of its own has `clock`
+  // from their first instruction, and a change of it takes effect also before they are ready.
+  virtual void start(NodeId node, std::uint32_t incarnation, const node::SetClock& clock = {}) = 0;
   // The node's later incarnations have these settings.
   virtual void configure(NodeId node, const scenario::NodeSettings& settings) = 0;
   // kill -9; NodeExited follows. No effect on a node that is down. A real process loses nothing

@@ -69,7 +69,7 @@ ProcessCluster::ProcessCluster(const scenario::Scenario& scenario,
     send_to_proxy(proxy::Change{proxy::NodeUp{proxy::kClients, proxy::Incarnation{1}}});
 }
 
-void ProcessCluster::start(NodeId id, std::uint32_t incarnation) {
+void ProcessCluster::start(NodeId id, std::uint32_t incarnation, const node::SetClock& clock) {
   Node& node = node_at(id);
   if (node.process) {
     if (!node.kill_asked) throw std::logic_error(node::node_name(id) + " is up already");
@@ -82,6 +82,7 @@ void ProcessCluster::start(NodeId id, std::uint32_t incarnation) {
     if (node.disk) node.disk->wipe();
   }
   if (node.disk) node.disk->process_started();
+  if (clock != node::SetClock{}) set_clock(node, clock);
   node.incarnation = incarnation;
   node.kill_asked = node.stop_asked = false;
   node.pausing.reset();
@@ -191,6 +192,12 @@ void ProcessCluster::confirm(const Node& node, std::uint64_t change) {
   add(NodeMessage{node.id, node.incarnation, node::MachineChanged{change}});
 }
 
+void ProcessCluster::set_clock(Node& node, const node::SetClock& clock) {
+  if (!node.has_own_clock)
+    throw evidence::HarnessError(node::explain_lacks(supervisor::own_clock_lacks()));
+  node.disk->set_clock(clock);
+}
+
 void ProcessCluster::send(NodeId id, const node::ToNode& message) {
   Node& node = node_at(id);
   if (!node.process) return;
@@ -199,9 +206,7 @@ void ProcessCluster::send(NodeId id, const node::ToNode& message) {
     if (pause_or_end) return pause(node, change->id, pause_or_end->stopped);
     // The host keeps the true time, and its programs have that of the supervisor.
     if (const auto* clock = std::get_if<node::SetClock>(&change->fault); clock && node.tree) {
-      if (!node.has_own_clock)
-        throw evidence::HarnessError(node::explain_lacks(supervisor::own_clock_lacks()));
-      node.disk->set_clock(*clock);
+      set_clock(node, *clock);
       return confirm(node, change->id);
     }
   }

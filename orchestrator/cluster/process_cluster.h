@@ -39,7 +39,7 @@ class ProcessCluster final : public Cluster {
   void configure(NodeId id, const scenario::NodeSettings& settings) override {
     scenario_.cluster.node_settings[id] = settings;
   }
-  void start(NodeId node, std::uint32_t incarnation) override;
+  void start(NodeId node, std::uint32_t incarnation, const node::SetClock& clock = {}) override;
   void kill(NodeId node) override;
   void end(NodeId node, node::ProcessEnd how) override;
   void order_disk(NodeId node, const node::DiskOrder& order) override;
@@ -94,6 +94,7 @@ class ProcessCluster final : public Cluster {
   void kill_overdue_trees();
   // Reports the pauses that have taken effect since the last call.
   void confirm_pauses();
+  static void set_clock(Node& node, const node::SetClock& clock);
   void confirm(const Node& node, std::uint64_t change);
   // Each node has a supervisor for its disk or its clock, if the scenario needs one.
   void supervise(bool steps_may_follow);

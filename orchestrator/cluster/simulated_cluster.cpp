@@ -77,7 +77,7 @@ SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
     transport_.announce(proxy::NodeUp{proxy::kClients, proxy::Incarnation{1}});
 }
 
-void SimulatedCluster::start(NodeId id, std::uint32_t incarnation) {
+void SimulatedCluster::start(NodeId id, std::uint32_t incarnation, const node::SetClock& clock) {
   Node& node = node_at(id);
   if (node.up) throw std::logic_error(node::node_name(id) + " is up already");
   open_disk(node);
@@ -85,6 +85,7 @@ void SimulatedCluster::start(NodeId id, std::uint32_t incarnation) {
   node.incarnation = incarnation;
   node.remote_clients.emplace(id, incarnation);
   node.stop_asked = false;
+  if (clock != node::SetClock{}) node.machine.apply(clock, queue_.now);
   transport_.announce(
       proxy::NodeUp{node::network_address(id), static_cast<proxy::Incarnation>(incarnation)});
   queue_.schedule(queue_.after(kBootLatency), queued::Boot{id, incarnation});
@@ -139,6 +140,10 @@ void SimulatedCluster::send(NodeId id, const node::ToNode& message) {
   if (const auto* change = std::get_if<node::ChangeMachine>(&message)) {
     const auto* pause_or_end = std::get_if<node::Pause>(&change->fault);
     if (pause_or_end) return pause(node, change->id, pause_or_end->stopped);
+    if (node.up && !node.server) {  // it has not booted yet
+      node.inbox.changes.push_back(*change);
+      return change_machine(node);
+    }
   }
   if (!node.server) return;
   if (std::holds_alternative<node::Stop>(message)) node.stop_asked = true;

@@ -40,7 +40,7 @@ class SimulatedCluster : public Cluster {
   void configure(NodeId id, const scenario::NodeSettings& settings) override {
     scenario_.cluster.node_settings[id] = settings;
   }
-  void start(NodeId node, std::uint32_t incarnation) override;
+  void start(NodeId node, std::uint32_t incarnation, const node::SetClock& clock = {}) override;
   void kill(NodeId node) override;
   void end(NodeId node, node::ProcessEnd how) override;
   void order_disk(NodeId node, const node::DiskOrder& order) override;

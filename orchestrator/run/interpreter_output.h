@@ -72,6 +72,7 @@ struct StartNode {
   raft::NodeId node;
   std::uint32_t incarnation = 0;
   const scenario::NodeSettings* settings = nullptr;  // of a `set` step; null: those of the cluster
+  node::SetClock clock{};
 };
 struct KillNode {
   raft::NodeId node;

@@ -165,7 +165,8 @@ void RunContext::start(raft::NodeId node) {
     if (addresses.on_started(node)) started.address = addresses.book().address_of(node);
   });
   record(std::move(started));
-  out_.actions.push_back(StartNode{node, incarnation, settings_for_start(node)});
+  out_.actions.push_back(
+      StartNode{node, incarnation, settings_for_start(node), faults_.on_starting(node)});
 }
 
 const scenario::NodeSettings* RunContext::settings_for_start(raft::NodeId node) {

@@ -203,7 +203,7 @@ void Runner::record(const std::vector<RunEvent>& events, raft::Time now) {
 void Runner::act(const StartNode& start) {
   if (start.incarnation > 1) ++tally_.restarts;
   if (start.settings) cluster_.configure(start.node, *start.settings);
-  cluster_.start(start.node, start.incarnation);
+  cluster_.start(start.node, start.incarnation, start.clock);
 }
 void Runner::act(const KillNode& kill) {
   ++tally_.kills;

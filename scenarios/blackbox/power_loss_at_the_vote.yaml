@@ -31,7 +31,8 @@ steps:
   - {fault: freeze_timers, target: n2}
   - {fault: power_loss, target: n3, loses: all}
   - heal: far
-  - restart: [n3, n1]
+  - restart: n3  # its slow clock may slow its start, and n1 must find it ready
+  - restart: n1
   - {put: {key: x, value: new, at: n1, timeout: 10s}, premise: true}
   - {fault: kill, target: n1}
   - heal: cut

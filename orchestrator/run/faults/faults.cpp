@@ -282,6 +282,17 @@ void Faults::on_failed_call(raft::NodeId node) {
     run_.order_disk(node, order);
 }
 
+// A server compares stored times with the present while it recovers. Any other kind runs no code of
+// its own before it is ready.
+bool Faults::has_clock_before_ready(raft::NodeId node) const {
+  return scenario::kind_of(scenario::settings_of(run_.scenario().cluster, node))
+      .has_own_processes();
+}
+
+node::SetClock Faults::on_starting(raft::NodeId node) {
+  return has_clock_before_ready(node) ? machines_.clock_for_start(node) : node::SetClock{};
+}
+
 // The new process learns of its machine's faults before it gets any other message.
 void Faults::on_ready(raft::NodeId node) {
   std::vector<Confirmation> nobody_waits;
@@ -334,7 +345,8 @@ void Faults::update_machine(raft::NodeId node, std::vector<Confirmation>& awaite
                          machines_.in_force<node::WrongRecord>(node));
   });
   if (!run_.view().is_running(node)) return;
-  for (const node::MachineFault& fault : machines_.update(node, run_.view().at(node).ready)) {
+  for (const node::MachineFault& fault :
+       machines_.update(node, run_.view().at(node).ready, has_clock_before_ready(node))) {
     const std::uint64_t id = run_.new_id();
     run_.send(node, node::ChangeMachine{id, fault});
     // A paused process reads no message, but it can be stopped and continued.

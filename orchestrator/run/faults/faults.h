@@ -94,6 +94,8 @@ class Faults {
   // `id` is that of a command to the proxy or of a change of a machine.
   void on_confirmed(std::uint64_t id);
   void on_failed_call(raft::NodeId node);  // of its disk
+  // Returns the clock with which the process begins.
+  node::SetClock on_starting(raft::NodeId node);
   void on_ready(raft::NodeId node);
   void on_exited(raft::NodeId node);
 
@@ -130,6 +132,7 @@ class Faults {
   void add_rule(FaultStarted fault, Nodes isolated, bool replaces = false);
   // `command` removes the fault's rule; 0 for a fault of machines.
   void end(const std::string& id, std::uint64_t command);
+  bool has_clock_before_ready(raft::NodeId node) const;
   void update_machine(raft::NodeId node, std::vector<Confirmation>& awaited);
   void begin_for_process(FaultStarted fault, std::optional<raft::Duration> duration);
   // Sends the node the state that the active faults give to this process of it.

@@ -99,12 +99,23 @@ std::vector<std::pair<std::string, MachineFaults::Nodes>> MachineFaults::on_exit
   return pauses;
 }
 
-std::vector<node::MachineFault> MachineFaults::update(raft::NodeId node, bool ready) {
+node::SetClock MachineFaults::clock_for_start(raft::NodeId node) {
+  const auto clock = in_force<node::SetClock>(node);
+  State& current = current_.try_emplace(node, without_faults()).first->second;
+  current[node::MachineFault(clock).index()] = clock;
+  return clock;
+}
+
+std::vector<node::MachineFault> MachineFaults::update(raft::NodeId node, bool ready,
+                                                      bool is_supervised) {
   State& current = current_.try_emplace(node, without_faults()).first->second;
   const State next = wanted(node);
   std::vector<node::MachineFault> changes;
   for (std::size_t type = 0; type < next.size(); ++type) {
-    if (next[type] == current[type] || (!ready && !is_pause(next[type]))) continue;
+    const bool needs_no_process =
+        is_pause(next[type]) ||
+        (is_supervised && std::holds_alternative<node::SetClock>(next[type]));
+    if (next[type] == current[type] || (!ready && !needs_no_process)) continue;
     if (squall::traits_of(next[type]).acts_on != squall::ActsOn::process) continue;
     current[type] = next[type];
     changes.push_back(next[type]);

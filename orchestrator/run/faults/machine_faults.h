@@ -51,8 +51,11 @@ class MachineFaults {
   std::vector<std::pair<std::string, Nodes>> on_exited(raft::NodeId node);
 
   // The changes that bring the active faults into effect on a node that is up. A process reads
-  // messages only once it is ready; until then only a pause can begin or end.
-  std::vector<node::MachineFault> update(raft::NodeId node, bool ready);
+  // messages only once it is ready; until then only a pause can begin or end, and a clock
+  // that the supervisor keeps.
+  std::vector<node::MachineFault> update(raft::NodeId node, bool ready, bool is_supervised = false);
+  // The clock of a supervised process that starts now. update() then counts it as in effect.
+  node::SetClock clock_for_start(raft::NodeId node);
 
   // The same for the faults of its disk, which need no process.
   std::vector<node::DiskOrder> update_disk(raft::NodeId node);
