@@ -22,9 +22,16 @@ struct NodeUp {
   std::string peer{};  // the routing id of its connection; empty: its name
   friend bool operator==(const NodeUp&, const NodeUp&) = default;
 };
+// A TCP connection, as a node sees it.
+struct Connection {
+  Address peer{};
+  Ports ports{};  // `src` is the node's own
+  friend bool operator==(const Connection&, const Connection&) = default;
+};
 // The process has ended, and its connections with it.
 struct NodeDown {
   Address node{};
+  std::vector<Connection> unread{};  // its kernel resets these, and closes the others
   friend bool operator==(const NodeDown&, const NodeDown&) = default;
 };
 // The machine of the node stays up when its present process ends. Until the next NodeUp, its peers

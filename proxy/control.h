@@ -9,6 +9,7 @@
 // Commands, each with an id that the orchestrator chooses and the answer repeats:
 //   {"type":"node_up","id":1,"node":"n1","incarnation":1,"peer":"n1.1.3f"}   "peer" may be missing
 //   {"type":"node_down","id":2,"node":"n1"}
+//   {"type":"node_down","id":2,"node":"n1","unread":[{"peer":2,"port":7000,"peer_port":40000}]}
 //   {"type":"add_rule","id":3,"rule":RULE}      "replace_rule" if a rule with its id is in force
 //   {"type":"remove_rule","id":4,"rule":"cut"}
 //   {"type":"release","id":5,"rule":"votes","places":[2,1]}   "places" may be missing: all

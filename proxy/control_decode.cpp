@@ -147,6 +147,19 @@ std::vector<std::uint64_t> read_places(Fields& in) {
   return places;
 }
 
+std::vector<Connection> read_unread(Fields& in) {
+  std::vector<Connection> unread;
+  if (!in.has("unread")) return unread;
+  in.for_each("unread", [&](const Json& item) {
+    std::string error;
+    Fields one(item, error);
+    unread.push_back({Address{one.whole<std::uint32_t>("peer")},
+                      {one.whole<std::uint16_t>("port"), one.whole<std::uint16_t>("peer_port")}});
+    if (!error.empty()) in.fail(error);
+  });
+  return unread;
+}
+
 std::vector<Link> read_links(Fields& in) {
   std::vector<Link> links;
   if (!in.has("links")) return links;
@@ -187,7 +200,7 @@ Request read_request(Fields& in) {
     return NodeUp{in.node("node"), Incarnation{in.whole<std::uint32_t>("incarnation")},
                   in.has("peer") ? in.text("peer") : ""};
   }
-  if (type == "node_down") return NodeDown{in.node("node")};
+  if (type == "node_down") return NodeDown{in.node("node"), read_unread(in)};
   if (type == "keep_machine_up") return KeepMachineUp{in.node("node")};
   if (type == "machine_down") return KeepMachineUp{in.node("node"), /*is_up=*/false};
   if (type == "add_rule") return AddRule{in.object("rule", read_rule)};

@@ -17,6 +17,13 @@ struct CommandWriter {
   }
   void operator()(const NodeDown& down) const {
     head("node_down").field("node", node_name(down.node));
+    if (down.unread.empty()) return;
+    line.begin_array("unread");
+    for (const auto& [peer, ports] : down.unread) {
+      line.begin_object().field("peer", static_cast<std::uint32_t>(peer));
+      line.field("port", unsigned{ports.src}).field("peer_port", unsigned{ports.dst}).end_object();
+    }
+    line.end_array();
   }
   void operator()(const KeepMachineUp& keep) const {
     head(keep.is_up ? "keep_machine_up" : "machine_down").field("node", node_name(keep.node));

@@ -143,6 +143,7 @@ squall::Result<void> Network::apply_one(const NodeDown& down, Time now) {
   Node& node = node_at(down.node);
   if (!node.up) return squall::Error{fmt::format("{} is down already", node_name(down.node))};
   node.up = false;
+  node.unread = down.unread;
   log_.node_down(down.node, node.incarnation, now);
   for (std::uint32_t other = 1; settings_.tell_losses && other <= settings_.nodes; ++other)
     tell(Address{other}, nodes_[other].incarnation, down.node, 0);
@@ -296,6 +297,9 @@ void Network::notify_reset(Address from, Address to, Ports ports) {
 }
 
 void Network::reset_connections_of(Address dead) {
+  for (const auto& [peer, ports] : node_at(dead).unread) {
+    if (exists(peer) || peer == kClients) tell_reset(dead, peer, ports);
+  }
   for (std::uint32_t peer = 0; peer <= settings_.nodes; ++peer)
     tell_reset(dead, Address{peer}, {});
 }

@@ -93,6 +93,7 @@ class Network {
     Incarnation incarnation = Incarnation::unknown;
     bool up = false;
     bool keeps_machine_up = false;
+    std::vector<Connection> unread{};  // when its process ended
   };
 
   squall::Result<void> apply_one(const NodeUp& up, Time now);

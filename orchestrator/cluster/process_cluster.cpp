@@ -17,6 +17,7 @@
 #include "orchestrator/cluster/kernel_log.h"
 #include "orchestrator/cluster/log_syncs.h"
 #include "orchestrator/cluster/node_dirs.h"
+#include "orchestrator/cluster/unread_connections.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
@@ -117,6 +118,9 @@ void ProcessCluster::create_private_dirs(NodeId id) {
 void ProcessCluster::kill(NodeId id) {
   Node& node = node_at(id);
   if (!node.process || node.kill_asked) return;
+  proxy::NodeDown down{node::network_address(id)};
+  if (scenario::kind_of(scenario::settings_of(scenario_.cluster, id)).speaks.has_own_network)
+    down.unread = unread_connections_of(node.process->pid(), addresses_);
   if (node.tree) {
     node.process->pause();  // the tree can be found only while its host exists
     node.tree->watch_keepers();
@@ -125,7 +129,7 @@ void ProcessCluster::kill(NodeId id) {
   node.process->kill();
   node.kill_asked = true;
   node.kill_tree_at.reset();
-  send_to_proxy(proxy::Change{proxy::NodeDown{node::network_address(id)}});
+  send_to_proxy(proxy::Change{std::move(down)});
 }
 
 void ProcessCluster::end(NodeId id, node::ProcessEnd how) {
@@ -561,6 +565,7 @@ void ProcessCluster::supervise(bool steps_may_follow) {
 }
 
 void ProcessCluster::publish(const node::AddressBook& addresses) {
+  addresses_ = addresses;
   evidence::or_harness_error(
       [&] { node::AddressFile::write(folder_.node_log(NodeId{1}).parent_path(), addresses); });
 }

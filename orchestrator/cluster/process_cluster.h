@@ -152,6 +152,7 @@ class ProcessCluster final : public Cluster {
   std::optional<ChildProcess> proxy_;
   std::vector<Node> nodes_;  // after proxy_, so that the nodes end first
   std::vector<pollfd> descriptors_;
+  node::AddressBook addresses_;
 };
 
 }  // namespace cluster

@@ -17,6 +17,7 @@
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/cluster/scheduled/scheduled_node.h"
 #include "orchestrator/cluster/serialize_round_trip.h"
+#include "orchestrator/cluster/unread_connections.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/start_date.h"
@@ -498,12 +499,17 @@ void SimulatedCluster::schedule_wake(Node& node) {
 }
 
 void SimulatedCluster::end_process(Node& node, Node::End how) {
+  proxy::NodeDown down{node::network_address(node.id)};
+  const auto* scheduled = dynamic_cast<const ScheduledNode*>(node.server.get());
+  if (scheduled != nullptr && how.signal == SIGKILL &&
+      scenario::kind_of(scenario::settings_of(scenario_.cluster, node.id)).speaks.has_own_network)
+    down.unread = unread_connections_of(scheduled->sandbox().first_process(), addresses_);
   NodeExited exited =
       node.end(std::move(how), scenario::kind_of(scenario::settings_of(scenario_.cluster, node.id)),
                folder_);
   settle_disk(node);
   send_to_orchestrator(node, queue_.draw(kExitLatency), std::move(exited));
-  transport_.announce(proxy::NodeDown{node::network_address(node.id)});
+  transport_.announce(std::move(down));
 }
 
 void SimulatedCluster::send_to_orchestrator(Node& node, raft::Duration latency, Event&& event) {
@@ -517,6 +523,7 @@ SimulatedCluster::Node* SimulatedCluster::running(NodeId id, std::uint32_t incar
 }
 
 void SimulatedCluster::publish(const node::AddressBook& addresses) {
+  addresses_ = addresses;
   evidence::or_harness_error(
       [&] { node::AddressFile::write(folder_.node_log(NodeId{1}).parent_path(), addresses); });
 }

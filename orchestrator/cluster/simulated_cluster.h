@@ -157,6 +157,7 @@ class SimulatedCluster : public Cluster {
   bool has_endless_step_ = false;
   std::string failure_;  // of the environment, as a node reported it; empty: none
   std::function<void(NodeId)> before_step_;
+  node::AddressBook addresses_;
 };
 
 }  // namespace cluster

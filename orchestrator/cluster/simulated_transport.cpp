@@ -103,10 +103,12 @@ void SimulatedTransport::tell_losses() {
     if (notice.dst == proxy::kClients && notice.id == proxy::kNoticeOfLoss)
       queue_.schedule(queue_.now, Event{NetworkReport{proxy::Lost{notice.in_reply_to}}});
     if (notice.dst == proxy::kClients && !has_client_host()) continue;
-    queue_.schedule(queue_.after(link_latency_),
-                    queued::Arrival{node::host_at(notice.dst),
-                                    static_cast<std::uint32_t>(notice.dst_incarnation),
-                                    node::PeerBytes{notice, {}}});
+    Time arrival = queue_.after(link_latency_);
+    // A FIN overtakes neither the last data nor the reset of its connection.
+    if (notice.id == proxy::kNoticeOfReset) arrival = network_.arrival(notice, arrival);
+    queue_.schedule(arrival, queued::Arrival{node::host_at(notice.dst),
+                                             static_cast<std::uint32_t>(notice.dst_incarnation),
+                                             node::PeerBytes{notice, {}}});
   }
 }
 

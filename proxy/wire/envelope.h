@@ -52,7 +52,7 @@ using MessageId = std::uint64_t;
 // `src`, or its reply, was lost. If `in_reply_to` is 0, `src` has ended with all its requests open.
 inline constexpr MessageId kNoticeOfLoss = UINT64_MAX;
 // Likewise: the process of `src` has ended, and its kernel resets the connection with these ports.
-// Without ports, it resets all its connections to `dst`.
+// Without ports, it closes all its other connections to `dst`.
 inline constexpr MessageId kNoticeOfReset = UINT64_MAX - 1;
 
 // The type that the sender gives a message, so that fault rules can select it. A request and its

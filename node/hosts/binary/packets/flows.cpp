@@ -65,6 +65,8 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
     reset_own_end(key, flow, now, added);
     return false;
   }
+  if (flow.is_orphan && !is_after(flow.expected, segment.ack)) flow.awaits_fin_ack = false;
+  if (flow.is_orphan && segment.end == segment.seq) return false;
   if (segment.has(Segment::kAck)) {
     if (!flow.is_open || is_after(segment.ack, flow.expected)) flow.expected = segment.ack;
     flow.is_open = true;
@@ -172,6 +174,7 @@ bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::T
   if (flow.is_open && !is_after(segment.seq, flow.expected) && is_after(segment.end, flow.expected))
     flow.expected = segment.end;
   flow.has_peer_fin = flow.has_peer_fin || segment.has(Segment::kFin);
+  if (segment.has(Segment::kFin)) flow.peer_fin_end = segment.end;
   if (segment.has(Segment::kRst) || (flow.has_own_fin && flow.has_peer_fin && flow.waiting.empty()))
     flows_.erase(found);
   return true;
@@ -193,6 +196,8 @@ void Flows::retransmit(raft::Time now, Added& added) {
   std::erase_if(flows_, [this, now](const auto& entry) { return is_abandoned(entry.second, now); });
   for (auto& [key, flow] : flows_) {
     if (now < flow.retransmit_at) continue;
+    // The kernel drops a FIN for which it has no room, and would then wait for ever.
+    if (flow.awaits_fin_ack && !flow.is_reset) reset_own_end(key, flow, now, added);
     if (!flow.waiting.empty()) {
       added.push_back(flow.waiting.front().bytes);
       flow.retransmit_at = now + kRetransmitInterval;
@@ -204,7 +209,9 @@ void Flows::retransmit(raft::Time now, Added& added) {
 void Flows::emulate_kernel_timers(const Key& key, Flow& flow, raft::Time now, Added& added) const {
   if (flow.waiting.empty()) {
     const bool is_idle = now - flow.active_at >= kKeepAliveTime;
-    if (!flow.is_open || flow.has_own_fin || (flow.peer_window >= kMtu && !is_idle)) return;
+    if (!flow.is_open || flow.has_own_fin || flow.is_orphan ||
+        (flow.peer_window >= kMtu && !is_idle))
+      return;
     // The peer answers an old segment with its current window, or with a reset.
     const Segment probe{.seq = flow.sent - 1,
                         .ack = flow.expected,
@@ -245,7 +252,31 @@ void Flows::on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint1
   for (auto& [key, flow] : flows_) {
     const bool is_meant = own_port == 0 ? key.peer == peer.value && flow.is_open
                                         : key == Key{peer.value, own_port, peer_port};
-    if (is_meant && !flow.is_reset) reset_own_end(key, flow, now, added);
+    const bool has_only_acknowledged = flow.is_orphan && flow.waiting.empty();
+    if (is_meant && !flow.is_reset && !has_only_acknowledged) reset_own_end(key, flow, now, added);
+  }
+}
+
+void Flows::on_peer_exit(raft::NodeId peer, raft::Time now, Added& added) {
+  for (auto& [key, flow] : flows_) {
+    if (key.peer != peer.value || !flow.is_open || flow.is_reset || flow.is_orphan) continue;
+    // Linux resets a connection whose handshake is not over, or that has no room for more data.
+    const bool has_backlog =
+        flow.peer_window == 0 ||
+        (!flow.waiting.empty() && flow.waiting.front().segment.has(Segment::kSyn));
+    if (has_backlog) {
+      reset_own_end(key, flow, now, added);
+      continue;
+    }
+    flow.is_orphan = true;
+    if (flow.has_peer_fin && !is_after(flow.peer_fin_end, flow.expected)) continue;
+    const Segment fin{.seq = flow.expected++,
+                      .ack = flow.acknowledged,
+                      .flags = Segment::kFin | Segment::kAck,
+                      .window = flow.peer_window};
+    added.push_back(tcp_packet({peer, self_, key.peer_port, key.own_port, fin}));
+    flow.has_peer_fin = flow.awaits_fin_ack = true;
+    flow.retransmit_at = now + kRetransmitInterval;
   }
 }
 

@@ -40,6 +40,9 @@ class Flows {
   // are 0, it resets all open connections.
   void on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
                      raft::Time now, Added& added);
+  // The peer's process has ended, and its kernel closes the open connections with a FIN. Whatever
+  // this node then sends on them, apart from an ACK, gets a reset.
+  void on_peer_exit(raft::NodeId peer, raft::Time now, Added& added);
 
   std::size_t size() const { return flows_.size(); }
   // False while retransmit() can have nothing to do.
@@ -60,6 +63,7 @@ class Flows {
     std::uint32_t sent = 0;          // the next sequence number of this node
     std::uint32_t acknowledged = 0;  // by the peer
     std::uint32_t expected = 0;      // the next sequence number of the peer, if is_open
+    std::uint32_t peer_fin_end = 0;  // beyond `expected` while the FIN is behind a gap
     std::uint16_t own_window = 0;
     std::uint16_t peer_window = UINT16_MAX;
     bool is_open = false;
@@ -67,6 +71,8 @@ class Flows {
     bool is_reset = false;
     bool has_own_fin = false;
     bool has_peer_fin = false;
+    bool is_orphan = false;                // no process has the other end
+    bool awaits_fin_ack = false;           // of the FIN that on_peer_exit() has made up
     std::deque<Unacknowledged> waiting{};  // the oldest first
     raft::Time begun_at{};
     raft::Time active_at{};  // when the kernel last sent, or the flow was reset

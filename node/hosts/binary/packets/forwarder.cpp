@@ -162,7 +162,11 @@ std::size_t PacketForwarder::reset(std::uint16_t port, Instant now) {
 void PacketForwarder::on_peer_reset(raft::NodeId peer, std::uint16_t peer_port,
                                     std::uint16_t own_port, Instant now) {
   forward_all(now);  // a reset needs the newest sequence numbers
-  flows_.on_peer_reset(peer, peer_port, own_port, true_time(now), added_);
+  if (own_port == 0) {
+    flows_.on_peer_exit(peer, true_time(now), added_);
+  } else {
+    flows_.on_peer_reset(peer, peer_port, own_port, true_time(now), added_);
+  }
   pass_added(now);
 }
 
