@@ -249,6 +249,17 @@ Result<void> HistoryBuilder::succeed(Operation& operation, const Event& event, c
 }
 
 void HistoryBuilder::fail(Operation& operation, const Event& event, const Parts& parts) {
+  // The store has answered: it has no value. A cas that expects nil may still need the key to
+  // exist.
+  const bool observes =
+      operation.kind == Kind::read || (operation.kind == Kind::cas && operation.expected != kNil);
+  if (event.finds_no_key && observes && !history_.counts) {
+    operation.ret = now_;
+    operation.outcome = operation.kind == Kind::read ? Outcome::ok : Outcome::cas_failed;
+    without_key_.insert(operation.call);
+    return;
+  }
+  if (operation.kind != Kind::read) failed_writes_.push_back(operation);
   const FailedCas meaning =
       failed_cas_.value_or(event.names_cause ? FailedCas::found_another : FailedCas::no_effect);
   // One that reports another cause says nothing about the value.
@@ -298,6 +309,10 @@ HistoryBuilder::Built HistoryBuilder::finish() {
   });
   built.left_out =
       std::erase_if(history_.operations, [](const Operation& o) { return o.call == kDiscarded; });
+  for (std::size_t index = 0; index < history_.operations.size(); ++index) {
+    if (without_key_.contains(history_.operations[index].call)) built.without_key.push_back(index);
+  }
+  built.failed_writes = std::move(failed_writes_);
   built.found_another = found_another_;
   history_.keys = keys_.release();
   history_.clients = pairing_.release_names();

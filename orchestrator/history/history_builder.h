@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -47,6 +48,9 @@ class HistoryBuilder {
     bool has_only_writes = false;     // no client even tried a read or a cas
     std::vector<std::uint32_t> unordered_keys;  // their versions are not judged, see versions.h
     std::optional<Anomaly> stale_version;
+    // The operations that found their key missing. They have the output nil.
+    std::vector<std::size_t> without_key;
+    std::vector<Operation> failed_writes;  // they certainly had no effect
   };
   // Operations that are still pending get an unknown outcome. The builder is empty afterwards.
   Built finish();
@@ -85,6 +89,8 @@ class HistoryBuilder {
   std::optional<bool> keyed_;
   std::optional<Wrapping> wrapping_;
   std::vector<Sighting> sightings_;
+  std::set<Timestamp> without_key_;  // by their calls
+  std::vector<Operation> failed_writes_;
   Timestamp now_ = 0;
   std::uint64_t found_another_ = 0;
   std::string scratch_;

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/history/failed_writes.h"
 #include "orchestrator/history/formats/etcd.h"
 #include "orchestrator/history/formats/event_order.h"
 #include "orchestrator/history/formats/foreign.h"
@@ -135,8 +136,24 @@ Result<void> read_register(std::string_view text, const ReadOptions& options, Re
   HistoryBuilder::Built built = builder->finish();
   read.history = std::move(built.history);
   read.left_out = built.left_out;
+  const bool has_unread_writes = has_only_unread_writes(read.history);
+  if (options.initial) read.history.initial = value_from(*options.initial, read.history);
+  // Before its first write, a key is missing whatever value it is said to have.
+  for (const std::size_t index : built.without_key) {
+    Operation& operation = read.history.operations[index];
+    operation.output = read.history.initial;
+    if (operation.expected != operation.output || operation.kind != Kind::cas) continue;
+    operation.kind = Kind::read;  // a cas cannot fail on the value that it expects
+    operation.outcome = Outcome::ok;
+  }
+  if (!built.without_key.empty()) {
+    read.notes.push_back(
+        fmt::format("{} failed with :key-does-not-exist, read as: the key had not been written",
+                    built.without_key.size()));
+  }
   read.anomaly = std::move(built.stale_version);
-  if (has_only_unread_writes(read.history)) {
+  if (!read.anomaly) read.anomaly = read_of_failed_write(read.history, built.failed_writes);
+  if (has_unread_writes) {
     // A test that never tried to read has lost no evidence. But adds alone may be those of a set.
     const bool is_as_planned = built.has_only_writes && read.model != Model::counter;
     (is_as_planned ? read.notes : read.doubts)

@@ -178,9 +178,17 @@ std::string unknown_text(const HistoryResult& result) {
 
 void add_operations(proxy::JsonLine& line, const HistoryResult& result,
                     const std::vector<linearizability::OpIndex>& places) {
-  line.begin_array("lines");
+  std::vector<std::uint32_t> numbers;
   for (const linearizability::OpIndex place : places)
-    line.element(result.read.history.operations[place].line);
+    numbers.push_back(result.read.history.operations[place].line);
+  // A failed write is no operation of the history, but it explains the read of its value.
+  if (const auto& anomaly = result.read.anomaly;
+      anomaly && std::ranges::contains(numbers, anomaly->lines.back()) &&
+      !std::ranges::contains(numbers, anomaly->lines.front()))
+    numbers.push_back(anomaly->lines.front());
+  line.begin_array("lines");
+  for (const std::uint32_t number : numbers)
+    line.element(number);
   line.end_array();
 }
 

@@ -87,6 +87,28 @@ class Events(Case):
     def judge(self, exit_code, text, *options, says=""):
         return self.squall(exit_code, "check-history", self.write("h", text), *options, says=says)
 
+    def test_a_missing_key_is_an_answer(self):
+        def failed(function, value):
+            event = f":process 1, :f :{function}, :value {value}"
+            return (f"{{:type :invoke, {event}}}\n"
+                    f'{{:type :fail, {event}, :error [:key-does-not-exist "no"]}}\n')
+
+        write = ("{:type :invoke, :process 0, :f :write, :value [0 3]}\n"
+                 "{:type :ok, :process 0, :f :write, :value [0 3]}\n")
+        read = write.replace("write", "read")
+        for missing in failed("read", "[0 nil]"), failed("cas", "[0 [1 2]]"):
+            self.judge(PASS, missing + write + read)
+            self.judge(FAIL, write + missing + read)
+
+    def test_the_value_of_a_failed_write_is_no_initial_value(self):
+        for seen in "[1 :invoke :read nil]\n[1 :ok :read 8]", \
+                    "[1 :invoke :cas [8 9]]\n[1 :ok :cas [8 9]]":
+            history = f"[0 :invoke :write 8]\n[0 :fail :write 8]\n{seen}\n"
+            result = json.loads(self.judge(FAIL, history, "--json"))
+            self.assertEqual((result["hint"], result["anomalies"][0]["lines"]), ("", [1, 3]))
+            self.assertIn(1, result["not_proven"][0]["lines"])
+            self.judge(PASS, history.replace(":fail", ":info"))
+
     def test_no_value_is_cut(self):
         for asked, got in [("read [0 nil]", "read [0 nil 7 9]"), ("read nil", "read nil 7"),
                            ("write [0 1]", "write 2"), ("write [nil 1]", "write [x 1]"),

@@ -122,6 +122,12 @@ bool begins_error(std::string_view text) {
 
 constexpr const char* kTwoValues = "the operation has more values than its invocation";
 
+// `:key-does-not-exist`, alone or with a text: [:key-does-not-exist "no such key"].
+bool names_missing_key(const Form& error) {
+  const std::string_view name = (error.is_list() ? error.first() : error).scalar().text;
+  return name == ":key-does-not-exist" || name == "key-does-not-exist";
+}
+
 }  // namespace
 
 // The process, type, function and value of an operation, with a key before the value if there are
@@ -264,6 +270,7 @@ EventReader::Found EventReader::set_columns(Event& event, Columns& columns) {
   event.error = true;
   const Form& last = columns.forms[4];
   const Scalar cause = (last.is_list() ? last.first() : last).scalar();
+  event.finds_no_key = names_missing_key(last);
   if (event.type == "ok" && !last.is_map() && !cause.text.starts_with(':')) return fail(kTwoValues);
   return Found::event;
 }
@@ -305,6 +312,7 @@ bool EventReader::set_field(Event& event, std::string_view name, const Form& val
   }
   if (name == "error") {
     event.error = !value.is_scalar() || !value.scalar().is_empty();
+    event.finds_no_key = names_missing_key(value);
     return true;
   }
   if (name == "index") {

@@ -21,6 +21,7 @@ struct Event {
   Form key{};          // if the event has a field for it
   Form value{};        // as Jepsen writes it, see history_builder.h
   bool error = false;  // the event names an error
+  bool finds_no_key = false;  // that is Maelstrom's `:key-does-not-exist`
   // Logs of Jepsen before 2015 name the cause of a failure in place of the value. So a failed
   // compare-and-set that repeats its arguments found another value than expected.
   bool names_cause = false;
