@@ -36,7 +36,8 @@ std::optional<CheckResult> doubt_on_replies(const replay::Replay& run) {
 // A missed premise ends the run, so other checks may have had nothing to see. That is no doubt.
 bool has_doubt_of_its_own(const CheckResult& check) {
   const bool is_about_evidence = check.name == "evidence" || check.name == "declared_evidence" ||
-                                 check.name == "checks" || check.name == "replies";
+                                 check.name == "checks" || check.name == "replies" ||
+                                 check.name == "no_crash";
   return check.verdict == Verdict::unknown && (is_about_evidence || !check.excused.empty());
 }
 

@@ -27,7 +27,8 @@ void RunFacts::on_fault(const evidence::FaultEvent& event) {
     exited_unexpectedly_ = exited_unexpectedly_ || !exited->expected;
   } else if (const auto* expectation = std::get_if<evidence::Expectation>(&event.detail)) {
     expectation_failed_ = expectation_failed_ || !expectation->met;
-    has_missed_premise_ = has_missed_premise_ || expectation->is_premise;
+    // What goes wrong after a missed premise, in the finish, is a doubt of its own.
+    if (!expectation->met) has_missed_premise_ = expectation->is_premise;
   } else if (const auto* ended = std::get_if<evidence::RunEnded>(&event.detail)) {
     ended_ = *ended;
   } else if (const auto* test = std::get_if<evidence::TestEvent>(&event.detail)) {

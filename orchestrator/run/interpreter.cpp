@@ -577,10 +577,13 @@ bool Interpreter::advance_step() {
     if (context_.probe()) context_.probe()->set_active(false);
     context_.latest_step = nullptr;
     // The finish runs even after a missed threshold: it may show a violation of safety.
-    for (const StepResult& threshold : judge_thresholds(context_))
-      record_outcome(threshold, context_);
-    for (const StepResult& threshold : judge_resources(scenario_.thresholds, resources_.samples()))
-      record_outcome(threshold, context_);
+    if (!has_missed_premise_) {
+      for (const StepResult& threshold : judge_thresholds(context_))
+        record_outcome(threshold, context_);
+      for (const StepResult& threshold :
+           judge_resources(scenario_.thresholds, resources_.samples()))
+        record_outcome(threshold, context_);
+    }
     running_ = begin_finish(context_);
   } else if (phase_ == Phase::finishing) {
     const Workload* workload = context_.workload();
@@ -604,8 +607,13 @@ void Interpreter::check_readiness() const {
 }
 
 void Interpreter::conclude(const StepResult& outcome) {
-  record_outcome(outcome, context_);
-  if (!outcome.met) end(RunEnded::Reason::expectation_failed);
+  const bool is_missed_premise = record_outcome(outcome, context_);
+  // A cluster that has lost a write, or is stuck, misses premises too. Only the finish tells.
+  if (is_missed_premise && phase_ == Phase::stepping && !open_ && !outcome.is_unsupported) {
+    finishes_at_once_ = has_missed_premise_ = true;
+  } else if (!outcome.met) {
+    end(RunEnded::Reason::expectation_failed);
+  }
 }
 
 void Interpreter::end(RunEnded::Reason reason) {

@@ -125,6 +125,7 @@ class Interpreter {
   std::map<raft::NodeId, std::uint32_t> was_ready_;  // the latest such incarnation
   bool open_ = false;
   bool finishes_at_once_ = false;  // even while a fault with a duration lasts
+  bool has_missed_premise_ = false;
   std::optional<raft::Time> idle_since_;
   std::map<raft::NodeId, raft::Time> starting_;  // start times of the nodes that are not ready yet
   raft::Time next_steps_at_{};                   // no step begins or ends before

@@ -35,7 +35,8 @@ inline StepResult impossible(std::string text, std::string observed) {
   return {false, std::move(text), std::move(observed), Expectation::About::scenario};
 }
 
-void record_outcome(const StepResult& outcome, RunContext& context);
+// Returns whether the outcome is a premise that the run has not reached.
+bool record_outcome(const StepResult& outcome, RunContext& context);
 
 class RunningStep {
  public:

@@ -400,7 +400,7 @@ bool lacks_commit_index(const scenario::NodeKind& kind) {
 
 }  // namespace
 
-void record_outcome(const StepResult& result, RunContext& context) {
+bool record_outcome(const StepResult& result, RunContext& context) {
   StepResult outcome = result;
   // squall steers a server only by its clock and its connections, so any step may prove impossible.
   bool is_premise = !outcome.met && outcome.about == Expectation::About::scenario &&
@@ -433,6 +433,7 @@ void record_outcome(const StepResult& result, RunContext& context) {
                              outcome.is_premise && outcome.is_unsupported,
                              is_premise,
                              outcome.is_undecided});
+  return is_premise;
 }
 
 Running begin_steps(std::span<const scenario::Step> steps) {
