@@ -10,7 +10,7 @@ namespace commands {
 namespace {
 
 constexpr auto kDailyExamples = std::to_array<std::string_view>({
-    "run --simulate --kind mine.yaml --fail-fast scenarios",
+    "run --simulate --kind mine.yaml --fail-fast builtin:all",
     "soak --faults kill --length 1m",
     "logs --grep 'becomes leader'",
 });

@@ -22,6 +22,7 @@
 #include "orchestrator/report/console_log.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/surprises.h"
 #include "orchestrator/scenario/time_scale.h"
@@ -68,19 +69,15 @@ int fit_to_time_scales(std::vector<engine::ScenarioFile>& files, const engine::R
   return 0;
 }
 
-// Nobody wrote the scenario in the folder of a run, and a suite is meant to be stretched for
-// --kind.
+// Nobody wrote the scenario in the folder of a run.
 void warn_of_surprises(const std::vector<engine::ScenarioFile>& files,
-                       const engine::RunOptions& options, report::ConsoleLog& console) {
+                       report::ConsoleLog& console) {
   std::set<std::string> said;
-  const bool is_suite_for_kind =
-      engine::scenarios_among(files) > 1 && engine::has_other_kind(options);
-  for (engine::ScenarioFile file : files) {
+  for (const engine::ScenarioFile& file : files) {
     for (const auto& warning : engine::ignored_keys_of(file.scenario))
       if (said.insert(warning.text()).second) console.warn(warning.text());
     const evidence::RunFolder folder{fs::path(file.path).parent_path()};
     if (std::error_code none; fs::exists(folder.result(), none)) continue;
-    if (is_suite_for_kind) file.scenario.scaled_by.reset();
     for (const auto& warning :
          scenario::surprises_in(file.path, file.variant.overrides, file.scenario))
       if (said.insert(warning.text()).second) console.warn(warning.text());
@@ -250,6 +247,15 @@ int run(engine::RunOptions options) {
       return problem->exit_code;
     }
   }
+  for (const std::string& path : options.paths) {
+    if (const std::string hidden = scenario::name_of_hidden_shipped(path);
+        !hidden.empty() && engine::has_other_kind(options)) {
+      console.warn(
+          fmt::format("warning: this runs your folder {0}, and not the built-in scenarios. Write "
+                      "{1} for those, or ./{0} to keep it",
+                      path, hidden));
+    }
+  }
   std::vector<engine::SkippedScenario> skipped;
   squall::Result<std::vector<engine::ScenarioFile>> files =
       engine::read_scenarios(options, skipped);
@@ -280,7 +286,7 @@ int run(engine::RunOptions options) {
                      scenario::kind_of(files->front().scenario.cluster.settings).speaks.is_binary();
   std::vector<std::string> notes;
   if (const int exit_code = fit_to_time_scales(*files, options, console, notes)) return exit_code;
-  warn_of_surprises(*files, options, console);
+  warn_of_surprises(*files, console);
   if (const search::Baseline baseline = try_tests(*files, options, console);
       baseline.exit_code != engine::kPass) {
     engine::SuiteResult stopped{{}, baseline.exit_code};

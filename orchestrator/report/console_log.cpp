@@ -99,7 +99,7 @@ void ConsoleLog::begin(const scenario::Scenario& scenario, std::string_view clus
       fmt::format("{}: {}", scenario.name, evidence::count(scenario.cluster.nodes, "node"));
   if (scenario.workload) head += ", " + evidence::count(scenario.workload->clients, "client");
   head += fmt::format(", seed {}, {}", scenario.seed, cluster);
-  if (scenario.scaled_by > 1U) head += fmt::format(", stretched {} times", *scenario.scaled_by);
+  if (scenario.scaled_by > 1U) head += fmt::format(", time scale {}", *scenario.scaled_by);
   if (scenario.time_scale != 1) head += fmt::format(", time_scale {}", scenario.time_scale);
   head = hanging(printable(head), 0);
   prose(coloured(Colour::strong, head) + "\n");

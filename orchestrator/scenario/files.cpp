@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <iterator>
 #include <system_error>
 
 #include "orchestrator/scenario/combinations.h"
@@ -106,24 +107,14 @@ std::vector<fs::path> scenario_files(const std::vector<std::string>& paths) {
   return files;
 }
 
-std::string or_shipped(const std::string& path) {
+namespace {
+
+// Empty if no built-in scenario or folder has that name.
+fs::path shipped_named(const std::string& path) {
   std::error_code none;
-  // `ls` shows the combinations of a file under this name.
-  if (const auto file = file_with_parts_of(fs::path(path) / "any.yaml");
-      file && !fs::exists(path, none) && TopKeys(*file).scenarios(*file) != std::vector{*file})
-    return *file;
-  if (path.empty() || path.starts_with('.') || fs::exists(fs::symlink_status(path, none)) ||
-      file_with_parts_of(path))
-    return path;
   const fs::path shipped = shipped_scenarios();
-  if (shipped.empty()) return path;
-  if (*fs::path(path).begin() == "scenarios") {
-    // A file that is missing from the user's own folder is a mistake.
-    const fs::path same = shipped.parent_path() / path;
-    const bool is_there = fs::exists(same, none) || file_with_parts_of(same);
-    return !fs::exists("scenarios", none) && is_there ? same.string() : path;
-  }
-  if (fs::is_directory(shipped / path, none)) return shipped / path;
+  if (shipped.empty() || path.empty() || path.starts_with('/')) return {};
+  if (fs::exists(shipped / path, none)) return shipped / path;
   const auto file_named = [files = in_folder(shipped)](const std::string& name) {
     const auto is_it = [&](const fs::path& file) {
       return file.string().ends_with('/' + name + ".yaml");
@@ -133,8 +124,61 @@ std::string or_shipped(const std::string& path) {
   };
   if (const fs::path file = file_named(path); !file.empty()) return file;
   const fs::path with_parts = file_named(fs::path(path).parent_path());
-  return with_parts.empty() ? path
-                            : path_of_combination(with_parts, fs::path(path).stem()).string();
+  return with_parts.empty() ? fs::path() : path_of_combination(with_parts, fs::path(path).stem());
+}
+
+}  // namespace
+
+std::string or_shipped(const std::string& path) {
+  std::error_code none;
+  if (path.starts_with(kBuiltIn)) {
+    const fs::path found =
+        path == kWholeSuite ? shipped_scenarios() : shipped_named(path.substr(kBuiltIn.size()));
+    return found.empty() ? path : found.string();
+  }
+  // `ls` shows the combinations of a file under this name.
+  if (const auto file = file_with_parts_of(fs::path(path) / "any.yaml");
+      file && !fs::exists(path, none) && TopKeys(*file).scenarios(*file) != std::vector{*file})
+    return *file;
+  if (path.empty() || path.starts_with('.') || fs::exists(fs::symlink_status(path, none)) ||
+      file_with_parts_of(path))
+    return path;
+  if (*fs::path(path).begin() == "scenarios" && !shipped_scenarios().empty()) {
+    // A file that is missing from the user's own folder is a mistake.
+    const fs::path same = shipped_scenarios().parent_path() / path;
+    const bool is_there = fs::exists(same, none) || file_with_parts_of(same);
+    return !fs::exists("scenarios", none) && is_there ? same.string() : path;
+  }
+  const fs::path found = shipped_named(path);
+  return found.empty() ? path : found.string();
+}
+
+std::string name_of_hidden_shipped(const std::string& path) {
+  std::error_code none;
+  if (path.empty() || path.starts_with('.') || !fs::is_directory(path, none) || is_shipped(path))
+    return {};
+  const std::string name = path.ends_with('/') ? path.substr(0, path.size() - 1) : path;
+  if (name == "scenarios") return std::string(kWholeSuite);
+  return fs::is_directory(shipped_named(name), none) ? std::string(kBuiltIn) + name : "";
+}
+
+bool is_copy_of_shipped(const fs::path& path) {
+  const auto text_of = [](const fs::path& file) {
+    std::ifstream stream(file);
+    return std::string(std::istreambuf_iterator<char>(stream), {});
+  };
+  std::error_code none;
+  const fs::path file = fs::absolute(file_with_parts_of(path).value_or(path), none);
+  fs::path tail = file.filename();
+  for (fs::path above = file.parent_path(); above.has_relative_path();
+       above = above.parent_path()) {
+    const fs::path original = shipped_scenarios() / tail;
+    if (fs::is_regular_file(original, none) && fs::is_regular_file(file, none) &&
+        text_of(original) == text_of(file))
+      return true;
+    tail = above.filename() / tail;
+  }
+  return false;
 }
 
 bool is_shipped(const fs::path& file) {

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace scenario {
@@ -20,6 +21,13 @@ std::vector<std::filesystem::path> scenario_files(const std::vector<std::string>
 // The path itself if it exists or names nothing shipped. A shipped scenario or folder has the names
 // "scenarios/lab/backup.yaml", "lab/backup" and, if no other one shares it, "backup".
 std::string or_shipped(const std::string& path);
+// No file can hide a name with this prefix.
+inline constexpr std::string_view kBuiltIn = "builtin:";
+inline constexpr std::string_view kWholeSuite = "builtin:all";
+// Such a name of the built-in folder that this folder hides; empty if it hides none.
+std::string name_of_hidden_shipped(const std::string& path);
+// As in a checkout of squall beside an installed one.
+bool is_copy_of_shipped(const std::filesystem::path& path);
 
 // Their folder; empty if it is not installed.
 std::filesystem::path shipped_scenarios();

@@ -322,11 +322,15 @@ Scenario in_real_time(const Scenario& scenario) {
 // The writer fills in every default, so the reader meets every duration.
 Scenario stretched(const Scenario& scenario, unsigned factor) {
   Scenario given = scenario;
+  return reread(*scenario_value(given).write(), scenario, factor);
+}
+
+Scenario reread(const YamlNode& tree, const Scenario& original, unsigned factor) {
   Scenario real;
-  Reading reading{.file = scenario.name, .time_scale = factor};
-  scenario_value(real).read(*scenario_value(given).write(), reading);
-  copy_lines(scenario.steps, real.steps);
-  real.needs_wire = scenario.needs_wire;
+  Reading reading{.file = original.name, .time_scale = factor};
+  scenario_value(real).read(tree, reading);
+  copy_lines(original.steps, real.steps);
+  real.needs_wire = original.needs_wire;
   return real;
 }
 

@@ -10,6 +10,8 @@ namespace scenario {
 
 // Every duration is multiplied by the factor, up to its limit, and every rate divided by it.
 Scenario stretched(const Scenario& scenario, unsigned factor);
+// `tree` is what the writer made of `original`, perhaps with other times.
+Scenario reread(const YamlNode& tree, const Scenario& original, unsigned factor);
 
 Value scenario_value(Scenario& field);  // a whole file
 Value cluster_value(ClusterSpec& field);

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/combinations.h"
+#include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/guide_variants.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
@@ -52,20 +53,46 @@ void resize_for_kind(YamlNode& file, Scenario& scenario, Reading& reading) {
   replace_by(std::move(resized), file, scenario, reading);
 }
 
-// A file that names its kind, and gives it an election timeout that suits it, needs no stretching.
-bool is_written_for_its_kind(const YamlNode& file, const Scenario& scenario) {
-  const YamlNode* cluster = file.find("cluster");
-  const YamlNode* kind = cluster != nullptr ? cluster->find("kind") : nullptr;
-  return kind != nullptr && kind->at.source == 0 && cluster->find("election_timeout") != nullptr &&
-         has_timers_of_its_kinds(scenario);
+// A built-in scenario is written for any kind, and so is one that asks for the time scale.
+bool is_written_for_any_kind(std::string_view file, const Scenario& scenario) {
+  return std::ranges::contains(scenario.needs, "time_scale") || is_shipped(file) ||
+         is_copy_of_shipped(file);
 }
 
-// Whoever tries a timeout on the command line means that one, and no multiple of it.
-bool has_given_timers(const Overrides& overrides, const Scenario& scenario) {
+// The times and rates that the user has chosen: all in a file of their own, and those of --set.
+std::vector<std::string> stated_paths(const YamlNode& root, const Scenario& scenario,
+                                      std::string_view file, const Overrides& overrides) {
+  const auto is_unscaled = [](const NodeKind* kind) {
+    return kind->time_scale.value_or(has(*kind, can::kElectionTimeout) ? 1 : 0) == 1;
+  };
+  if (std::ranges::all_of(kinds_of(scenario), is_unscaled)) return {};
+  const auto read_with = [&](unsigned factor) {
+    Reading reading{.file = std::string(file), .time_scale = factor};
+    Scenario one;
+    scenario_value(one).read(root, reading);
+    fit_to_kinds(root, one, reading);
+    return one;
+  };
+  std::vector<std::string> paths;
+  if (!is_written_for_any_kind(file, scenario))
+    paths = paths_of_differences(read_with(1), read_with(2));
+  for (const std::string& one : overrides)
+    paths.push_back(one.substr(0, one.find('=')));
+  return paths;
+}
+
+// Whoever states an election timeout that the kinds take has chosen their time scale.
+bool has_given_timers(const YamlNode& root, const Scenario& scenario, std::string_view file,
+                      const Overrides& overrides) {
   const auto sets_timeout = [](const std::string& one) {
     return one.starts_with("cluster.election_timeout");
   };
-  return std::ranges::any_of(overrides, sets_timeout) && offers(scenario, can::kElectionTimeout);
+  const YamlNode* cluster = root.find("cluster");
+  const bool is_in_own_file = cluster != nullptr && cluster->find("election_timeout") != nullptr &&
+                              kinds_of(scenario) != std::vector{&default_kind()} &&
+                              !is_written_for_any_kind(file, scenario);
+  return (is_in_own_file || std::ranges::any_of(overrides, sets_timeout)) &&
+         offers(scenario, can::kElectionTimeout);
 }
 
 enum class Purpose : std::uint8_t {
@@ -110,9 +137,13 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
   }
   if (reading.errors.empty() && purpose != Purpose::list)
     fit_to_kinds(document.root, scenario, reading);
-  if (reading.errors.empty() && purpose == Purpose::run && !scenario.scaled_by &&
-      (is_written_for_its_kind(document.root, scenario) || has_given_timers(overrides, scenario)))
-    scenario.scaled_by = 1;
+  if (reading.errors.empty() && purpose == Purpose::run && !scenario.scaled_by) {
+    if (has_given_timers(document.root, scenario, file, overrides)) {
+      scenario.scaled_by = 1;
+    } else {
+      scenario.stated = stated_paths(document.root, scenario, file, overrides);
+    }
+  }
   if (reading.errors.empty()) return fitted_to_stated_time_scale(std::move(scenario));
   for (Error& error : reading.errors) {
     if (error.at.source != 0) error.file = whole.sources[static_cast<std::size_t>(error.at.source)];

@@ -407,6 +407,8 @@ struct Scenario {
   unsigned time_scale = 1;  // see in_real_time()
   // If set, the durations suit the kinds, since they were multiplied by this (time_scale.h).
   std::optional<unsigned> scaled_by{};
+  // Until then: the paths of the values that must stay as the user has written them.
+  std::vector<std::string> stated{};
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
 

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/meaning.h"
@@ -66,73 +67,42 @@ void find_idle_restarts(const YamlNode& steps, Reading& found) {
   }
 }
 
-using ValuesByKey = std::vector<std::pair<std::string, std::string>>;
-
-// In the order of the file. The key of a bound includes that of its range: "election_timeout.min".
-void collect_values(const YamlNode& node, const std::string& outer, ValuesByKey& values) {
-  const std::string key = is_among(node.key, "min max") ? outer + '.' + node.key : node.key;
-  if (node.kind == YamlNode::Kind::scalar) values.emplace_back(key, node.text);
-  for (const YamlNode& child : node.children)
-    collect_values(child, key, values);
-}
-
-ValuesByKey values_in(const YamlNode& root, std::string_view parts) {
-  ValuesByKey values;
-  for (const YamlNode& part : root.children) {
-    if (is_among(part.key, parts)) collect_values(part, "", values);
-  }
-  return values;
-}
-
-// "1500ms" for 1.5s, as the writer spells it.
-std::string as_written(const std::string& text) {
-  constexpr Duration kAny = std::chrono::hours(1000);
-  if (const std::size_t dots = text.find(".."); dots != std::string::npos && dots > 0)
-    return as_written(text.substr(0, dots)) + ".." + as_written(text.substr(dots + 2));
-  const auto time = parse_duration(text, -kAny, kAny);
-  return time ? duration_text(*time) : text;
-}
-
-// "election_timeout 200ms becomes 400ms, rate 100 becomes 50", for the values that these parts of
-// the file state. It compares the two scenarios, so it also shows a value that has hit its limit.
-std::string changed_values(const YamlNode& root, Scenario given, Scenario fitted,
-                           std::string_view parts) {
-  const ValuesByKey before = values_in(*scenario_value(given).write(), parts);
-  const ValuesByKey after = values_in(*scenario_value(fitted).write(), parts);
-  std::map<std::pair<std::string, std::string>, std::string> changes;
-  for (std::size_t i = 0; i < std::min(before.size(), after.size()); ++i) {
-    if (before[i].first == after[i].first && before[i] != after[i])
-      changes.emplace(before[i], after[i].second);
-  }
-  std::string text;
-  for (const auto& [key, stated] : values_in(root, parts)) {
-    if (const auto change = changes.extract({key, as_written(stated)}))
-      text +=
-          fmt::format("{}{} {} becomes {}", text.empty() ? "" : ", ", key, stated, change.mapped());
-  }
-  return text;
-}
-
 bool names_its_kind(const YamlNode& root) {
   const YamlNode* cluster = root.find("cluster");
   const YamlNode* kind = cluster != nullptr ? cluster->find("kind") : nullptr;
   return kind != nullptr && kind->at.source == 0;
 }
 
-// The placeholders of a server's timers are whole milliseconds.
-void find_rounded_timers(const YamlNode& root, const Scenario& scenario, Reading& found) {
-  if (!kind_of(scenario.cluster.settings).speaks.is_binary()) return;
-  visit_tree(root, [&](const YamlNode& timer) {
-    if (!is_among(timer.key, "election_timeout heartbeat_interval")) return;
-    visit_tree(timer, [&](const YamlNode& node) {
-      const auto stated = parse_duration(node.text, Duration::zero(), std::chrono::hours(1));
-      const Duration real = stated ? *stated * factor_of_limits(scenario) : Duration{};
-      const Duration whole = std::chrono::floor<std::chrono::milliseconds>(real);
-      if (whole == real) return;
-      found.fail(node.at, fmt::format("a server gets whole milliseconds, so {} {} becomes {}",
-                                      timer.key, node.text, duration_text(whole)));
-    });
-  });
+// A server gets whole milliseconds, perhaps only the shorter end of a range, and may count in
+// ticks.
+void find_changed_timers(const YamlNode& root, const Scenario& scenario, Reading& found) {
+  const NodeKind& kind = kind_of(scenario.cluster.settings);
+  const YamlNode* cluster = root.find("cluster");
+  if (!kind.speaks.is_binary() || cluster == nullptr) return;
+  const raft::Settings& given = scenario.cluster.settings.raft;
+  const YamlNode* timeout = cluster->find("election_timeout");
+  if (timeout != nullptr && has(kind, can::kElectionTimeout)) {
+    const Duration real = real_election_timeout(kind, given.election_timeout_min);
+    const bool ignores_max = timeout->find("max") != nullptr && takes_only_min_timeout(kind) &&
+                             given.election_timeout_max != 2 * given.election_timeout_min;
+    if (real != given.election_timeout_min) {
+      found.fail(timeout->at,
+                 fmt::format("the kind {} rounds election_timeout {} down to {}", kind.name,
+                             duration_text(given.election_timeout_min), duration_text(real)));
+    }
+    if (ignores_max) {
+      found.fail(timeout->at, fmt::format("the kind {} ignores the `max` of election_timeout: it "
+                                          "gets {}, and adds its own random part",
+                                          kind.name, duration_text(real)));
+    }
+  }
+  const YamlNode* heartbeat = cluster->find("heartbeat_interval");
+  const Duration whole = std::chrono::floor<std::chrono::milliseconds>(given.heartbeat_interval);
+  if (heartbeat != nullptr && can::lists(kind.settings, heartbeat->key) &&
+      whole != given.heartbeat_interval) {
+    found.fail(heartbeat->at, fmt::format("the kind {} rounds heartbeat_interval {} down to {}",
+                                          kind.name, heartbeat->text, duration_text(whole)));
+  }
 }
 
 void find_replaced_operations(const YamlNode& root, const Scenario& scenario, Reading& found) {
@@ -150,43 +120,16 @@ void find_replaced_operations(const YamlNode& root, const Scenario& scenario, Re
   }
 }
 
-void find_stretched_limits(const YamlNode& root, const Overrides& overrides,
-                           const Scenario& scenario, Reading& found) {
-  if (scenario.scaled_by.value_or(1) == 1 || root.find("scaled_by") != nullptr ||
-      std::ranges::contains(scenario.needs, "time_scale"))
-    return;
-  const auto warn = [&](const YamlNode& limit, const std::string& effect) {
-    found.fail(limit.at, fmt::format("the scenario is stretched {} times for its kind, {}. Add "
-                                     "'scaled_by: 1' to keep all times as written",
-                                     *scenario.scaled_by, effect));
-  };
-  visit_tree(root, [&](const YamlNode& node) {
-    if (is_among(node.key, "elapsed gap latency") && node.find("at_most") != nullptr)
-      warn(node, "and so is this limit");
+// The proof that the logs are compacted needs a kind that says how many entries it keeps.
+void find_kept_entries(const YamlNode& steps, const Scenario& scenario, Reading& found) {
+  if (has_known_trailing_entries(scenario)) return;
+  visit_tree(steps, [&](const YamlNode& node) {
+    if (node.key != "past_snapshot" || node.text != "true") return;
+    found.fail(
+        node.key_at,
+        "the kind has no setting `trailing_entries`, so it may keep the entries behind its "
+        "snapshot. If a follower must need the snapshot, add `points: [snapshot.installed]`");
   });
-  Overrides unstretched = overrides;
-  unstretched.emplace_back("scaled_by=1");
-  const ReadResult plain = read_scenario(found.file, unstretched);
-  const YamlNode* cluster = root.find("cluster");
-  if (const auto* as_given = std::get_if<Scenario>(&plain); as_given && cluster != nullptr) {
-    // The steps of a file that names no kind are written for any, and the run's first line states
-    // the factor.
-    const bool is_named = names_its_kind(root);
-    const std::string values =
-        changed_values(root, *as_given, scenario,
-                       is_named ? "cluster workload steps finish time_limit" : "cluster");
-    if (!values.empty()) warn(is_named ? *cluster->find("kind") : *cluster, "so " + values);
-  }
-  const YamlNode* given = root.find("thresholds");
-  if (given == nullptr || given->children.empty()) return;
-  const auto read_with = [given](unsigned factor) {
-    Thresholds thresholds;
-    Reading reading{.file = "", .time_scale = factor};
-    thresholds_value(thresholds).read(*given, reading);
-    return thresholds_value(thresholds).write().value_or(YamlNode{});
-  };
-  const std::string judged = write_inline(read_with(*scenario.scaled_by));
-  if (judged != write_inline(read_with(1))) warn(*given, "so the thresholds become " + judged);
 }
 
 }  // namespace
@@ -198,8 +141,13 @@ Errors surprises_in(const std::string& file, const Overrides& overrides, const S
   Reading found{.file = file};
   find_healed_lists(*steps, found);
   find_idle_restarts(*steps, found);
-  find_stretched_limits(whole.root, overrides, scenario, found);
-  find_rounded_timers(whole.root, scenario, found);
+  const bool is_own = !is_shipped(file) && !is_copy_of_shipped(file);
+  const auto sets_cluster = [](const std::string& one) {
+    return one.starts_with("cluster.election_timeout") || one.starts_with("cluster.heartbeat");
+  };
+  if (is_own || std::ranges::any_of(overrides, sets_cluster))
+    find_changed_timers(whole.root, scenario, found);
+  if (is_own && scenario.points.empty()) find_kept_entries(*steps, scenario, found);
   if (names_its_kind(whole.root)) find_replaced_operations(whole.root, scenario, found);
   std::sort(found.errors.begin(), found.errors.end());
   found.errors.resize(std::min(found.errors.size(), kMaxErrors));

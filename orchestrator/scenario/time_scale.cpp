@@ -31,6 +31,50 @@ void divide_bandwidths(std::vector<Step>& steps, unsigned factor) {
   }
 }
 
+// Calls visit(path, one, other) for the values at the same place in two trees, from the top down,
+// until it returns false.
+template <class Node, class Visit>
+void visit_pairs(const std::string& path, const YamlNode& one, Node& other, const Visit& visit) {
+  if (!visit(path, one, other)) return;
+  for (std::size_t place = 0; place < one.children.size(); ++place) {
+    const YamlNode& child = one.children[place];
+    const bool has_keys = one.kind == YamlNode::Kind::map;
+    const auto twin = has_keys
+                          ? std::ranges::find(other.children, child.key, &YamlNode::key)
+                          : other.children.begin() +
+                                static_cast<std::ptrdiff_t>(std::min(place, other.children.size()));
+    if (twin != other.children.end())
+      visit_pairs((path.empty() ? "" : path + '.') + (has_keys ? child.key : std::to_string(place)),
+                  child, *twin, visit);
+  }
+}
+
+// A setting that the kinds ignore only tells squall how fast their own timers are.
+bool stays_as_written(const std::string& path, const Scenario& scenario) {
+  constexpr std::string_view kCluster = "cluster.";
+  if (!std::ranges::contains(scenario.stated, path)) return false;
+  if (!path.starts_with(kCluster)) return true;
+  const std::string key =
+      path.substr(kCluster.size(), path.find('.', kCluster.size()) - kCluster.size());
+  return std::ranges::all_of(kinds_of(scenario), [&key](const NodeKind* kind) {
+    return can::lists(kind->settings, key) || can::lists(kind->settings, "all");
+  });
+}
+
+Scenario stretched_but_for_stated(Scenario given, unsigned factor) {
+  Scenario fitted = stretched(given, factor);
+  divide_bandwidths(fitted.steps, factor);
+  if (given.stated.empty()) return fitted;
+  YamlNode tree = scenario_value(fitted).write().value();
+  visit_pairs("", scenario_value(given).write().value(), tree,
+              [&given](const std::string& path, const YamlNode& written, YamlNode& place) {
+                if (!stays_as_written(path, given)) return true;
+                place = written;
+                return false;
+              });
+  return reread(tree, given, 1);
+}
+
 }  // namespace
 
 std::vector<const NodeKind*> kinds_of_unknown_time_scale(const Scenario& scenario) {
@@ -41,11 +85,24 @@ std::vector<const NodeKind*> kinds_of_unknown_time_scale(const Scenario& scenari
   return kinds;
 }
 
+std::vector<std::string> paths_of_differences(Scenario one, Scenario other) {
+  divide_bandwidths(other.steps, 2);
+  std::vector<std::string> paths;
+  const YamlNode second = scenario_value(other).write().value();
+  visit_pairs("", scenario_value(one).write().value(), second,
+              [&paths](const std::string& path, const YamlNode& left, const YamlNode& right) {
+                const bool differs = left.kind != right.kind || left.text != right.text;
+                if (differs) paths.push_back(path);
+                return !differs;
+              });
+  return paths;
+}
+
 Scenario fitted_to_time_scale(const Scenario& scenario, unsigned time_scale) {
   if (scenario.scaled_by) return scenario;
   const unsigned factor = factor_for(scenario, time_scale);
-  Scenario fitted = factor == 1 ? scenario : stretched(scenario, factor);
-  divide_bandwidths(fitted.steps, factor);
+  Scenario fitted = factor == 1 ? scenario : stretched_but_for_stated(scenario, factor);
+  fitted.stated.clear();
   fitted.scaled_by = factor;
   return fitted;
 }
@@ -56,14 +113,6 @@ Scenario fitted_to_stated_time_scale(Scenario scenario) {
     largest = std::max(largest, kind->time_scale);
   if (largest) return fitted_to_time_scale(scenario, *largest);
   return scenario;
-}
-
-bool has_timers_of_its_kinds(const Scenario& scenario) {
-  return std::ranges::all_of(kinds_of(scenario), [&scenario](const NodeKind* kind) {
-    return has(*kind, can::kElectionTimeout) && kind->time_scale &&
-           scenario.cluster.settings.raft.election_timeout_max >=
-               kUsualElectionTimeout * *kind->time_scale;
-  });
 }
 
 unsigned factor_of_limits(const Scenario& scenario) {

@@ -38,9 +38,18 @@ class Simulated(Case):
                     self.server(SLOW_SERVER),
                     says=r"the first success .* time scale is [1-9]\d")
 
+    def test_only_the_defaults_of_a_users_file_are_stretched(self):
+        steps = ("sleep: 5s, {fault: delay, latency: 7ms, duration: 300ms}, sleep: 1s, "
+                 "expect: {gap: {at_most: 9s}}")
+        file = self.scenario(self.server(time_scale=10), steps, "workload: {rate: 100}")
+        self.squall(PASS, "run", "--simulate", file)
+        for stated in "rate: 100", "latency: 7ms", "duration: 300ms", "at_most: 9s", "scaled_by: 10":
+            self.assertRegex(self.as_run(), stated + r"\b")
+
     def test_a_stated_scale_stretches_a_scenario_once(self):
-        file = self.scenario(self.server(time_scale=10), "sleep: 300ms", "workload: {rate: 100}")
-        self.squall(PASS, "run", "--simulate", file, says="stretched 10 times")
+        file = self.scenario(self.server(time_scale=10), "sleep: 300ms",
+                             "workload: {rate: 100}\nneeds: [time_scale]")
+        self.squall(PASS, "run", "--simulate", file, says="time scale 10")
         first = self.as_run()
         self.assertRegex(first, r"(?s)rate: 10\b.*sleep: 3s.*scaled_by: 10")
         self.squall(PASS, "check")

@@ -94,11 +94,11 @@ class Settings(Case):
         said = " ".join(self.squall(PASS, "run", "--simulate", scenario).split())
         return int(re.search(r"timeout (\d+)", self.text_of("nodes/n1.stderr"))[1]), said
 
-    def test_a_timeout_that_suits_the_kind_has_the_value_of_the_file(self):
-        self.assertEqual(self.timeout_for("1s")[0], 1000)
+    def test_a_timeout_has_the_value_of_the_file(self):
+        for stated, real in ("1s", 1000), ("200ms", 200):
+            self.assertEqual(self.timeout_for(stated)[0], real)
 
-    def test_any_other_is_named_with_its_new_value(self):
-        for stated, real in ("200ms", 400), ("700500us", 700):
-            given, said = self.timeout_for(stated)
-            self.assertEqual(given, real)
-            self.assertRegex(said, rf"election_timeout {stated} \w+ {real}ms")
+    def test_a_rounded_one_is_named_with_its_new_value(self):
+        given, said = self.timeout_for("700500us")
+        self.assertEqual(given, 700)
+        self.assertRegex(said, "warning.* election_timeout .* 700ms")

@@ -153,6 +153,7 @@ recoveries:
 evidence: [leader, terms, replicas]
 serves: [members, learners, transfer]
 settings: [election_timeout, pre_vote, snapshot_threshold, voters]
+fixed: {election_tick: 30ms}  # its heartbeat interval
 # etcd refuses an election timeout below five heartbeats, and most scenarios have three.
 ignores: [heartbeat_interval, check_quorum, trailing_entries]
 time_scale: 2

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <set>
 
 #include <fmt/format.h>
@@ -163,6 +164,34 @@ std::vector<ScenarioFile> read_variant(const std::vector<fs::path>& paths, const
   return files;
 }
 
+// A comparison shows an election timeout as the kind runs with it. Returns an error if two variants
+// are then the same.
+squall::Result<void> name_real_timeouts(std::vector<ScenarioFile>& files) {
+  std::map<std::pair<std::string, std::vector<std::string>>, std::vector<std::string>> given_as;
+  for (ScenarioFile& file : files) {
+    const scenario::NodeKind& kind = scenario::kind_of(file.scenario.cluster.settings);
+    const raft::Duration given = file.scenario.cluster.settings.raft.election_timeout_min;
+    const raft::Duration real = scenario::real_election_timeout(kind, given);
+    const std::vector<std::string> typed = file.variant.varied;
+    for (std::string& varied : file.variant.varied) {
+      const bool is_changed =
+          real != given || (scenario::takes_only_min_timeout(kind) && varied.contains("max"));
+      if (varied.starts_with("cluster.election_timeout") &&
+          has(kind, scenario::can::kElectionTimeout) && is_changed)
+        varied = "cluster.election_timeout=" + scenario::duration_text(real);
+    }
+    const auto [first, is_new] = given_as.try_emplace({file.path, file.variant.varied}, typed);
+    if (is_new || first->second == typed) continue;
+    return squall::Error{
+        report::printable(fmt::format("the kind {} runs with an election timeout from {} for both "
+                                      "{} and {}, so there is nothing to compare",
+                                      kind.name, scenario::duration_text(real),
+                                      fmt::join(first->second, " "), fmt::join(typed, " "))) +
+        '\n'};
+  }
+  return {};
+}
+
 }  // namespace
 
 bool has_other_kind(const RunOptions& options) {
@@ -191,6 +220,7 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
     }
   }
   if (!errors.empty()) return squall::Error{std::move(errors)};
+  if (const auto named = name_real_timeouts(files); !named) return squall::Error{named.error()};
   for (const ScenarioFile& file : files) {
     prepare_kinds(file.scenario);
     compare_with_kept_run(file.path, file.scenario, options.simulate, options.commit,

@@ -375,6 +375,10 @@ void fixed_settings_field(Form& f, NodeKind& k) {
                                nonzero_number(fixed.snapshot_threshold, 1,
                                               FixedSettings::kMaxSnapshotThreshold));
                inside.optional("pre_vote", flag(fixed.pre_vote));
+               inside.optional(
+                   "election_tick",
+                   without_default(duration(fixed.election_tick, std::chrono::milliseconds(1),
+                                            std::chrono::minutes(1))));
                inside.optional("nodes", nonzero_number(fixed.nodes, 1, kMaxNodes));
              }));
   for (const auto& [key, is_fixed] : {std::pair("snapshot_threshold", fixed.snapshot_threshold > 0),

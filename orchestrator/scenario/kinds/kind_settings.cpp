@@ -68,6 +68,24 @@ void for_settings(Node& node, const Scenario& scenario, const Visit& visit) {
 
 }  // namespace
 
+bool takes_only_min_timeout(const NodeKind& kind) {
+  return kind.speaks.is_binary() &&
+         !node::encode_server_spec(kind.server().spec).contains("{election_timeout_max_ms}");
+}
+
+Duration real_election_timeout(const NodeKind& kind, Duration given) {
+  if (!kind.speaks.is_binary()) return given;
+  const Duration tick =
+      std::max<Duration>(kind.server().fixed.election_tick, std::chrono::milliseconds(1));
+  return given - given % tick;
+}
+
+bool has_known_trailing_entries(const Scenario& scenario) {
+  return std::ranges::all_of(kinds_of(scenario), [](const NodeKind* kind) {
+    return lists(kind->settings, "all") || lists(kind->settings, "trailing_entries");
+  });
+}
+
 void refuse_settings(const YamlNode& file, const Scenario& scenario, Reading& reading) {
   for_settings(file, scenario, [&](const YamlNode& settings, const NodeKind& kind) {
     for (const YamlNode& entry : settings.children) {

@@ -80,6 +80,12 @@ bool may_get_wrong_clock(const Scenario& scenario, raft::NodeId node);
 bool knows_leader(const Scenario& scenario);
 // The entries after which its nodes take a snapshot; 0: never.
 std::uint64_t snapshot_threshold_of(const Scenario& scenario);
+// Whether the setting says how many entries the nodes keep behind a snapshot.
+bool has_known_trailing_entries(const Scenario& scenario);
+// Such a server draws the rest of its election timeout itself.
+bool takes_only_min_timeout(const NodeKind& kind);
+// The shortest one with which the kind runs, if it is given this one.
+Duration real_election_timeout(const NodeKind& kind, Duration given);
 // Whether the kinds have all that a step with `if_supported` needs.
 bool supports(const Scenario& scenario, const Step& step);
 // Whether each attempt of a client needs a number of its own. With sessions, a retry must keep it.

@@ -11,9 +11,7 @@ namespace {
 
 // A server that is told only one end of the range spreads its timeouts by itself.
 bool draws_own_timeouts(const NodeKind* kind) {
-  return !has(*kind, can::kElectionTimeout) ||
-         (kind->speaks.is_binary() &&
-          !node::encode_server_spec(kind->server().spec).contains("{election_timeout_max_ms}"));
+  return !has(*kind, can::kElectionTimeout) || takes_only_min_timeout(*kind);
 }
 
 Duration own_election_timeout_of(const std::vector<const NodeKind*>& kinds) {
