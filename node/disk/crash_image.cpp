@@ -100,7 +100,14 @@ std::vector<DiskReport> make_crash_image(Medium& medium, const UndoLog::Unsynced
     const FileLoss loss = make_file_image(medium, file, changes, how, random);
     if (std::string text = loss_text(loss, changes.path); !text.empty())
       reports.push_back({DiskEffect::lost, DiskCall::write, changes.path, std::move(text)});
-    if (changes.stale_pages.empty()) continue;
+    // A node that has replaced the file for good has lost nothing.
+    const auto may_return = [file](const NameChange& change) {
+      return change.file == file || change.replaced == file;
+    };
+    if (changes.stale_pages.empty() ||
+        (std::ranges::none_of(unsynced.names, may_return) &&
+         !std::ranges::contains(medium.files(), file, &NamedFile::id)))
+      continue;
     reports.push_back({DiskEffect::lost, DiskCall::sync, changes.path,
                        fmt::format("failed sync left data of `{}` in the cache alone, and the "
                                    "power loss removed it",

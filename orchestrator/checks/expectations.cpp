@@ -21,8 +21,6 @@ class Expectations final : public Check {
   void on_fault(const evidence::FaultEvent& event) override {
     if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
       checks_ = started->checks;
-    const auto* exited = std::get_if<evidence::NodeExited>(&event.detail);
-    if (exited && exited->disk == node::DiskExcuse::damage) refusing_ = exited->node;
     const auto* expectation = std::get_if<evidence::Expectation>(&event.detail);
     if (!expectation) return;
     const Rule* own = expectation->rule.empty() ? nullptr : find_rule(expectation->rule);
@@ -67,20 +65,16 @@ class Expectations final : public Check {
   }
 
  private:
-  // Raft allows a node to give up after a disk error, but its author would want to know.
+  // If the evidence shows that the node had acknowledged such data, no_crash fails.
   std::string advice() const {
-    const bool has_trusted_cache = refusing_ && run().disks().is_stopped(*refusing_) &&
-                                   run().disks().time_in_cache_alone(*refusing_) &&
-                                   !run().disks().is_damaged(*refusing_);
-    if (!has_trusted_cache) return {};
+    const std::vector<raft::NodeId> stopped = run().disks().stopped_on_lost_cache();
+    if (stopped.empty()) return {};
     return fmt::format(
-        "{} has stopped for good, which is safe: a power loss removed what its failed sync had "
-        "left "
-        "in the page cache. To survive that, a node writes such data again when it starts. ",
-        node::node_name(*refusing_));
+        "{} has stopped for good: a power loss removed what its failed sync had left in the page "
+        "cache. To survive that, a node writes such data again when it starts. ",
+        node::node_name(stopped.front()));
   }
 
-  std::optional<raft::NodeId> refusing_;  // the last node that stopped on its damaged files
   std::string impossible_;                // the first one about the scenario
   std::string obstacle_;                  // its `observed` text
   std::optional<std::vector<std::string>> checks_;  // each reports the waits for its own rules

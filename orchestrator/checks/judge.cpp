@@ -162,6 +162,7 @@ class Judge::Impl final : public evidence::Observer {
     if (!problem.empty()) add(result, {"evidence", Verdict::unknown, saw, problem, {}});
     if (auto replies = doubt_on_replies(replay_)) add(result, *std::move(replies));
     result.is_not_reached = result.verdict == Verdict::unknown && facts_.has_missed_premise() &&
+                            replay_.disks().stopped_on_lost_cache().empty() &&
                             std::ranges::none_of(result.checks, has_doubt_of_its_own);
     result.points = points_.finish();
     // After any other verdict, the points that the run has missed would only distract.

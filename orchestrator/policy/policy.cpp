@@ -282,20 +282,33 @@ std::optional<Excuse> Policy::excuse_for(const Violation& violation) const {
   return std::nullopt;
 }
 
-// A node may stop on an injected disk error, and may refuse damaged files.
-// A failed sync leaves data in the cache alone, and a power loss then removes it. A server may
-// refuse such files when it starts. But this one had gone on to acknowledge entries, has accepted
-// the files that lack them, and crashes among peers that count on those entries.
+// A node may stop on an injected disk error, and may refuse damaged files. But a failed sync is no
+// damage. It leaves data in the cache alone, and a node that builds on that data loses what it has
+// acknowledged since:
+//
+//   sync fails, n2 stops                                                      legal
+//   sync fails, n2 restarts, power loss, n2 refuses its log                   legal
+//   sync fails, n2 restarts and acknowledges, power loss, n2 refuses its log  fails
+//
+// Without the wire, a write that a client saw succeed shows it if a majority has stopped so, since
+// one of them was in the write's quorum.
 bool Policy::has_lost_what_it_acknowledged(const Violation& violation) const {
+  const replay::DiskHistory& disks = run_.disks();
   const raft::NodeId node = violation.nodes.front().node;
-  const auto in_cache = run_.disks().time_in_cache_alone(node);
+  const auto in_cache = disks.time_in_cache_alone(node);
   if (violation.broken.rule != &kCrashed || violation.stopped_by != node::DiskExcuse::damage ||
-      !in_cache || run_.disks().is_damaged(node) ||
-      !run_.incidents().promises().survives_power_loss)
+      !in_cache || disks.is_damaged(node) || !run_.incidents().promises().survives_power_loss)
     return false;
-  const replay::wire::Milestones& wire = run_.wire().milestones();
-  return wire.has_acknowledged(node, in_cache->first, in_cache->second) &&
-         wire.had_joined(node, violation.seen);
+  // An acknowledgement of what was durable before may leave just after the failure.
+  const raft::Time since = in_cache->first + Incidents::kLogDelay;
+  if (run_.wire().milestones().has_acknowledged(node, since, in_cache->second)) return true;
+
+  const std::vector<raft::NodeId> stopped = disks.stopped_on_lost_cache();
+  const std::size_t members =
+      run_.members().empty() ? run_.incidents().nodes() : run_.members().size();
+  const bool is_majority_lost =
+      std::ranges::contains(stopped, node) && 2 * stopped.size() > members;
+  return is_majority_lost && disks.has_write_during_failed_syncs_of(stopped);
 }
 
 std::optional<Excuse> Policy::stop_on_disk_fault(const Violation& violation) const {

@@ -2,6 +2,7 @@
 #include "orchestrator/replay/disk_history.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -21,6 +22,8 @@ void DiskHistory::on_fault(const evidence::FaultEvent& event) {
       filled_at_ = std::min(filled_at_, event.at);
   } else if (const auto* exited = std::get_if<evidence::NodeExited>(&event.detail)) {
     if (excuses(*exited, event.at)) disks_[exited->node].stopped = true;
+    disks_[exited->node].refuses_files =
+        !exited->expected && exited->disk == node::DiskExcuse::damage;
   } else if (const auto* started = std::get_if<evidence::NodeStarted>(&event.detail)) {
     if (disks_.contains(started->node)) disks_[started->node].stopped = false;
   } else if (const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail)) {
@@ -80,8 +83,10 @@ void DiskHistory::on_report(const evidence::DiskEvent& report, const evidence::F
   if (harm.is_damage() && !disk.damage) disk.damage = harm;
   if (lost && report.report.call == node::DiskCall::sync && !disk.stale_loss)
     disk.stale_loss = harm;
-  if (failed && report.report.call == node::DiskCall::sync && !disk.first_failed_sync)
+  if (failed && report.report.call == node::DiskCall::sync && !disk.first_failed_sync) {
     disk.first_failed_sync = event.at;
+    has_failed_sync_ = true;
+  }
   if (effect == DiskEffect::full) filled_at_ = std::min(filled_at_, event.at);
   if (lost && report.report.call == node::DiskCall::rename && disk.harmed_in == disk.round) {
     const auto is_own = [&report](const Harm& one) { return one.node == report.node; };
@@ -127,6 +132,39 @@ std::optional<std::pair<raft::Time, raft::Time>> DiskHistory::time_in_cache_alon
   const Disk& disk = of(node);
   if (!disk.first_failed_sync || !disk.stale_loss) return std::nullopt;
   return std::pair(*disk.first_failed_sync, disk.stale_loss->at);
+}
+
+std::set<raft::NodeId> DiskHistory::with_data_in_cache_alone() const {
+  std::set<raft::NodeId> nodes;
+  for (const auto& [node, disk] : disks_) {
+    if (disk.first_failed_sync && !disk.stale_loss) nodes.insert(node);
+  }
+  return nodes;
+}
+
+void DiskHistory::on_operation(const evidence::Operation& operation) {
+  using Phase = evidence::Operation::Phase;
+  const bool writes = operation.op == node::OpKind::put || operation.op == node::OpKind::append;
+  if (!has_failed_sync_ || !writes) return;
+  if (operation.phase == Phase::invoke) open_writes_[operation.client] = with_data_in_cache_alone();
+  if (operation.phase != Phase::ok) return;
+  std::set<raft::NodeId> nodes = std::exchange(open_writes_[operation.client], {});
+  std::erase_if(nodes, [this](raft::NodeId node) { return of(node).stale_loss.has_value(); });
+  acknowledged_writes_.insert(std::move(nodes));
+}
+
+bool DiskHistory::has_write_during_failed_syncs_of(const std::vector<raft::NodeId>& nodes) const {
+  return std::ranges::any_of(acknowledged_writes_, [&nodes](const std::set<raft::NodeId>& then) {
+    return std::ranges::includes(then, nodes);
+  });
+}
+
+std::vector<raft::NodeId> DiskHistory::stopped_on_lost_cache() const {
+  std::vector<raft::NodeId> nodes;
+  for (const auto& [node, disk] : disks_) {
+    if (disk.refuses_files && !disk.damage && time_in_cache_alone(node)) nodes.push_back(node);
+  }
+  return nodes;
 }
 
 bool DiskHistory::was_wiped(raft::NodeId node, raft::Time after, raft::Time by) const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,6 +39,7 @@ class DiskHistory {
   };
 
   void on_fault(const evidence::FaultEvent& event);
+  void on_operation(const evidence::Operation& operation);
 
   void on_emptied(raft::NodeId node, raft::Time at) { wipes_.emplace_back(node, at); }
 
@@ -46,6 +48,11 @@ class DiskHistory {
                                        raft::Time by) const;
   // From the node's first failed sync to the power loss that removed its data from the cache.
   std::optional<std::pair<raft::Time, raft::Time>> time_in_cache_alone(raft::NodeId node) const;
+  // The nodes whose last process has ended on what a failed sync and a power loss left of its
+  // files.
+  std::vector<raft::NodeId> stopped_on_lost_cache() const;
+  // Whether a write began and succeeded while each of these nodes had data in the cache alone.
+  bool has_write_during_failed_syncs_of(const std::vector<raft::NodeId>& nodes) const;
   // The node's last process has ended on a failing disk or on damaged files.
   bool is_stopped(raft::NodeId node) const { return of(node).stopped; }
   bool is_damaged(raft::NodeId node) const { return of(node).damage.has_value(); }
@@ -74,6 +81,7 @@ class DiskHistory {
     std::optional<Effect> stale_loss;
     std::optional<raft::Time> first_failed_sync;
     bool stopped = false;
+    bool refuses_files = false;                // as its last exit has shown
     std::optional<std::uint64_t> harmed_in;    // the round of its latest harm
     std::uint64_t round = 0;                   // counts its process exits
     raft::Time killed_at = raft::Time::max();  // the latest time
@@ -89,9 +97,15 @@ class DiskHistory {
   }
   void note_difference(const evidence::FaultEvent& event);
   const Disk& of(raft::NodeId node) const;
+  std::set<raft::NodeId> with_data_in_cache_alone() const;
 
   std::map<raft::NodeId, Disk> disks_;
   std::vector<Harm> harms_;
+  // with_data_in_cache_alone() for the open write of each client, and for those that have
+  // succeeded.
+  std::map<std::string, std::set<raft::NodeId>> open_writes_;
+  std::set<std::set<raft::NodeId>> acknowledged_writes_;
+  bool has_failed_sync_ = false;
   std::vector<std::pair<raft::NodeId, raft::Time>> wipes_;
   std::vector<Difference> differences_;
   std::string why_not_deterministic_;

@@ -14,10 +14,12 @@ void Milestones::on_node(const evidence::NodeEvent& event, bool has_synced) {
     life.sync_before = std::exchange(life.last_sync, event.at);
   }
   const auto* wire = std::get_if<evidence::OnWire>(&event.detail);
-  if (wire != nullptr && lives_.contains(event.node)) {
-    Life& life = lives_[event.node].back();
-    life.has_received = life.has_received || !wire->is_sent;
-    if (wire->is_sent && wire->message.acknowledges()) life.last_ack = event.at;
+  if (wire != nullptr && wire->is_sent && wire->message.acknowledges() &&
+      lives_.contains(event.node)) {
+    std::uint64_t& highest = highest_acks_[event.node];
+    const std::uint64_t index = wire->message.log_index.value_or(0);
+    if (index > highest) lives_[event.node].back().last_ack = event.at;
+    highest = std::max(highest, index);
   }
   if (wire == nullptr || wire->is_sent || wire->message.type != node::WireType::install_snapshot)
     return;
@@ -32,13 +34,6 @@ bool Milestones::has_acknowledged(raft::NodeId node, raft::Time after, raft::Tim
   return lives_.contains(node) && std::ranges::any_of(lives_.at(node), [&](const Life& life) {
            return after < life.last_ack && life.last_ack <= before;
          });
-}
-
-bool Milestones::had_joined(raft::NodeId node, raft::Time at) const {
-  if (!lives_.contains(node)) return false;
-  const std::vector<Life>& lives = lives_.at(node);
-  const auto next = std::ranges::lower_bound(lives, at, {}, &Life::from);
-  return next != lives.begin() && (next - 1)->has_received;
 }
 
 raft::Time Milestones::durable_until(raft::NodeId node, raft::Time end) const {

@@ -27,10 +27,9 @@ class Milestones {
   // When the node's process ended at `end`, all that it had logged before this time was durable.
   raft::Time durable_until(raft::NodeId node, raft::Time end) const;
 
-  // Whether the node acknowledged entries in between. It knows only the last time of each process.
+  // Whether the node acknowledged new entries in between: a higher index than it ever had. It knows
+  // only the last time of each process.
   bool has_acknowledged(raft::NodeId node, raft::Time after, raft::Time before) const;
-  // Whether the node's process that ran then had received a Raft message.
-  bool had_joined(raft::NodeId node, raft::Time at) const;
 
  private:
   // The last sync may have begun long before it ended, but not before the one that preceded it.
@@ -39,10 +38,10 @@ class Milestones {
     raft::Time last_sync{};
     raft::Time sync_before{};
     raft::Time last_ack{};
-    bool has_received = false;
   };
   std::vector<Snapshot> snapshots_;
   std::map<raft::NodeId, std::vector<Life>> lives_;
+  std::map<raft::NodeId, std::uint64_t> highest_acks_;
 };
 
 }  // namespace replay::wire

@@ -139,9 +139,10 @@ void WireState::on_started(const evidence::NodeEvent& event, const evidence::Sta
   };
   const bool may_forget = !incidents_.promises().survives_power_loss &&
                           std::ranges::any_of(incidents_.outages(), took_its_data);
-  if (server.memory == 0 || started.wiped || may_forget ||
-      disks_.reason_to_stop(event.node, node::DiskExcuse::damage, event.at))
-    forget_promises(server);
+  // What a failed sync left in the cache alone is no damage: no promise may rest on it.
+  const bool is_damaged = disks_.is_damaged(event.node) &&
+                          disks_.reason_to_stop(event.node, node::DiskExcuse::damage, event.at);
+  if (server.memory == 0 || started.wiped || may_forget || is_damaged) forget_promises(server);
 }
 
 bool WireState::may_have_forgotten(raft::Time by) const {

@@ -108,6 +108,10 @@ var (
 	emptyLogSendsNothing = newBug("52", "empty_log_sends_nothing")
 	// A snapshot above 4 MiB cannot be restored.
 	smallSnapshots = newBug("53", "small_snapshots")
+	// After a restart it appends to a log that may be in the page cache alone. It needs exit_on_error.
+	trustsTheCache = newBug("54", "trusts_the_cache")
+	// A damaged record ends its log, whatever follows.
+	cutsAtDamage = newBug("55", "cuts_at_damage")
 )
 
 var tracing = os.Getenv("TRACE") == "1"

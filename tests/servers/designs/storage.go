@@ -332,6 +332,9 @@ func (n *Node) recover() {
 	for number, line := range readLines("raft.wal") {
 		var batch []record
 		good := decode(line, &batch)
+		if good && torn && cutsAtDamage.strikes() {
+			break
+		}
 		if good && torn || !good && number == 0 {
 			log.Fatal("raft.wal is corrupt")
 		}
@@ -362,7 +365,12 @@ func (n *Node) recover() {
 	n.adopt(s)
 	n.term, n.vote, n.commit, n.applied = n.disk.state.Term, n.disk.state.Vote, s.Index, s.Index
 	n.restarted = n.term > 0
-	n.rewriteLog() // drops a torn tail, and syncs what was only in the page cache
+	if n.restarted && trustsTheCache.strikes() {
+		n.disk.file, _ = os.OpenFile("raft.wal", os.O_WRONLY|os.O_APPEND, 0)
+		n.stored = n.last()
+	} else {
+		n.rewriteLog() // drops a torn tail, and syncs what was only in the page cache
+	}
 	if n.last() > max(commit, s.Index) && restartAppliesAll.strikes() {
 		commit = n.last()
 	}
