@@ -320,7 +320,7 @@ std::string describe(const scenario::OperationStep& step, const Vocabulary& v) {
   }
   if (step.at) text += " at " + v.nodes(*step.at);
   if (step.near_snapshot) return text + ", until the logs are about to be compacted";
-  if (step.past_snapshot) return text + ", until the logs are compacted";
+  if (step.past_snapshot) return text + ", past the snapshot threshold";
   return step.times > 1 ? fmt::format("{}, {} times", text, step.times) : text;
 }
 

@@ -24,7 +24,14 @@ raft::Duration time_until_copy(raft::Duration timeout, const RunContext& context
                     std::max(kLongestUsual, context.scaled(std::chrono::seconds(1))));
 }
 
-// A server may keep as many entries behind its snapshot as there are between two snapshots.
+std::uint64_t trailing_entries_of(const scenario::Scenario& scenario) {
+  return scenario::has_known_trailing_entries(scenario)
+             ? scenario.cluster.settings.raft.trailing_entries
+             : 0;
+}
+
+// A server that has no setting for it may keep as many entries behind its snapshot as there are
+// between two snapshots.
 std::uint64_t times_of(const scenario::OperationStep& step, const RunContext& context) {
   constexpr std::uint64_t kMargin = 5;
   const std::uint64_t threshold = scenario::snapshot_threshold_of(context.scenario());
@@ -39,7 +46,8 @@ std::uint64_t times_of(const scenario::OperationStep& step, const RunContext& co
     return threshold - (last + kShortBy) % threshold;
   }
   if (!step.past_snapshot) return step.times;
-  return std::max<std::uint64_t>(step.times, 2 * threshold + kMargin);
+  return std::max<std::uint64_t>(step.times,
+                                 2 * threshold + trailing_entries_of(context.scenario()) + kMargin);
 }
 
 // Without a fault, the clerk stays with the node that has answered last.
@@ -79,12 +87,23 @@ class RunningOperation final : public RunningStep {
       outcome = impossible(step_.client + " has no open operation", "an earlier one is open");
       return true;
     }
+    if (invoked_ == 1 && clerk_.succeeded())
+      first_index_ = clerk_.end->log_index.value_or(raft::Index{}).value;
     if (invoked_ > 0 && may_read_again(context)) {
       if (!read_again_at_) read_again_at_ = context.now() + context.scaled(kStaleReadInterval);
       if (context.now() < *read_again_at_) return false;
       read_again_at_.reset();
       --invoked_;
-    } else if (invoked_ > 0 && (!is_as_expected() || invoked_ == times_)) {
+    } else if (invoked_ >= times_ && is_as_expected() && has_yet_to_compact(context)) {
+      // A slow disk delays the snapshot.
+      if (invoked_ >= 2 * times_) {
+        outcome = impossible(
+            describe(step_),
+            fmt::format("after {} writes, no node has compacted the entries before the first",
+                        invoked_));
+        return true;
+      }
+    } else if (invoked_ > 0 && (!is_as_expected() || invoked_ >= times_)) {
       outcome = StepResult{is_as_expected(), describe(step_), state_of(clerk_, context),
                            Expectation::About::time, !clerk_.succeeded()};
       const std::string excuse = outcome->met ? "" : excuse_for_failure(context);
@@ -104,6 +123,19 @@ class RunningOperation final : public RunningStep {
  private:
   static constexpr std::chrono::milliseconds kStaleReadInterval{50};
 
+  // Only a node that has a store says how far its snapshot reaches.
+  bool has_yet_to_compact(const RunContext& context) const {
+    const scenario::Scenario& scenario = context.scenario();
+    if (!step_.past_snapshot || first_index_ == 0 ||
+        !scenario::offers(scenario, scenario::can::kStore) ||
+        !scenario::has_known_trailing_entries(scenario))
+      return false;
+    return std::ranges::none_of(context.view().all(), [&](raft::NodeId node) {
+      const std::optional<node::Status>& status = context.view().at(node).status;
+      return status && status->snapshot_index.value >= first_index_ + trailing_entries_of(scenario);
+    });
+  }
+
   // A read that may be stale owes its value only in the end.
   bool may_read_again(const RunContext& context) const {
     return step_.kind == node::OpKind::get && step_.retry && clerk_.has_read() &&
@@ -113,6 +145,8 @@ class RunningOperation final : public RunningStep {
 
   void invoke(RunContext& context) {
     ++invoked_;
+    if (step_.past_snapshot && invoked_ >= times_ && has_yet_to_compact(context))
+      context.request_status();
     const bool deletes = step_.kind == node::OpKind::remove;
     node::Operation operation{deletes ? node::OpKind::put : step_.kind, step_.key, {}, step_.from};
     if (step_.kind != node::OpKind::get && !deletes) {
@@ -172,6 +206,7 @@ class RunningOperation final : public RunningStep {
 
   const scenario::OperationStep& step_;
   std::uint64_t times_;
+  std::uint64_t first_index_ = 0;  // of the first write
   Nodes at_;
   Clerk& clerk_;
   raft::Time deadline_;
