@@ -10,6 +10,7 @@
 #include "orchestrator/scenario/kinds/guide_variants.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/project_paths.h"
 #include "orchestrator/scenario/time_scale.h"
 
 namespace scenario {
@@ -115,6 +116,7 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
   Expansion whole{.sources = {reading.file}};
   if (document.complete) {
     whole = expand(std::move(document.root), reading.file, overrides);
+    fill_project(whole.root, reading.file);
     document = {std::move(whole.root), /*complete=*/whole.errors.empty()};
     reading.errors.insert(reading.errors.end(), whole.errors.begin(), whole.errors.end());
   }

@@ -10,6 +10,7 @@
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/project_paths.h"
 #include "orchestrator/search/campaign/failover_time.h"
 #include "orchestrator/search/shrink/guided/guided_shrinker.h"
 #include "orchestrator/text/printable.h"
@@ -70,7 +71,8 @@ Shrinker Shrinking::shrink(const scenario::Scenario& failing) {
         '\n' + report::printable_lines(save(file, shrinker, "other seeds", rate, final_runs_.own)) +
         '\n');
   } catch (...) {
-    evidence::write_file(file, commented_yaml(shrinker.tree(), "Shrinking was interrupted.", {}));
+    evidence::write_file(file,
+                         commented_yaml(for_keeping(shrinker), "Shrinking was interrupted.", {}));
     inquiry_.say("The smallest scenario so far is " + file.string());
     throw;
   }
@@ -113,6 +115,14 @@ bool Shrinking::within(scenario::Duration time, const std::function<void()>& wor
   return is_complete;
 }
 
+// Among a project's regression tests, each needs a name of its own.
+Tree Shrinking::for_keeping(const Shrinker& shrinker) const {
+  Tree tree = shrinker.tree();
+  scenario::name_project_by_placeholder(tree);
+  put(tree, "name", scalar(fmt::format("{} at seed {}", inquiry_.check(), shrinker.best().seed)));
+  return tree;
+}
+
 std::string Shrinking::save(const std::filesystem::path& file, const Shrinker& shrinker,
                             std::string_view seeds, const Rate& rate,
                             const std::optional<Trial>& run) const {
@@ -130,7 +140,7 @@ std::string Shrinking::save(const std::filesystem::path& file, const Shrinker& s
         "the expectation.";
   }
   std::string text = signature_comment(inquiry_.signature()) + rate_comment(rate) +
-                     commented_yaml(shrinker.tree(), heading, comments);
+                     commented_yaml(for_keeping(shrinker), heading, comments);
   evidence::write_file(file, text);
   return text;
 }

@@ -32,6 +32,7 @@ class Shrinking {
                    std::string_view seeds, const Rate& rate, const std::optional<Trial>& run) const;
 
  private:
+  Tree for_keeping(const Shrinker& shrinker) const;
   Shrinker shrinker_for(const scenario::Scenario& failing) const;
   // These return false if the time was up before the scenario was as small as possible.
   bool search_with(Shrinker& shrinker);
