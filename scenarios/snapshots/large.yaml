@@ -1,11 +1,13 @@
-# Entries and states just above the limits that messages often have: 64 KiB, 1 MiB and 4 MiB. A
-# server may refuse a value. If it accepts one, a follower must get it from the log and from a
-# snapshot, and must have it after a restart.
+# States just above the limits that messages often have: 64 KiB, 1 MiB and 4 MiB. A server may
+# refuse a value. If it accepts one, a follower must get it from a snapshot, and must have it after
+# a restart.
 # Fails with: installed_state_not_loaded, in five_of_220kb
 version: 1
 name: large
 description: The node that was away leads with each value that was accepted.
 tags: [snapshots, combination]
+needs: [snapshot_threshold]
+points: [snapshot.installed]
 other_sizes: [5]
 cluster: {nodes: 3, snapshot_threshold: 20, trailing_entries: 0}
 parts:
@@ -20,13 +22,10 @@ steps:
   - include: ../parts/before_it_leaves.yml
   - {fault: kill, target: gone}
   - $values
-  - restart: gone
-  - {name: it catches up from the log, agree: {nodes: 3, timeout: 30s}}
-  - {fault: kill, target: gone}
   - put: {key: filler, near_snapshot: true}
   - put: {key: filler, times: 4}
   - restart: gone
-  - {name: and from a snapshot, agree: {nodes: 3, timeout: 30s}}
+  - {name: it catches up from a snapshot, agree: {nodes: 3, timeout: 30s}}
   - {fault: kill, target: gone}
   - restart: gone
   - include: ../parts/shows_its_state.yml

@@ -51,6 +51,7 @@ class Parts(designs_test.Designs):
                             "--kind", self.kind_of(f"BUG={bug}"), file)
         self.passes("PEERS=lines", "catch_up/a_log-cut_off-whole_log-idle-stays-every_10")
         self.passes("PEERS=lines", "large/five_of_850kb")
+        self.passes("PEERS=lines", "large_entries/five_of_850kb")
 
 
 class WeakKind(designs_test.Designs):
