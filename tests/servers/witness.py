@@ -1,0 +1,161 @@
+# SPDX-License-Identifier: Apache-2.0
+"""usage: witness.py NAME ADDRESS PEER=ADDRESS,...
+
+A server that only reports what it sees, as lines of JSON: its clocks from the first instruction on,
+the result of each socket and file call, and its signals. It does all of that for a while before it
+is ready, as a server does that recovers."""
+import errno
+import itertools
+import json
+import os
+import signal
+import socket
+import sys
+import threading
+import time
+
+FIRST_DATE = time.time()
+NAME, ADDRESS = sys.argv[1:3]
+PEERS = dict(one.split("=") for one in sys.argv[3].split(","))
+PEERS.pop(NAME, None)
+READY, DATAGRAMS, READ, UNREAD = range(7000, 7004)
+PERIOD, TICKS_UNTIL_READY = 0.01, 40
+DURABLE = b"durable " * 64
+
+
+def report(what, **fields):
+    os.write(1, json.dumps({"what": what, **fields}).encode() + b"\n")
+
+
+def result_of(call):
+    try:
+        call()
+    except socket.gaierror:
+        return "no_address"
+    except OSError as error:
+        return errno.errorcode.get(error.errno, "timeout")
+    return "ok"
+
+
+def again_and_again(work, period=PERIOD):
+    def loop():
+        while True:
+            work()
+            time.sleep(period)
+    threading.Thread(target=loop, daemon=True).start()
+
+
+def content_of(name):
+    if not os.path.exists(name):
+        return None
+    with open(name, "rb") as file:
+        return file.read()
+
+
+def write(name, data, sync):
+    descriptor = os.open(name, os.O_WRONLY | os.O_CREAT | os.O_APPEND)
+    try:
+        while data:
+            data = data[os.write(descriptor, data):]
+        if sync:
+            os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
+
+
+def recover():
+    """`log` is synced after each write. `cache` gets a byte before each of those, but no sync."""
+    durable, log, cache = map(content_of, ("durable", "log", "cache"))
+    files = ("empty" if durable is None else "damaged" if durable != DURABLE
+             else "kept" if len(cache or b"") >= len(log or b"") else "synced")
+    report("start", files=files, date=FIRST_DATE)
+    for name in ("durable", "log", "cache") if files != "kept" else ():
+        result_of(lambda: os.remove(name))
+        result_of(lambda: write(name, DURABLE if name == "durable" else b"", True))
+
+
+def use_disk():
+    began = time.monotonic()
+    result = result_of(lambda: (write("cache", b"c", False), write("log", b"l", True)))
+    report("disk", result=result, took=time.monotonic() - began)
+
+
+def look_up():
+    for peer in PEERS:
+        report("lookup", result=result_of(lambda: socket.gethostbyname(peer)))
+
+
+def exchange_datagrams():
+    own = socket.socket(type=socket.SOCK_DGRAM)
+    own.bind((ADDRESS, DATAGRAMS))
+    numbers = itertools.count()
+
+    def send():
+        sent = {"number": next(numbers), "date": time.time()}
+        for address in PEERS.values():
+            result_of(lambda: own.sendto(json.dumps(sent).encode(), (address, DATAGRAMS)))
+
+    def receive():
+        got = json.loads(own.recv(1000))
+        report("datagram", number=got["number"], late=time.time() - got["date"])
+
+    again_and_again(send)
+    again_and_again(receive, 0)
+
+
+def accept(port, reads):
+    listener = socket.create_server((ADDRESS, port))
+    kept = []
+
+    def take():
+        kept.append(listener.accept()[0])
+        result_of(lambda: kept[-1].recv(100, 0 if reads else socket.MSG_PEEK))
+        report("greeted")
+
+    again_and_again(take, 0)
+
+
+def stay_connected(peer, port):
+    """Sends a greeting, and reports how the connection ends."""
+    def connect():
+        with socket.socket() as connection:
+            connection.settimeout(0.1)
+            if result_of(lambda: connection.connect((PEERS[peer], port))) != "ok":
+                return
+            connection.settimeout(None)
+            result = result_of(lambda: (connection.sendall(b"hello"), connection.recv(1)))
+            report("closed", is_read=port == READ,
+                   result="EOF" if result == "ok" else result)
+
+    again_and_again(connect)
+
+
+def on_signal(number, _):
+    report("signal", name=signal.Signals(number).name)
+    if number == signal.SIGTERM:
+        os._exit(0)
+
+
+def main():
+    for number in signal.SIGTERM, signal.SIGCONT:
+        signal.signal(number, on_signal)
+    threading.Thread(target=lambda: (recover(), again_and_again(use_disk)), daemon=True).start()
+    exchange_datagrams()
+    for port in READ, UNREAD:
+        accept(port, port == READ)
+        if "n1" in PEERS:
+            stay_connected("n1", port)
+    if os.environ.get("LOOKUPS"):
+        again_and_again(look_up, 5 * PERIOD)
+    with socket.socket() as ready:
+        for tick in itertools.count():
+            before = time.monotonic()
+            time.sleep(PERIOD)
+            report("tick", took=time.monotonic() - before)
+            if tick == TICKS_UNTIL_READY:
+                ready.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+                ready.bind((ADDRESS, READY))
+                ready.listen()
+
+
+main()
