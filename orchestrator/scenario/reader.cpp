@@ -103,7 +103,7 @@ enum class Purpose : std::uint8_t {
 };
 
 ReadResult read(Document document, std::string_view file, const Overrides& overrides = {},
-                Purpose purpose = Purpose::run) {
+                Purpose purpose = Purpose::run, const std::vector<std::string>& stated = {}) {
   if (const YamlNode* grammar = document.root.find("grammar")) {
     return Errors{{std::string(file), grammar->key_at,
                    "this file is a grammar of random scenarios: run it with 'squall soak'"}};
@@ -139,6 +139,7 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
   }
   if (reading.errors.empty() && purpose != Purpose::list)
     fit_to_kinds(document.root, scenario, reading);
+  if (!scenario.scaled_by) scenario.stated = stated;
   if (reading.errors.empty() && purpose == Purpose::run && !scenario.scaled_by) {
     if (has_given_timers(document.root, scenario, file, overrides)) {
       scenario.scaled_by = 1;
@@ -195,8 +196,9 @@ ReadResult read_without_kind(std::string_view text, std::string_view name) {
   return read(parse_yaml(text, name), name, {}, Purpose::list);
 }
 
-ReadResult read_scenario_tree(const YamlNode& root, std::string_view name) {
-  return read(Document{.root = root, .complete = true}, name, {}, Purpose::run_generated);
+ReadResult read_scenario_tree(const YamlNode& root, std::string_view name,
+                              const std::vector<std::string>& stated) {
+  return read(Document{.root = root, .complete = true}, name, {}, Purpose::run_generated, stated);
 }
 
 }  // namespace scenario

@@ -26,7 +26,8 @@ ReadResult read_for_listing(const std::filesystem::path& path);
 ReadResult read_scenario(std::string_view text, std::string_view name);
 // The same for a scenario that gets its kind later, and may need what squall-node lacks.
 ReadResult read_without_kind(std::string_view text, std::string_view name);
-// The same for a tree that was parsed or generated before.
-ReadResult read_scenario_tree(const YamlNode& root, std::string_view name);
+// The same for a tree that was parsed or generated before. See Scenario::stated.
+ReadResult read_scenario_tree(const YamlNode& root, std::string_view name,
+                              const std::vector<std::string>& stated = {});
 
 }  // namespace scenario

@@ -25,6 +25,13 @@ class Settings(Daily):
         self.assertEqual({(one["election_timeout_min_us"], one["leader_stickiness"])
                           for one in self.settings_of_all_nodes()}, {(1_000_000, False)})
 
+    def test_a_limit_is_not_stretched_for_a_slow_kind(self):
+        kind = self.kind(speaks="log", library="builtin", time_scale=2)
+        self.squall(None, *SOAK, "--seeds", 1, "--keep", "always", "--kind", kind,
+                    "--set", 'thresholds.latency=["max < 9s"]')
+        scenario, = self.folder.glob("runs/soak/*/scenario.yaml")
+        self.assertRegex(scenario.read_text(), "(?s)max < 9s.*scaled_by: 2")
+
     def test_a_setting_that_cannot_hold_is_refused(self):
         for wrong in ["cluster.pre_vot=false"], ["seed=3"], [SLOW, "cluster.heartbeat_interval=5s"]:
             self.squall(USAGE, *SOAK, *(f"--set={one}" for one in wrong))

@@ -64,6 +64,18 @@ Grammar with_overrides(Grammar grammar, const std::vector<std::string>& override
   return grammar;
 }
 
+std::vector<std::string> stated_paths(const Grammar& grammar) {
+  std::vector<std::string> paths;
+  if (!grammar.is_built_in && grammar.settings.find("thresholds") != nullptr)
+    paths.emplace_back("thresholds");
+  for (const Tree& part : grammar.overridden.children) {
+    if (part.kind != Tree::Kind::map) paths.push_back(part.key);
+    for (const Tree& value : part.children)
+      paths.push_back(part.key + '.' + value.key);
+  }
+  return paths;
+}
+
 bool is_about_override(const scenario::Error& error) {
   return error.at.line == kLineOfOverrides;
 }

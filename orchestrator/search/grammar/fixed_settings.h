@@ -14,6 +14,8 @@ namespace search {
 // Each of `overrides` is NAME=VALUE, for a variable of `let` or a key of the scenario. Throws
 // GrammarError.
 Grammar with_overrides(Grammar grammar, const std::vector<std::string>& overrides);
+// What no time scale may change: the values of --set, and any thresholds.
+std::vector<std::string> stated_paths(const Grammar& grammar);
 // Whether the reader's error is about a value of --set.
 bool is_about_override(const scenario::Error& error);
 

@@ -506,7 +506,8 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
                           !grammar.overridden.children.empty() || limits.fault_interval;
   const bool has_fixed = !FixedSettings(grammar, limits.kind).empty();
   const bool adapts = entry(root, "cluster").find("kind") || is_changed || has_fixed;
-  scenario::ReadResult read = scenario::read_scenario_tree(root, grammar.name);
+  const std::vector<std::string> stated = stated_paths(grammar);
+  scenario::ReadResult read = scenario::read_scenario_tree(root, grammar.name, stated);
   // A misspelt key must not vanish with the steps that the grammar's own kind lacks.
   if (const auto* errors = std::get_if<scenario::Errors>(&read); errors && adapts && !is_changed) {
     for (const scenario::Error& error : *errors) {
@@ -516,7 +517,7 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
     }
   }
   while (adapts && std::holds_alternative<scenario::Errors>(read) && drop_refused(root))
-    read = scenario::read_scenario_tree(root, grammar.name);
+    read = scenario::read_scenario_tree(root, grammar.name, stated);
   if (const auto* errors = std::get_if<scenario::Errors>(&read)) {
     throw GrammarError(errors->front().at, errors->front().message);
   }
