@@ -197,6 +197,7 @@ int logs(const LogsOptions& options) {
     return usage_error(fmt::format("cannot read {}: {}", folder.string(), why));
   }
   if (options.run.empty()) {
+    engine::mask_on_console(folder);
     report::print_error("{} ({})\n", report::printable(folder.string()),
                         engine::is_live(folder) ? "still running" : "ended");
   }

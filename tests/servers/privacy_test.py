@@ -43,7 +43,11 @@ class Sharing(Server):
             with mock.patch.dict(os.environ, CI=variable, GITHUB_ACTIONS=""):
                 said = self.squall(FAIL, "run", "--simulate", scenario,
                                    "--kind", "kind.yaml:API_TOKEN=made-up-1")
-            self.assertEqual("made-up-1" not in said, is_masked)
+                shutil.copytree(self.folder / "runs/latest", self.folder / f"copy{variable}")
+                texts = [said, self.squall(FAIL, "check"), self.squall(PASS, "logs")]
+                shutil.rmtree(self.folder / "runs")
+                texts.append(self.squall(PASS, "logs", f"copy{variable}"))
+            self.assertEqual(["made-up-1" not in text for text in texts], [is_masked] * 4)
 
     def test_no_report_has_a_secret_that_the_server_prints(self):
         # With so many lines, the page packs its tables.

@@ -87,6 +87,11 @@ report::Secrets also_in_crashes(const report::Secrets& secrets) {
   return secrets.with_spelling(node::without_values);
 }
 
+std::vector<report::Secrets>& secrets_of_console() {
+  static std::vector<report::Secrets> secrets;
+  return secrets;
+}
+
 }  // namespace
 
 void add_secrets_of_kind(const std::string& source, std::string_view text,
@@ -139,12 +144,29 @@ std::string for_sharing(std::string_view text) {
   return also_in_crashes(secrets_of_command()).masked(text);
 }
 
+void mask_on_console(const std::filesystem::path& run) {
+  if (!report::is_in_ci()) return;
+  if (report::Secrets secrets = secrets_of_run(run); !secrets.empty())
+    secrets_of_console().push_back(std::move(secrets));
+}
+
 void mask_console(const std::vector<std::string>& arguments) {
-  static report::Secrets of_arguments;
-  for (const std::string& argument : arguments)
+  mask_on_console("runs/latest");
+  report::Secrets of_arguments;
+  for (const std::string& argument : arguments) {
     of_arguments.add_credentials_in(argument);
+    mask_on_console(argument);
+    mask_on_console(std::filesystem::path(argument).parent_path());
+  }
+  secrets_of_console().push_back(std::move(of_arguments));
+  const auto masked = [](std::string_view plain) {
+    std::string text = for_sharing(plain);
+    for (const report::Secrets& secrets : secrets_of_console())
+      text = secrets.masked(text);
+    return text;
+  };
   for (report::Stream* stream : {&report::standard_output(), &report::standard_error()})
-    stream->mask_with([](std::string_view text) { return of_arguments.masked(for_sharing(text)); });
+    stream->mask_with(masked);
 }
 
 bool needs_private_copies(const std::filesystem::path& out) {

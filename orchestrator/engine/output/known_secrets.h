@@ -25,8 +25,10 @@ report::Secrets secrets_of_run(const std::filesystem::path& folder);
 report::Secrets& secrets_of_command();
 // The text without them.
 std::string for_sharing(std::string_view text);
-// Masks them on stdout and stderr too. An error may quote the arguments before any kind is read.
+// Masks them on stdout and stderr too, with those of the arguments and of the runs that these name.
 void mask_console(const std::vector<std::string>& arguments);
+// In CI, adds those of a run that the command has found by itself.
+void mask_on_console(const std::filesystem::path& run);
 
 // Whether this command has a secret, or has read a file that fewer users can reach than `out`.
 // Nobody else may then read the copies that it makes there.
