@@ -85,7 +85,7 @@ void SimulatedCluster::start(NodeId id, std::uint32_t incarnation, const node::S
   node.up = true;
   node.incarnation = incarnation;
   node.remote_clients.emplace(id, incarnation);
-  node.stop_asked = false;
+  node.stop_asked = node.is_ready = false;
   if (clock != node::SetClock{}) node.machine.apply(clock, queue_.now);
   transport_.announce(
       proxy::NodeUp{node::network_address(id), static_cast<proxy::Incarnation>(incarnation)});
@@ -107,7 +107,7 @@ void SimulatedCluster::end(NodeId id, node::ProcessEnd how) {
     node.disk.abandon();
     return end_process(node, {.asked = true, .signal = SIGKILL});
   }
-  if (how != node::ProcessEnd::terminated || !node.server) return kill(id);
+  if (how != node::ProcessEnd::terminated || !node.server || !node.is_ready) return kill(id);
   node.stop_asked = true;
   if (node.supervisor) {  // its programs need time to stop
     hurry_disk(node);
@@ -206,7 +206,7 @@ void SimulatedCluster::shut_down() {
     if (auto* scheduled = dynamic_cast<ScheduledNode*>(node.server.get()))
       scheduled->limit_stop(kLastStopTimeout);
     order_disk(node.id, node::HaltAt{});
-    if (node.server) {
+    if (node.server && node.is_ready) {
       send(node.id, node::Stop{});
     } else {
       kill(node.id);
@@ -513,6 +513,8 @@ void SimulatedCluster::end_process(Node& node, Node::End how) {
 }
 
 void SimulatedCluster::send_to_orchestrator(Node& node, raft::Duration latency, Event&& event) {
+  if (const auto* said = std::get_if<NodeMessage>(&event))
+    node.is_ready = node.is_ready || std::holds_alternative<node::Ready>(said->message);
   node.last_from_node = std::max(node.last_from_node, queue_.now + latency);
   queue_.schedule(node.last_from_node, std::move(event));
 }

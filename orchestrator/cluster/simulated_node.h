@@ -65,6 +65,7 @@ struct SimulatedNode {
   bool up = false;                     // from SimulatedCluster::start() until the process ends
   std::unique_ptr<node::Node> server;  // from the end of the boot
   bool stop_asked = false;
+  bool is_ready = false;
   node::ProcessEnd ended = node::ProcessEnd::killed;  // a wipe takes effect at the next start
   bool paused = false;
   bool boot_delayed = false;                // the boot was due while the process was paused

@@ -170,6 +170,11 @@ class WitnessCase(Case):
     def during(self, name):
         return self.between(self.time_of_mark(name), self.time_of_mark(f"after_{name}"))
 
+    def signals_of(self, incarnation):
+        """Like systemd, squall may send a SIGCONT with its SIGTERM."""
+        seen = Seen([one for one in self.reports if one["inc"] == incarnation])
+        return [name for name in seen.of("n1", "signal", "name") if name != "SIGCONT"]
+
     def lasting(self, fault):
         keys, symptom = LASTING[fault]
         runs = fault not in STALLING
@@ -205,9 +210,9 @@ class WitnessCase(Case):
                    *watch("end")])
         whole = Seen(self.reports)
         self.assertEqual(self.during("before").of("n2", "closed", "result"), [])
-        signals = [one["name"] for one in self.reports
-                   if (one["node"], one["inc"], one["what"]) == ("n1", 1, "signal")]
-        self.assertEqual(signals, [name_of_signal] if name_of_signal else [])
+        self.assertEqual(self.signals_of(1), [name_of_signal] if name_of_signal else [])
+        if self.flags and files:  # one that is still starting is killed
+            self.assertEqual(self.signals_of(3), [])
         self.assertEqual(whole.of("n1", "start", "files"),
                          ["empty", files, "kept", files] if files else ["empty", "kept"])
         for state in ("running", "starting") if ends is not None else ():
