@@ -221,7 +221,10 @@ struct MessageFields {
     io.field("events", watch.events);
     unless_default("wire", watch.wire);
   }
-  void operator()(Ref<ResetConnections> reset) const { io.field("port", reset.port); }
+  void operator()(Ref<ResetConnections> reset) const {
+    io.field("port", reset.port);
+    unless_default("paused_peer", reset.paused_peer);
+  }
   void operator()(Ref<Join> join) const {
     io.field("members", join.members);
     unless_default("if_called_by", join.if_called_by);

@@ -201,6 +201,8 @@ struct Answer {
 // Ends the node's TCP connections to other nodes with a reset at both ends.
 struct ResetConnections {
   std::uint16_t port = 0;  // at either end; 0: all
+  // If set: only its own end of those to this node, which does the rest when it resumes.
+  raft::NodeId paused_peer{};
 };
 // Starts the server of a node that the cluster has added. A server that still runs may not know of
 // its earlier removal, so the node joins when that server has left.

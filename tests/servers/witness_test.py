@@ -30,6 +30,10 @@ class Seen:
     def lateness(self):
         return self.of("n2", "datagram", "late")
 
+    @property
+    def ends(self):
+        return dict(zip(self.of("n2", "closed", "is_read"), self.of("n2", "closed", "result")))
+
 
 def all_of(values, holds):
     return bool(values) and all(map(holds, values))
@@ -216,9 +220,7 @@ class WitnessCase(Case):
         self.assertEqual(whole.of("n1", "start", "files"),
                          ["empty", files, "kept", files] if files else ["empty", "kept"])
         for state in ("running", "starting") if ends is not None else ():
-            seen = self.during(state)
-            self.assertEqual(dict(zip(seen.of("n2", "closed", "is_read"),
-                                      seen.of("n2", "closed", "result"))), ends, state)
+            self.assertEqual(self.during(state).ends, ends, state)
 
 
 def with_a_test_for_each_row(case):
@@ -236,6 +238,14 @@ class Simulated(WitnessCase):
         for fault in WITHOUT_EFFECT:
             self.play([f"{{fault: {fault}}}", *watch("running")], verdict=UNKNOWN)
             self.assertIn("faults_took_effect", self.checks("unknown"))
+
+    def test_the_peers_of_a_paused_node_see_its_connections_end(self):
+        for fault in "reset", "kill":
+            keys, _, ends, _ = SUDDEN[fault]
+            self.play([*watch("before"), "{fault: pause, target: n1}", "mark: paused",
+                       f"{{fault: {fault}, {keys}}}", ticks("n2", 25), "mark: after_paused",
+                       "heal: all", "restart: all", *watch("end")])
+            self.assertEqual(self.during("paused").ends, ends)
 
     def test_a_wrong_clock_is_there_from_the_first_instruction(self):
         self.play(["{fault: clock, target: n1, jump: -1h}", "{fault: kill, target: n1}",

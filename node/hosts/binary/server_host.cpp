@@ -223,7 +223,8 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   }
 
   void on_reset(const ResetConnections& reset) override {
-    const std::size_t count = forwarder_.reset(reset.port, now_);
+    const std::size_t count = forwarder_.reset(reset.port, reset.paused_peer, now_);
+    if (reset.paused_peer != raft::NodeId{}) return;
     log_remark(fmt::format("squall: connections reset: {}", count),
                {.type = LineType::connections_reset, .number = count});
   }

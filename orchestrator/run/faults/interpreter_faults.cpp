@@ -223,8 +223,14 @@ class RunningFault final : public RunningStep {
 
   void start(const scenario::ResetFault& fault, const std::vector<Nodes>&, RunContext& context) {
     const Nodes running = running_targets(context);
-    for (const raft::NodeId node : running)
+    for (const raft::NodeId node : running) {
       context.send(node, node::ResetConnections{fault.port});
+      if (!context.faults().is_paused(node)) continue;
+      for (const raft::NodeId peer : context.view().all()) {
+        if (peer != node && context.view().is_running(peer))
+          context.send(peer, node::ResetConnections{fault.port, node});
+      }
+    }
     if (!running.empty())
       context.record(FaultStarted{
           step_.id, std::string(node::ConnectionReset::kName), running, {}, step_.may_not_match});

@@ -232,11 +232,16 @@ void Flows::emulate_kernel_timers(const Key& key, Flow& flow, raft::Time now, Ad
   }
 }
 
-std::size_t Flows::reset(std::uint16_t port, raft::Time now, Added& added) {
+std::size_t Flows::reset(std::uint16_t port, raft::Time now, Added& added,
+                         raft::NodeId paused_peer) {
   std::size_t count = 0;
   for (auto& [key, flow] : flows_) {
     if (!flow.is_open || flow.is_reset) continue;
     if (port != 0 && port != key.own_port && port != key.peer_port) continue;
+    if (paused_peer != raft::NodeId{}) {
+      if (key.peer == paused_peer.value) reset_own_end(key, flow, now, added);
+      continue;
+    }
     // If the peer has missed a segment, it answers with an ACK, and the kernel with a second reset.
     const Segment segment{
         .seq = flow.sent, .ack = flow.expected, .flags = Segment::kRst | Segment::kAck};
@@ -249,12 +254,11 @@ std::size_t Flows::reset(std::uint16_t port, raft::Time now, Added& added) {
 
 void Flows::on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
                           raft::Time now, Added& added) {
-  for (auto& [key, flow] : flows_) {
-    const bool is_meant = own_port == 0 ? key.peer == peer.value && flow.is_open
-                                        : key == Key{peer.value, own_port, peer_port};
-    const bool has_only_acknowledged = flow.is_orphan && flow.waiting.empty();
-    if (is_meant && !flow.is_reset && !has_only_acknowledged) reset_own_end(key, flow, now, added);
-  }
+  const auto found = flows_.find(Key{peer.value, own_port, peer_port});
+  if (found == flows_.end()) return;
+  auto& [key, flow] = *found;
+  const bool has_only_acknowledged = flow.is_orphan && flow.waiting.empty();
+  if (!flow.is_reset && !has_only_acknowledged) reset_own_end(key, flow, now, added);
 }
 
 void Flows::on_peer_exit(raft::NodeId peer, raft::Time now, Added& added) {

@@ -152,9 +152,9 @@ void PacketForwarder::retransmit(Instant now) {
   pass_added(now);
 }
 
-std::size_t PacketForwarder::reset(std::uint16_t port, Instant now) {
+std::size_t PacketForwarder::reset(std::uint16_t port, raft::NodeId paused_peer, Instant now) {
   forward_all(now);  // a reset needs the newest sequence numbers
-  const std::size_t count = flows_.reset(port, true_time(now), added_);
+  const std::size_t count = flows_.reset(port, true_time(now), added_, paused_peer);
   pass_added(now);
   return count;
 }

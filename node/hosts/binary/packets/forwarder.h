@@ -60,7 +60,7 @@ class PacketForwarder {
   // See Flows.
   void retransmit(Instant now);
   bool needs_pulse() const { return flows_.has_timers(); }
-  std::size_t reset(std::uint16_t port, Instant now);
+  std::size_t reset(std::uint16_t port, raft::NodeId paused_peer, Instant now);
   // See proxy::kNoticeOfReset.
   void on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
                      Instant now);
