@@ -48,7 +48,7 @@ fs::path default_folder(const LsOptions& options) {
   if (fs::is_directory("scenarios", none)) return "scenarios";
   if (!options.tags.empty() || !fs::is_directory("runs", none))
     return scenario::or_shipped("scenarios");
-  report::print_error("These are the runs; 'squall ls scenarios' lists the shipped scenarios.\n");
+  report::print_error("These are the runs; 'squall ls builtin:all' lists the shipped scenarios.\n");
   return "runs";
 }
 

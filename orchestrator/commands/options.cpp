@@ -110,7 +110,9 @@ void add_duration(CLI::App& app, const std::string& option,
 CLI::Validator or_shipped() {
   return {[](std::string& path) {
             path = scenario::or_shipped(path);
-            return std::string();
+            return path.starts_with(scenario::kBuiltIn)
+                       ? "squall has no " + path + "; `squall ls builtin:all` lists the names"
+                       : "";
           },
           ""};
 }
