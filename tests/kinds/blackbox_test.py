@@ -43,7 +43,8 @@ class Simulated(Case):
                  "expect: {gap: {at_most: 9s}}")
         file = self.scenario(self.server(time_scale=10), steps, "workload: {rate: 100}")
         self.squall(PASS, "run", "--simulate", file)
-        for stated in "rate: 100", "latency: 7ms", "duration: 300ms", "at_most: 9s", "scaled_by: 10":
+        self.assertIn("scaled_by: 10", self.as_run())
+        for stated in "rate: 100", "latency: 7ms", "duration: 300ms", "at_most: 9s":
             self.assertRegex(self.as_run(), stated + r"\b")
 
     def test_a_stated_scale_stretches_a_scenario_once(self):

@@ -86,7 +86,7 @@ struct FixedSettings {
 
   unsigned snapshot_threshold = 0;  // 0: not stated
   bool pre_vote = false;
-  unsigned nodes = 0;  // 0: any number
+  unsigned nodes = 0;              // 0: any number
   raft::Duration election_tick{};  // its election timeout is a multiple of this; 0: not stated
 
   friend bool operator==(const FixedSettings&, const FixedSettings&) = default;
