@@ -154,12 +154,14 @@ squall::Result<void> Network::apply_one(const NodeDown& down, Time now) {
 squall::Result<void> Network::apply_one(const AddRule& add, Time now) {
   auto result = rules_.add(add.rule, add.replaces);
   if (result) log_.rule_added(add.rule.id, now);
+  repeat_closes();
   return result;
 }
 
 squall::Result<void> Network::apply_one(const RemoveRule& remove, Time now) {
   auto result = rules_.remove(remove.id);
   if (result) log_.rule_removed(remove.id, now);
+  repeat_closes();
   return result;
 }
 
@@ -171,6 +173,7 @@ squall::Result<void> Network::apply_one(const Release& release, Time now) {
 squall::Result<void> Network::apply_one(const HealAll&, Time now) {
   rules_.clear();
   log_.healed(now);
+  repeat_closes();
   return {};
 }
 
@@ -302,6 +305,21 @@ void Network::reset_connections_of(Address dead) {
   }
   for (std::uint32_t peer = 0; peer <= settings_.nodes; ++peer)
     tell_reset(dead, Address{peer}, {});
+  if (node_at(dead).up) return;
+  std::erase_if(stalled_closes_, [dead](const Link& link) { return link.src == dead; });
+  for (std::uint32_t peer = 0; node_at(dead).keeps_machine_up && peer <= settings_.nodes; ++peer) {
+    if (const Link link{dead, Address{peer}}; link.dst != dead && rules_.is_partitioned(link))
+      stalled_closes_.push_back(link);
+  }
+}
+
+// A kernel retransmits a FIN, also after the process has been restarted.
+void Network::repeat_closes() {
+  std::erase_if(stalled_closes_, [this](const Link& link) {
+    if (rules_.is_partitioned(link)) return false;
+    notify_reset(link.src, link.dst, {});
+    return true;
+  });
 }
 
 }  // namespace proxy

@@ -120,6 +120,7 @@ class Network {
   void break_connection(const Envelope& packet);
   void notify_reset(Address from, Address to, Ports ports);
   void reset_connections_of(Address dead);
+  void repeat_closes();
 
   Settings settings_;
   NetworkLog& log_;
@@ -127,6 +128,7 @@ class Network {
   std::map<std::uint64_t, RuleSet> watches_;  // each has one rule, which selects its messages
   std::vector<std::uint64_t> seen_;
   std::vector<Envelope> notices_;
+  std::vector<Link> stalled_closes_;  // a partition holds back the FINs of a dead process
   std::vector<Node> nodes_;      // by address; the clients are the first
   std::vector<Outcomes> links_;  // by src * (nodes + 1) + dst
   std::vector<Outcomes> types_;  // by type * kMessageKinds + kind

@@ -247,6 +247,15 @@ class Simulated(WitnessCase):
                        "heal: all", "restart: all", *watch("end")])
             self.assertEqual(self.during("paused").ends, ends)
 
+    def test_a_close_arrives_when_its_partition_is_healed(self):
+        for restart in [], ["restart: n1"]:
+            self.play([*watch("before"), "{fault: partition, id: cut, isolate: n1}", "mark: apart",
+                       ticks("n1", 10), "{fault: kill, target: n1}", *restart, ticks("n2", 10),
+                       "mark: after_apart", "mark: healed", "heal: cut", ticks("n2", 25),
+                       "mark: after_healed"])
+            self.assertEqual(self.during("apart").ends, {})
+            self.assertEqual(self.during("healed").ends[True], "EOF")
+
     def test_a_wrong_clock_is_there_from_the_first_instruction(self):
         self.play(["{fault: clock, target: n1, jump: -1h}", "{fault: kill, target: n1}",
                    "restart: n1", ticks("n1", 10)])
