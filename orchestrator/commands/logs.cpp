@@ -73,7 +73,7 @@ int explain(const fs::path& folder, const std::string& why, const report::Layout
 
 void warn_of_cap(const evidence::Capped& capped) {
   report::print_error(
-      "squall logs: the export lacks some {} messages, because the proxy's log was full; "
+      "squall logs: the export lacks some {} messages, because the proxy did not log them; "
       "'squall run --log-network all' logs them all\n",
       report::printable(capped.lines));
 }

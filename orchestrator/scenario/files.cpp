@@ -113,7 +113,7 @@ namespace {
 fs::path shipped_named(const std::string& path) {
   std::error_code none;
   const fs::path shipped = shipped_scenarios();
-  if (shipped.empty() || path.empty() || path.starts_with('/')) return {};
+  if (shipped.empty() || path.empty() || path.starts_with('/') || path.contains("..")) return {};
   if (fs::exists(shipped / path, none)) return shipped / path;
   const auto file_named = [files = in_folder(shipped)](const std::string& name) {
     const auto is_it = [&](const fs::path& file) {
