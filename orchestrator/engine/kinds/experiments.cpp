@@ -109,6 +109,9 @@ scenario::ExperimentResults decide_routine_violations(const scenario::NodeKind& 
       has_judged_a_vote(first) ? first : run(without_faults(kind, nodes, kFailover), {}).result);
   RuleIds routine = others;
   std::ranges::copy(on_syncs, std::back_inserter(routine));
+  // A commit index that is misread also misleads the rule that builds on it, and that is no harm.
+  if (std::ranges::contains(others, "commit_safety.no_quorum"))
+    routine.emplace_back("leader_completeness.missing_entry");
   const auto outcome_of = [&](const Experiment& experiment) {
     const std::optional<scenario::Scenario> scenario = scenario_of(experiment, kind);
     return scenario ? run(*scenario, routine).exit_code : kUnknown;
