@@ -68,7 +68,7 @@ class MoreWire(WireCase):
             kind.write_text(re.sub(r"(?m)^ *(evidence|serves|step_down):.*|, leader_resigns: true",
                                    "", kind.read_text()))
             self.simulate(UNKNOWN if port == 1 else PASS, kind.name,
-                          "{fault: kill, target: n1}, sleep: 1s",
+                          "{fault: kill, target: n1}, sleep: 2s",
                           LOAD + "\nfinish: {converge: false}",
                           says="no Raft message passed the port" if port == 1 else "100%")
             runs.append(self.evidence("runs")[:2])
