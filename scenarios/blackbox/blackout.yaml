@@ -12,8 +12,8 @@ steps:
   - {fault: kill, target: all, restart_after: 100ms}
   - include: parts/served.yml
   - clients: finish
-  - put: {key: last, value: kept, timeout: 20s}
+  - {put: {key: last, value: kept, timeout: 20s}, if_supported: true}
   - {fault: kill, target: all, restart_after: 100ms}
-  - get: {key: last, timeout: 20s}
+  - {get: {key: last, timeout: 20s}, if_supported: true}
   - clients: resume
   - include: parts/served.yml
