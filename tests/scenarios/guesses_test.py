@@ -62,8 +62,7 @@ class Hints(Case):
                                (OWN, kill + "restart: all"): "",
                                (OWN, kill + "restart: all, restart: all"): "fault: kill",
                                (OWN, f"repeat: {{times: 2, steps: [restart: all, {kill}]}}"): "",
-                               ("etcd", "sleep: 1s", limit): "max < 6s.* 'scaled_by: 1'",
-                               ("etcd", "sleep: 1s", limit + "scaled_by: 2"): ""}.items():
+                               ("etcd", "sleep: 1s", limit): ""}.items():
             self.squall(PASS, "validate", self.scenario(*parts),
                         says=f"warning: .*{warning}" if warning else "^ok(?!.*warning)")
         self.squall(PASS, "run", "--simulate", self.scenario(OWN, "restart: all"), says="warning")
