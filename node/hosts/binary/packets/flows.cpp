@@ -254,11 +254,12 @@ std::size_t Flows::reset(std::uint16_t port, raft::Time now, Added& added,
 
 void Flows::on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
                           raft::Time now, Added& added) {
-  const auto found = flows_.find(Key{peer.value, own_port, peer_port});
-  if (found == flows_.end()) return;
-  auto& [key, flow] = *found;
-  const bool has_only_acknowledged = flow.is_orphan && flow.waiting.empty();
-  if (!flow.is_reset && !has_only_acknowledged) reset_own_end(key, flow, now, added);
+  for (auto& [key, flow] : flows_) {
+    const bool is_meant = own_port == 0 ? key.peer == peer.value && flow.is_open
+                                        : key == Key{peer.value, own_port, peer_port};
+    const bool has_only_acknowledged = flow.is_orphan && flow.waiting.empty();
+    if (is_meant && !flow.is_reset && !has_only_acknowledged) reset_own_end(key, flow, now, added);
+  }
 }
 
 void Flows::on_peer_exit(raft::NodeId peer, raft::Time now, Added& added) {

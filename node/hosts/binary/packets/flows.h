@@ -37,7 +37,8 @@ class Flows {
   // their number. For `paused_peer`, see ResetConnections.
   std::size_t reset(std::uint16_t port, raft::Time now, Added& added,
                     raft::NodeId paused_peer = {});
-  // The peer's kernel has no process for this connection, and refuses or resets it.
+  // The peer's kernel has no process for this connection, and refuses or resets it. If the ports
+  // are 0, it resets all open connections.
   void on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
                      raft::Time now, Added& added);
   // The peer's process has ended, and its kernel closes the open connections with a FIN. Whatever
