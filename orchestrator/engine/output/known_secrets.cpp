@@ -151,7 +151,10 @@ void mask_on_console(const std::filesystem::path& run) {
 }
 
 void mask_console(const std::vector<std::string>& arguments) {
-  mask_on_console("runs/latest");
+  // Reading a private run makes this command's output private, so only its readers may do that.
+  for (const std::string_view reader : {"check", "report", "shrink", "debug"}) {
+    if (!arguments.empty() && arguments.front() == reader) mask_on_console("runs/latest");
+  }
   report::Secrets of_arguments;
   for (const std::string& argument : arguments) {
     of_arguments.add_credentials_in(argument);
