@@ -59,8 +59,7 @@ class ReadForm : public Form {
   }
   void optional(std::string_view key, const Value& value) override { read_key(key, value); }
 
-  void one_key_of(std::string_view /*group*/,
-                  const std::vector<Alternative>& alternatives) override {
+  void one_key_of(std::string_view group, const std::vector<Alternative>& alternatives) override {
     const Alternative* chosen = nullptr;
     for (const YamlNode& entry : map_.children) {
       const Alternative* found_here = find(alternatives, entry.key);
@@ -82,7 +81,7 @@ class ReadForm : public Form {
       if (!shows_hints()) break;
       const bool near = !nearest(entry.key, known).empty() || !space_hint(entry.key).empty() ||
                         !advice_on_key(name_, entry.key).empty();
-      if (!near || is_known(entry.key)) continue;
+      if (is_known(entry.key) || (!near && may_accompany(group, name_, entry.key))) continue;
       fail_unknown(entry, known);
       explained = true;
     }

@@ -90,7 +90,19 @@ std::string hint_on_key(std::string_view map, const std::string& key,
       return fmt::format("; it belongs inside '{}'", word.map);
   }
   if (std::string advice = advice_on_key(map, key); !advice.empty()) return advice;
-  return meant.empty() ? fmt::format("; the keys are {}", fmt::join(known, ", ")) : meant;
+  constexpr std::size_t kMaxListed = 24;
+  if (!meant.empty()) return meant;
+  if (known.size() <= kMaxListed) return fmt::format("; the keys are {}", fmt::join(known, ", "));
+  return fmt::format("; the nearest of its {} keys are {}", known.size(),
+                     fmt::join(most_similar(key, known), ", "));
+}
+
+bool may_accompany(std::string_view group, std::string_view map, std::string_view key) {
+  return std::ranges::any_of(scenario_words().words, [&](const Word& word) {
+    const bool is_of_wait = map == "when" && word.map == "wait_for";
+    return word.key == key &&
+           (map == kStepMap || word.map == group || word.map == map || is_of_wait);
+  });
 }
 
 std::string hint_on_bare_step(std::string_view map, const std::string& text) {

@@ -28,4 +28,7 @@ const std::vector<YamlNode>& examples_for(const std::string& key);
 // one is shown; this overwrites its field.
 std::string hint_on_shape(const YamlNode& entry, const Value& value, const Reading& reading);
 
+// Whether the key may be right in a map that lacks one of the alternatives in `group`.
+bool may_accompany(std::string_view group, std::string_view map, std::string_view key);
+
 }  // namespace scenario

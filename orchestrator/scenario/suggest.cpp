@@ -160,7 +160,8 @@ constexpr Synonym kSynonyms[] = {
     {"assert assertions expect verify", "checks"},
     {"linearizability", "linearizable"},
     {"limits slo", "thresholds"},
-    {"downtime outage unavailability", "availability_gap"},
+    {"downtime outages unavailability availability", "outage"},
+    {"catch_up catches_up in_sync synced up_to_date", "caught_up"},
     {"title label description comment", "name"},
     {"vars params", "variables"},
     {"system server implementation type", "kind"},
@@ -260,6 +261,19 @@ std::string_view nearest(std::string_view word, const std::vector<std::string_vi
   return std::ranges::count_if(candidates, overlaps) == 1
              ? *std::ranges::find_if(candidates, overlaps)
              : best;
+}
+
+std::vector<std::string_view> most_similar(std::string_view word,
+                                           std::vector<std::string_view> candidates) {
+  constexpr std::size_t kShown = 3;
+  constexpr std::size_t kCompared = 64;  // characters
+  word = word.substr(0, kCompared);
+  std::ranges::stable_sort(candidates, {}, [word](std::string_view candidate) {
+    return static_cast<double>(distance(word, candidate)) /
+           static_cast<double>(std::max(word.size(), candidate.size()));
+  });
+  candidates.resize(std::min(candidates.size(), kShown));
+  return candidates;
 }
 
 std::string did_you_mean(std::string_view word, const std::vector<std::string_view>& candidates) {

@@ -12,6 +12,10 @@ namespace scenario {
 // similar spelling. Empty if none is similar.
 std::string_view nearest(std::string_view word, const std::vector<std::string_view>& candidates);
 
+// Up to three candidates, by the similarity of their spelling, however small that is.
+std::vector<std::string_view> most_similar(std::string_view word,
+                                           std::vector<std::string_view> candidates);
+
 // `words` are separated by spaces.
 bool is_among(std::string_view word, std::string_view words);
 

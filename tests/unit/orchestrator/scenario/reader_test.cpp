@@ -242,12 +242,10 @@ TEST(Reader, suggests_a_key_for_an_unknown_one) {
                           "'election_timeout'?"));
   EXPECT_THAT(line_errors("cluster: {servers: 5}"),
               ElementsAre("3:11: unknown key 'servers' in cluster; did you mean 'nodes'?"));
-  EXPECT_THAT(
-      line_errors("qwerty: 1"),
-      ElementsAre(testing::StartsWith("3:1: unknown key 'qwerty' in the scenario; the keys are ")));
-  EXPECT_THAT(
-      line_errors("\"a\\nb\": 1"),
-      ElementsAre(testing::StartsWith("3:1: unknown key 'a b' in the scenario; the keys are ")));
+  EXPECT_THAT(line_errors("qwerty: 1"),
+              ElementsAre(testing::StartsWith("3:1: unknown key 'qwerty' in the scenario; ")));
+  EXPECT_THAT(line_errors("\"a\\nb\": 1"),
+              ElementsAre(testing::StartsWith("3:1: unknown key 'a b' in the scenario; ")));
 }
 
 TEST(Reader, reports_missing_keys_unless_they_are_misspelled) {
