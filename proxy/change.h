@@ -66,6 +66,7 @@ struct HealAll {
 struct WatchLinks {
   std::uint64_t watch = 0;  // the report repeats this number
   Match match;
+  std::uint64_t replaces = 0;  // this earlier watch ends; 0: none
   friend bool operator==(const WatchLinks&, const WatchLinks&) = default;
 };
 using Change = Outlined<std::variant<NodeUp, NodeDown, AddRule, RemoveRule, Release, HealAll,

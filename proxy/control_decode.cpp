@@ -207,7 +207,10 @@ Request read_request(Fields& in) {
   if (type == "replace_rule") return AddRule{in.object("rule", read_rule), true};
   if (type == "remove_rule") return RemoveRule{in.text("rule")};
   if (type == "release") return Release{in.text("rule"), read_places(in)};
-  if (type == "watch") return WatchLinks{in.number("watch"), read_match(in)};
+  if (type == "watch") {
+    return WatchLinks{in.number("watch"), read_match(in),
+                      in.has("replaces") ? in.number("replaces") : 0};
+  }
   if (type == "heal_all") return HealAll{};
   if (type == "totals") return AskTotals{};
   if (type == "stop") return Stop{};

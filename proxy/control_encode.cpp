@@ -40,7 +40,9 @@ struct CommandWriter {
   }
   void operator()(const HealAll&) const { head("heal_all"); }
   void operator()(const WatchLinks& watch) const {
-    append_match(head("watch").field("watch", watch.watch), watch.match);
+    head("watch").field("watch", watch.watch);
+    if (watch.replaces != 0) line.field("replaces", watch.replaces);
+    append_match(line, watch.match);
   }
   void operator()(const Change& change) const { std::visit(*this, change); }
   void operator()(const AskTotals&) const { head("totals"); }

@@ -178,6 +178,7 @@ squall::Result<void> Network::apply_one(const HealAll&, Time now) {
 }
 
 squall::Result<void> Network::apply_one(const WatchLinks& watch, Time) {
+  if (watch.replaces != 0) watches_.erase(watch.replaces);
   RuleSet selector(settings_.seed, settings_.nodes);
   auto result = selector.add({"watch", watch.match, Hold{}});
   if (result) watches_.emplace(watch.watch, std::move(selector));

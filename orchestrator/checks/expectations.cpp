@@ -33,6 +33,8 @@ class Expectations final : public Check {
                     .lines = {event.where},
                     .seen = event.at,
                     .server_said = expectation->observed};
+    for (const std::uint32_t line : expectation->history_lines)
+      unmet.lines.insert(unmet.lines.end() - 1, {evidence::Where::kHistory, line});
     switch (expectation->about) {
       case evidence::Expectation::About::safety:
         return report(std::move(unmet));

@@ -2,66 +2,14 @@
 #include "orchestrator/checks/operations.h"
 
 #include <algorithm>
-#include <ranges>
 
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/replay/blame.h"
 #include "orchestrator/replay/replay.h"
-#include "proxy/wire/seconds.h"
 
 namespace checks {
 namespace {
-
-constexpr double kNotableDifference = 0.5;  // seconds
-
-// By fault, the longest outage that it fills.
-using Harms = std::map<const replay::Incidents::Fault*, raft::Duration>;
-
-Outage longest_outage_of(const replay::RequestClass& of, const replay::Replay& run, Harms& harms) {
-  const replay::Incidents& incidents = run.incidents();
-  const replay::OutageBounds bounds =
-      run.service().bounds(of, {raft::Time::min(), raft::Time::max()}, incidents.service_grace());
-  const auto blamed = replay::blamed_faults(incidents, bounds.seen, bounds.possible);
-  Outage worst{.of = std::string(of.name), .queue = of.queue};
-  if (of.at != raft::NodeId{}) worst.node = node::node_name(of.at);
-  for (const auto& [gap, fault] : std::views::zip(bounds.seen, blamed)) {
-    harms[fault] = std::max(harms[fault], gap.length());
-    if (worst.seconds >= squall::in_seconds(gap.length())) continue;
-    worst.seconds = squall::in_seconds(gap.length());
-    worst.from = squall::in_seconds(gap.from - incidents.start());
-    worst.fault = fault == nullptr ? "" : fault->name;
-    if (fault != nullptr && !fault->targets.empty()) worst.fault += " of " + fault->targets;
-  }
-  for (const replay::Outage& gap : bounds.possible)
-    worst.max_seconds = std::max(worst.max_seconds, squall::in_seconds(gap.length()));
-  worst.is_unended = bounds.is_unended;
-  if (worst.is_unended)
-    worst.unended_from = squall::in_seconds(bounds.seen.back().from - incidents.start());
-  return worst;
-}
-
-void measure_outages(const replay::Replay& run, Operations& operations) {
-  Harms harms;
-  for (const replay::RequestClass& of : run.service().classes()) {
-    Outage worst = longest_outage_of(of, run, harms);
-    double max_of_class = worst.max_seconds;
-    for (const replay::RequestClass& at_node : run.service().by_node(of)) {
-      Outage tied = longest_outage_of(at_node, run, harms);
-      max_of_class = std::max(max_of_class, tied.max_seconds);
-      if (tied.seconds > worst.seconds) worst = std::move(tied);
-    }
-    const bool is_bound_of_other_node = max_of_class - worst.max_seconds >= kNotableDifference;
-    if (is_bound_of_other_node) worst.node.clear();
-    worst.max_seconds = max_of_class;
-    operations.outages.push_back(std::move(worst));
-  }
-  operations.longest_outage = std::ranges::max(operations.outages, {}, &Outage::seconds);
-  for (const replay::Incidents::Fault& fault : run.incidents().faults())
-    operations.recoveries[fault.name].push_back(
-        static_cast<std::uint64_t>(harms[&fault] / std::chrono::milliseconds(1)));
-}
 
 void count_actions(const replay::Incidents& incidents, Operations& operations) {
   for (const replay::Incidents::Fault& action : incidents.faults()) {
@@ -98,7 +46,7 @@ std::string outages_by_class(std::vector<Outage> outages) {
   std::erase_if(outages, [](const Outage& one) { return one.of == replay::kOperations.name; });
   std::ranges::stable_sort(outages, std::greater(), &Outage::seconds);
   const auto is_like_first = [&outages](const Outage& one) {
-    return outages.front().seconds - one.seconds < kNotableDifference &&
+    return outages.front().seconds - one.seconds < Outage::kNotableDifference &&
            one.is_unended == outages.front().is_unended;
   };
   if (std::ranges::all_of(outages, is_like_first)) return {};
@@ -123,11 +71,14 @@ std::string Outage::length_text() const {
 }
 
 std::string Outage::text() const {
-  constexpr double kResolution = 0.1;
   if (seconds < kResolution && max_seconds < kNotableDifference) return "under 0.1 s";
   const bool is_of_all = node.empty() && (of.empty() || of == replay::kOperations.name);
-  std::string text = fmt::format("{} from {:.1f} s, {}{}", length_text(), from,
-                                 fault.empty() ? "with no fault in force" : "after " + fault,
+  std::string cause = fault.empty() ? "with no fault in force" : "after " + fault;
+  if (more_faults > 0) {
+    cause = fault.empty() ? "with " + evidence::count(more_faults, "fault") + " during it"
+                          : cause + ", with " + evidence::count(more_faults, "more fault");
+  }
+  std::string text = fmt::format("{} from {:.1f} s, {}{}", length_text(), from, cause,
                                  is_of_all ? "" : " (" + class_text() + ")");
   if (is_unended && unended_from == from) text += "; it never ended";
   if (is_unended && unended_from != from)
@@ -164,9 +115,13 @@ std::string Indeterminate::text() const {
 
 std::vector<std::string> Operations::notes() const {
   std::vector<std::string> all;
-  if (longest_outage) all.push_back("longest outage: " + longest_outage->text());
+  if (longest_outage) {
+    all.push_back("longest outage: " + longest_outage->text());
+    if (all_outages.size() > 1) all.back() += fmt::format("; {} in all", all_outages.size());
+  }
   if (const std::string text = outages_by_class(outages); !text.empty())
     all.push_back("by class: " + text);
+  if (!latencies.empty()) all.push_back("latency: " + latencies.front().text());
   for (const auto& [name, count] : actions)
     if (count.worked < count.tried) all.push_back(count.text(name));
   if (lacks_peer_traffic)
@@ -184,7 +139,8 @@ std::vector<std::string> Operations::notes() const {
 
 Operations operations_of(const replay::Replay& run) {
   Operations operations;
-  if (run.service().has_clients()) measure_outages(run, operations);
+  if (run.service().has_clients()) measure_service(run.service(), run.incidents(), operations);
+  operations.restarts = restarts_of(run);
   count_actions(run.incidents(), operations);
   list_indeterminate(run.unclear_replies(), operations);
   const auto has = [&run](node::Notice what) {

@@ -25,7 +25,7 @@ bool lists_words(const Section& section) {
   return section.title == "step actions" || section.title == "conditions";
 }
 
-// "fault: delay" and "elapsed, gap" are about `delay`, and about `elapsed` and `gap`.
+// "fault: delay" and "elapsed, outage, gap" are about `delay`, and about each of those three.
 std::vector<std::string> subjects_of(const Section& section) {
   std::string title = section.title.substr(section.title.starts_with("fault: ") ? 7 : 0);
   if (!title.empty()) title[0] = static_cast<char>(std::tolower(title[0]));

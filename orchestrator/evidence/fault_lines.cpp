@@ -258,6 +258,7 @@ void list_fields(auto& line, MaybeConst<Expectation> auto& e) {
   line.unless_default("span_us", e.span_us);
   line.unless_default("premise", e.is_premise);
   line.unless_default("undecided", e.is_undecided);
+  line.unless_default("history_lines", e.history_lines);
 }
 
 void list_fields(auto& line, MaybeConst<Finishing> auto& e) {

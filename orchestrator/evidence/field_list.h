@@ -78,6 +78,10 @@ struct FieldReader {
   void required(std::string_view name, raft::Index& value) { value = f.index(name); }
   void required(std::string_view name, std::vector<raft::NodeId>& all) { all = f.nodes(name); }
   void required(std::string_view name, std::vector<std::string>& all) { all = f.texts(name); }
+  void required(std::string_view name, std::vector<std::uint32_t>& all) {
+    for (json::JsonValue one = f.array(name).first(); one; one = one.next())
+      all.push_back(static_cast<std::uint32_t>(f.number_of(one, name)));
+  }
   template <class T>
   void required(std::string_view name, std::optional<T>& value) {
     required(name, value.emplace());

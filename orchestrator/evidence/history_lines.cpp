@@ -45,6 +45,28 @@ void read_reply(Fields& f, Operation& event) {
   if (f.has("term")) event.term = f.term("term");
 }
 
+void write_unsent(proxy::JsonLine& line, const std::vector<Arrivals>& unsent) {
+  line.begin_array("unsent");
+  for (const Arrivals& one : unsent) {
+    line.begin_array().element(one.first.count()).element(one.interval.count());
+    line.element(one.count).end_array();
+  }
+  line.end_array();
+}
+template <class Fields>
+void read_unsent(Fields& f, Operation& event) {
+  f.each_array("unsent", [&](Fields& values) {
+    const std::uint64_t first = values.next_number("the time of unsent operations");
+    const std::uint64_t interval = values.next_number("their interval");
+    const std::uint64_t count = values.next_number("their number");
+    const auto now = static_cast<std::uint64_t>(std::max(event.at, raft::Time{}).count());
+    const bool are_overdue = first <= now && interval > 0 && interval <= INT64_MAX && count > 0 &&
+                             count - 1 <= (now - first) / interval;
+    if (!are_overdue) return values.fail("unsent has operations that are not due yet");
+    event.unsent.push_back({raft::Time(first), raft::Duration(interval), count});
+  });
+}
+
 std::optional<Phase> phase_from(std::string_view name) {
   for (const Phase phase : {Phase::invoke, Phase::ok, Phase::fail, Phase::info}) {
     if (name == name_of(phase)) return phase;
@@ -93,6 +115,11 @@ squall::Result<void> read_operation(Fields& f, Operation& event) {
   const bool failed = event.phase == Phase::fail || event.phase == Phase::info;
   if (failed && f.has("error")) event.error = read_error(f);
   event.attempts = f.has("attempts") ? f.number("attempts") : 1;
+  event.due = f.has("due_us") ? std::optional(f.time("due_us")) : std::nullopt;
+  if (event.due && (*event.due < raft::Time{} || *event.due > event.at))
+    f.fail("due_us is not before the invocation");
+  event.unsent.clear();
+  if (f.has("unsent")) read_unsent(f, event);
   return {};
 }
 
@@ -128,6 +155,8 @@ void append_line(std::string& out, const Operation& event, raft::Duration wall_o
   if (event.since) line.field("since", event.since->value);
   if (event.error) line.field("error", node::name_of(*event.error));
   if (event.attempts > 1) line.field("attempts", event.attempts);
+  if (event.due) line.field("due_us", event.due->count());
+  if (!event.unsent.empty()) write_unsent(line, event.unsent);
   line.end_line();
 }
 

@@ -188,6 +188,7 @@ struct Expectation {
   bool is_beyond_kind = false;
   bool is_premise = false;    // it is unmet, and a legal design may avoid it
   bool is_undecided = false;  // it is a limit, and the run has observed too little to tell
+  std::vector<std::uint32_t> history_lines{};  // of the operations that missed a limit
 
   // Before the finish, it says that a cluster of servers serves its first clients.
   bool ends_forming() const { return number == 0 && met && about == About::scenario; }
@@ -292,6 +293,14 @@ struct FaultEvent {
 
 // ---- history.jsonl ----
 
+// Operations that came due at regular intervals.
+struct Arrivals {
+  raft::Time first{};
+  raft::Duration interval{};  // above 0
+  std::uint64_t count = 0;
+  friend bool operator==(const Arrivals&, const Arrivals&) = default;
+};
+
 // A client invokes an operation, or learns its outcome.
 struct Operation {
   enum class Phase : std::uint8_t {
@@ -321,6 +330,8 @@ struct Operation {
   std::optional<raft::Index> since;
   std::optional<node::ClientError> error;  // fail and info: the last error, if a node answered
   std::uint64_t attempts = 1;              // of an outcome: how often the client sent the request
+  std::optional<raft::Time> due;           // invoke by a workload with a rate; not after `at`
+  std::vector<Arrivals> unsent;            // of an outcome: they waited for it, and are never sent
 };
 const char* name_of(Operation::Phase phase);
 

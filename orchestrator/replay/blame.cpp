@@ -11,6 +11,7 @@ namespace {
 // The time in which a fault itself keeps a cluster from serving.
 struct Harm : Interval {
   const Incidents::Fault* fault = nullptr;
+  raft::Time in_force_until{};  // without the election that may follow
 };
 
 // A kill takes no time. It harms until its nodes are back, and have elected a leader.
@@ -28,6 +29,7 @@ std::vector<Harm> harms_of(const Incidents& incidents) {
     if (down.how && cause != harms.rend()) cause->to = std::max(cause->to, down.to);
   }
   for (Harm& harm : harms) {
+    harm.in_force_until = harm.to;
     if (harm.to != raft::Time::max() && !harm.fault->cuts_off_nobody)
       harm.to += 2 * incidents.election_timeout();
   }
@@ -51,13 +53,12 @@ std::optional<Rank> rank_of(const Harm& harm, const Outage& outage, raft::Time l
 
 }  // namespace
 
-std::vector<const Incidents::Fault*> blamed_faults(const Incidents& incidents,
-                                                   std::span<const Outage> outages,
-                                                   std::span<const Outage> possible) {
+std::vector<Blame> blamed_faults(const Incidents& incidents, std::span<const Outage> outages,
+                                 std::span<const Outage> possible) {
   const std::vector<Harm> harms = harms_of(incidents);
   std::vector<Harm> recent;
   auto next = harms.begin();
-  std::vector<const Incidents::Fault*> blamed;
+  std::vector<Blame> blamed;
   for (const Outage& outage : outages) {
     const auto around = std::ranges::upper_bound(possible, outage.from, {}, &Outage::to);
     const raft::Time last_served =
@@ -67,12 +68,16 @@ std::vector<const Incidents::Fault*> blamed_faults(const Incidents& incidents,
     std::erase_if(recent,
                   [&](const Harm& harm) { return harm.to < last_served - incidents.grace(); });
     std::optional<Rank> best;
-    blamed.push_back(nullptr);
+    Blame& blame = blamed.emplace_back();
     for (const Harm& harm : recent) {
       const std::optional<Rank> rank = rank_of(harm, outage, last_served);
       if (rank <= best) continue;
       best = rank;
-      blamed.back() = harm.fault;
+      blame.fault = harm.fault;
+    }
+    for (const Harm& harm : recent) {
+      if (harm.fault != blame.fault && harm.in_force_until > outage.from)
+        blame.others.push_back(harm.fault);
     }
   }
   return blamed;

@@ -14,10 +14,16 @@
 
 namespace replay {
 
-// For each outage, one of `incidents.faults()`, or null. `possible` is their upper bound, which
-// tells when the service was last seen. Both lists are sorted.
-std::vector<const Incidents::Fault*> blamed_faults(const Incidents& incidents,
-                                                   std::span<const Outage> outages,
-                                                   std::span<const Outage> possible);
+// Both point into `incidents.faults()`.
+struct Blame {
+  const Incidents::Fault* fault = nullptr;  // that fills the outage; null if there is none
+  // All others that were in force during it, or whose nodes were down; in the order of time.
+  std::vector<const Incidents::Fault*> others{};
+};
+
+// One for each outage. `possible` is their upper bound, which tells when the service was last seen.
+// Both lists are sorted.
+std::vector<Blame> blamed_faults(const Incidents& incidents, std::span<const Outage> outages,
+                                 std::span<const Outage> possible);
 
 }  // namespace replay

@@ -32,6 +32,7 @@ void Replay::on_node(const evidence::NodeEvent& event) {
   const auto* noticed = std::get_if<evidence::Noticed>(&event.detail);
   if (noticed && noticed->what == node::Notice::emptied_disk)
     disks_.on_emptied(event.node, event.at);
+  catch_ups_.on_node(event);
   lateness_.on_node(event);
   now_ = std::max(now_, event.at);
 }
@@ -57,6 +58,7 @@ void Replay::on_fault(const evidence::FaultEvent& event) {
   course_.on_fault(event);
   incidents_.on_fault(event);
   service_.on_fault(event);
+  catch_ups_.on_fault(event);
   lateness_.on_fault(event);
   disks_.on_fault(event);
   wire_.on_fault(event);

@@ -18,6 +18,7 @@
 
 #include "orchestrator/evidence/events.h"
 #include "orchestrator/replay/by_node.h"
+#include "orchestrator/replay/catch_ups.h"
 #include "orchestrator/replay/committed_sequence.h"
 #include "orchestrator/replay/course.h"
 #include "orchestrator/replay/disk_history.h"
@@ -76,6 +77,7 @@ class Replay final : public evidence::Observer {
   const Course& course() const { return course_; }
   const Incidents& incidents() const { return incidents_; }
   const Service& service() const { return service_; }
+  const CatchUps& catch_ups() const { return catch_ups_; }
   const Lateness& lateness() const { return lateness_; }
   const DiskHistory& disks() const { return disks_; }
   const wire::WireState& wire() const { return wire_; }
@@ -116,6 +118,7 @@ class Replay final : public evidence::Observer {
   Course course_;
   Incidents incidents_;
   Service service_;
+  CatchUps catch_ups_;
   Lateness lateness_;
   DiskHistory disks_;
   wire::WireState wire_{incidents_, disks_};

@@ -16,12 +16,6 @@ namespace {
 constexpr std::chrono::milliseconds kMinRest{500};  // a quarter of the shortest grace
 constexpr std::chrono::milliseconds kQuick{50};
 
-// Only the clients of the workload, c1 and so on, try every node.
-bool is_of_workload(std::string_view client) {
-  const auto is_digit = [](unsigned char letter) { return std::isdigit(letter) != 0; };
-  return client.size() > 1 && client[0] == 'c' && std::ranges::all_of(client.substr(1), is_digit);
-}
-
 RequestClass at_node(RequestClass of, raft::NodeId node) {
   of.at = node;
   return of;
@@ -132,6 +126,11 @@ raft::Duration longest_usual_pause(std::span<const Interval> silences, Interval 
 
 }  // namespace
 
+bool is_of_workload(std::string_view client) {
+  const auto is_digit = [](unsigned char letter) { return std::isdigit(letter) != 0; };
+  return client.size() > 1 && client[0] == 'c' && std::ranges::all_of(client.substr(1), is_digit);
+}
+
 std::string RequestClass::text() const {
   return std::string(name) + (queue.empty() ? "" : " of " + queue) +
          (at == raft::NodeId{} ? "" : " at " + node::node_name(at));
@@ -156,8 +155,45 @@ void Service::on_invoke(const evidence::Operation& event) {
     open = {.since = event.at,
             .of = *std::move(of),
             .has_clerk = event.node == raft::NodeId{},
-            .tied_to = node_of_client(event.client, clients_at_)};
+            .tied_to = node_of_client(event.client, clients_at_),
+            .due = event.due,
+            .where = event.where,
+            .request = event.request,
+            .is_timed = (event.due || event.at < finishing_at_) &&
+                        (invocations_ == 0 || is_of_workload(event.client))};
   }
+}
+
+Timed Service::Open::timed_until(raft::Time end, const std::string& client) const {
+  return {.due = due.value_or(since),
+          .sent = since,
+          .ended = std::max(since, end),
+          .is_paced = due.has_value(),
+          .of = of,
+          .invoked = where,
+          .client = client,
+          .request = request};
+}
+
+// The start-up is over by the first success, but only the whole run tells when exactly.
+void Service::add_latency(const Open& open, const evidence::Operation& outcome) {
+  if (!open.is_timed) return;
+  Timed operation = open.timed_until(outcome.at, outcome.client);
+  operation.is_answered = is_answer(outcome);
+  if (is_precise_ || operation.due < first_success_.value_or(raft::Time::max())) {
+    latencies_.keep(operation);
+  } else {
+    latencies_.count(operation);
+  }
+  for (const evidence::Arrivals& due : outcome.unsent)
+    latencies_.add({due, outcome.at});
+}
+
+std::vector<Timed> Service::open_operations(raft::Time now) const {
+  std::vector<Timed> all;
+  for (const auto& [client, open] : open_)
+    if (open && open->is_timed) all.push_back(open->timed_until(now, client));
+  return all;
 }
 
 void Service::on_other_client(const evidence::Operation& event) {
@@ -182,6 +218,7 @@ void Service::on_operation(const evidence::Operation& event) {
   if (waiting_ > 0) --waiting_;
   const std::optional<Open> open = std::exchange(open_[event.client], std::nullopt);
   if (!open || event.error == node::ClientError::malformed) return;
+  add_latency(*open, event);
 
   Sent request;
   request.from = std::min(open->since, event.at);
@@ -244,6 +281,7 @@ void Service::add(Series& series, const Sent& request) const {
 void Service::on_fault(const evidence::FaultEvent& event) {
   if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
     clients_at_ = started->clients_at;
+  if (std::holds_alternative<evidence::Finishing>(event.detail)) finishing_at_ = event.at;
   const auto* expectation = std::get_if<evidence::Expectation>(&event.detail);
   if (expectation != nullptr && expectation->ends_forming()) note_service(event.at);
   const bool is_early = event.at < first_success_.value_or(raft::Time::max());
@@ -301,7 +339,7 @@ std::vector<Service::Sent> Service::requests(const RequestClass& of, Interval wi
     if (!is_precise_ || !open || open->since > within.to) continue;
     const raft::NodeId at = of.at == raft::NodeId{} ? of.at : open->tied_to;
     if (of != at_node(kOperations, at) && of != at_node(open->of, at)) continue;
-    found.push_back(Sent{failed_request({.from = open->since, .to = within.to}, {})});
+    found.push_back(Sent{failed_request({.from = open->since, .to = within.to}, open->where)});
     found.back().is_open = true;
   }
   return found;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sorts the requests of a run into classes, for the measure in outages.h. The workload says which
-// class an operation has.
+// Sorts the requests of a run into classes, for the measures in outages.h and latency.h. The
+// workload says which class an operation has.
 //
 // A refused cas or lock is neither service nor its lack. Where the workload is too sparse to show
 // an outage, the run asks with probes (run/service_probe.h). They can prove one, but never end one.
@@ -13,28 +13,14 @@
 #include <vector>
 
 #include "orchestrator/evidence/run_events.h"
+#include "orchestrator/replay/latency.h"
 #include "orchestrator/replay/outage_bounds.h"
+#include "orchestrator/replay/request_class.h"
 
 namespace replay {
 
-struct RequestClass {
-  std::string_view name;  // "writes"
-  std::string_view noun;  // "write"
-  bool reads = false;
-  std::string queue{};  // if each has a class of its own
-  raft::NodeId at{};    // only the requests of the clients that are tied to this node
-
-  std::string text() const;  // "fetches of q1", "writes at n3"
-  friend auto operator<=>(const RequestClass&, const RequestClass&) = default;
-};
-// This one has the requests of all others. It shows an outage in which a client alternates.
-inline const RequestClass kOperations{"operations", "operation"};
-inline const RequestClass kWrites{"writes", "write"};
-inline const RequestClass kReads{"reads", "read", true};
-
-// Nothing if the operation shows no service.
-using Classifier = std::optional<RequestClass> (*)(const node::Operation&);
-std::optional<RequestClass> read_or_write(const node::Operation& operation);
+// Only the clients of the workload, c1 and so on, try every node.
+bool is_of_workload(std::string_view client);
 
 class Service {
  public:
@@ -73,6 +59,12 @@ class Service {
   std::optional<raft::Time> last_success(const RequestClass& of,
                                          raft::Time by = raft::Time::max()) const;
 
+  // Of the workload's operations that have ended; without a workload, of all. Those that came due
+  // during the start-up are among them, so select by first_service().
+  const Latencies& latencies() const { return latencies_; }
+  // Those that have not, as they stand now.
+  std::vector<Timed> open_operations(raft::Time now) const;
+
   // The requests that were open at some time in between.
   std::vector<Sent> requests(const RequestClass& of, Interval within) const;
   std::vector<Interval> rests(const RequestClass& of, raft::Duration grace) const;
@@ -87,6 +79,12 @@ class Service {
     RequestClass of;
     bool has_clerk = false;
     raft::NodeId tied_to{};
+    std::optional<raft::Time> due{};
+    evidence::Where where{};
+    std::uint64_t request = 0;
+    bool is_timed = false;
+
+    Timed timed_until(raft::Time end, const std::string& client) const;
   };
   struct LateAnswer {
     raft::Time at{};
@@ -94,6 +92,7 @@ class Service {
   };
 
   void on_invoke(const evidence::Operation& event);
+  void add_latency(const Open& open, const evidence::Operation& outcome);
   bool has_wait_in(Interval time) const;
   void add(Series& series, const Sent& request) const;
   void note_service(raft::Time at) { first_success_ = std::min(at, first_success_.value_or(at)); }
@@ -107,6 +106,8 @@ class Service {
   bool is_precise_;
   std::map<std::string, std::optional<Open>> open_;  // by client
   std::map<RequestClass, Series> series_;
+  Latencies latencies_;
+  raft::Time finishing_at_ = raft::Time::max();
   std::map<RequestClass, std::vector<TimedRequest>> failed_probes_;
   std::vector<LateAnswer> late_answers_;
   bool has_probes_ = false;

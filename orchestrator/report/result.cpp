@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <fstream>
+#include <ranges>
 #include <stdexcept>
 #include <system_error>
 
@@ -91,25 +92,60 @@ void add_ledger(proxy::JsonLine& line, const std::vector<checks::LedgerEntry>& l
   line.end_array();
 }
 
-void add_outages(proxy::JsonLine& line, const checks::Operations& operations) {
-  if (!operations.longest_outage) return;
-  const auto add_fields = [&line](const checks::Outage& outage) {
-    line.field("seconds", outage.seconds).field("from", outage.from).field("fault", outage.fault);
-    line.field("class", outage.of);
-    if (!outage.queue.empty()) line.field("queue", outage.queue);
-    if (!outage.node.empty()) line.field("node", outage.node);
-    line.field("max_seconds", outage.max_seconds);
-    if (outage.is_unended) line.field("unended_from", outage.unended_from);
-    line.end_object();
+void add_latencies(proxy::JsonLine& line, const checks::Operations& operations) {
+  if (operations.latencies.empty()) return;
+  const auto add_figure = [&line](const char* name, const checks::Latency::Figure& figure) {
+    line.begin_object(name).field("ms", figure.ms);
+    if (figure.max_ms) line.field("max_ms", *figure.max_ms);
+    line.field("text", figure.text()).end_object();
   };
-  line.begin_object("longest_outage");
-  add_fields(*operations.longest_outage);
-  line.begin_array("outages");
-  for (const checks::Outage& outage : operations.outages) {
-    line.begin_object();
-    add_fields(outage);
+  line.begin_array("latency");
+  for (const checks::Latency& one : operations.latencies) {
+    line.begin_object().field("class", one.of).field("from", operations.measured_from);
+    line.field("open_loop", one.is_paced).field("answered", one.answered);
+    line.field("unanswered", one.unanswered).field("unsent", one.unsent);
+    add_figure("p50", one.p50);
+    add_figure("p99", one.p99);
+    add_figure("max", one.max);
+    line.end_object();
   }
   line.end_array();
+}
+
+void add_restarts(proxy::JsonLine& line, const checks::Restarts& restarts) {
+  if (restarts.by_means.empty()) return;
+  line.begin_object("restarts").field("longest_down_ms", restarts.longest_down_ms);
+  line.field("longest_catch_up_ms", restarts.longest_catch_up_ms);
+  for (const auto& [means, count] : restarts.by_means)
+    line.field(means, count);
+  line.end_object();
+}
+
+// A reader takes result.json as one line of limited length.
+std::vector<checks::Outage> longest_among(std::vector<checks::Outage> outages) {
+  constexpr std::size_t kMaxListed = 500;
+  if (outages.size() <= kMaxListed) return outages;
+  std::ranges::stable_sort(outages, std::greater(), &checks::Outage::longest_seconds);
+  outages.resize(kMaxListed);
+  std::ranges::stable_sort(outages, {}, &checks::Outage::from);
+  return outages;
+}
+
+void add_outages(proxy::JsonLine& line, const checks::Operations& operations) {
+  if (!operations.longest_outage) return;
+  const auto add_list = [&line](const char* name, const std::vector<checks::Outage>& outages) {
+    line.begin_array(name);
+    for (const checks::Outage& outage : outages) {
+      add_outage(line.begin_object(), outage);
+      line.end_object();
+    }
+    line.end_array();
+  };
+  add_outage(line.begin_object("longest_outage"), *operations.longest_outage);
+  line.end_object();
+  add_list("outages", operations.outages);
+  line.field("outage_count", operations.all_outages.size());
+  add_list("all_outages", longest_among(operations.all_outages));
   line.begin_array("recoveries");
   for (auto [fault, times] : operations.recoveries) {
     std::ranges::sort(times);
@@ -279,6 +315,26 @@ void add_growth(proxy::JsonLine& line, const std::vector<checks::Growth>& growth
   line.end_array();
 }
 
+void add_outage(proxy::JsonLine& line, const checks::Outage& outage) {
+  constexpr std::size_t kMaxFaults = 20;
+  line.field("seconds", outage.seconds).field("from", outage.from).field("fault", outage.fault);
+  line.field("class", outage.of);
+  if (!outage.queue.empty()) line.field("queue", outage.queue);
+  if (!outage.node.empty()) line.field("node", outage.node);
+  line.field("max_seconds", outage.max_seconds);
+  if (outage.is_unended) line.field("unended_from", outage.unended_from);
+  if (outage.narrower) {
+    line.begin_object("narrower").field("class", outage.narrower->of);
+    line.field("from", outage.narrower->from)
+        .field("seconds", outage.narrower->seconds)
+        .end_object();
+  }
+  line.field("more_faults", outage.more_faults).begin_array("faults");
+  for (const checks::Outage::Fault& fault : outage.faults | std::views::take(kMaxFaults))
+    line.begin_object().field("fault", fault.text).field("at", fault.at).end_object();
+  line.end_array();
+}
+
 void add_points(proxy::JsonLine& line, const checks::PointCounts& points) {
   line.begin_object("points");
   for (const checks::Situation& situation : checks::all_situations())
@@ -314,6 +370,8 @@ std::string result_json(const checks::Result& result, const std::filesystem::pat
   add_test_cases(line, result.tests);
   add_clues(line, result.why);
   add_outages(line, result.operations);
+  add_latencies(line, result.operations);
+  add_restarts(line, result.operations.restarts);
   if (!result.operations.effects.empty()) {
     line.begin_object("effects");
     for (const auto& [fault, count] : result.operations.effects)

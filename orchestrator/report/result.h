@@ -27,6 +27,8 @@ std::vector<checks::Amount> documented_in(const checks::Result& result);
 void add_documented(proxy::JsonLine& line, const std::vector<checks::Amount>& amounts);
 // "as documented: 312 of 2,040 acknowledged writes lost, ...\n" for each amount.
 std::string documented_text(const std::vector<checks::Amount>& amounts);
+// Adds its fields to an open object.
+void add_outage(proxy::JsonLine& line, const checks::Outage& outage);
 // Adds the field `points`, with those that were reached.
 void add_points(proxy::JsonLine& line, const checks::PointCounts& points);
 // Adds the field `growth`, unless there is none.

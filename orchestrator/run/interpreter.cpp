@@ -10,6 +10,7 @@
 #include "node/output/crash_identity.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/conditions/resource_limits.h"
+#include "orchestrator/run/conditions/thresholds.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -152,7 +153,7 @@ Output Interpreter::stop(RunEnded::Reason reason, raft::Time now) {
 }
 
 bool Interpreter::skip_to_finish(raft::Time now) {
-  if (phase_ != Phase::stepping) return phase_ == Phase::finishing;
+  if (phase_ != Phase::stepping) return phase_ == Phase::draining || phase_ == Phase::finishing;
   context_.set_now(now);
   context_.record(
       evidence::Decided{context_.number_of(context_.latest_step), "a signal ends the steps here"});
@@ -421,6 +422,7 @@ bool Interpreter::advance_phase() {
     case Phase::preparing:
       return advance_preparing();
     case Phase::stepping:
+    case Phase::draining:
     case Phase::finishing:
       return advance_step();
     case Phase::over:
@@ -573,8 +575,7 @@ bool Interpreter::advance_step() {
   }
   if (phase_ == Phase::stepping) {
     if (!finishes_at_once_ && awaits_timed_faults()) return false;
-    phase_ = Phase::finishing;
-    if (context_.probe()) context_.probe()->set_active(false);
+    phase_ = Phase::draining;
     context_.latest_step = nullptr;
     // The finish runs even after a missed threshold: it may show a violation of safety.
     if (!has_missed_premise_) {
@@ -582,6 +583,14 @@ bool Interpreter::advance_step() {
         record_outcome(threshold, context_);
       for (const StepResult& threshold :
            judge_resources(scenario_.thresholds, resources_.samples()))
+        record_outcome(threshold, context_);
+      running_ = await_due_operations(context_);
+    }
+  } else if (phase_ == Phase::draining) {
+    phase_ = Phase::finishing;
+    if (context_.probe()) context_.probe()->set_active(false);
+    if (!has_missed_premise_) {
+      for (const StepResult& threshold : judge_latency_thresholds(context_))
         record_outcome(threshold, context_);
     }
     running_ = begin_finish(context_);
@@ -626,7 +635,7 @@ void Interpreter::end(RunEnded::Reason reason) {
   running_.reset();
   starting_.clear();
   context_.faults().abandon();
-  if (context_.workload()) context_.workload()->pause();
+  if (context_.workload()) context_.workload()->pause(context_.now());
   context_.give_up_clients();
   context_.record(RunEnded{reason});
 }

@@ -74,6 +74,7 @@ class Interpreter {
     forming,
     preparing,
     stepping,
+    draining,  // the thresholds on latency wait for the last operations
     finishing,
     over
   };

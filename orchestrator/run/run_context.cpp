@@ -34,7 +34,8 @@ RunContext::RunContext(const scenario::Scenario& scenario)
     workload_.emplace(
         *scenario.workload, scenario.cluster.nodes, seed_of(Stream::clients, scenario.seed),
         scenario::offers(scenario, scenario::can::kSessions), scenario::numbers_attempts(scenario),
-        scenario::has_clerks(scenario), scenario::offers(scenario, scenario::can::kDeduplicates));
+        scenario::has_clerks(scenario), scenario::offers(scenario, scenario::can::kDeduplicates),
+        limits_latency(scenario));
   }
   if (!scenario::offers(scenario, scenario::can::kCauses)) probe_.emplace(*this);
   if (watch_ && watch_->wire) wire_.emplace(scenario::offers(scenario, scenario::can::kTerms));
@@ -75,7 +76,10 @@ std::vector<std::uint64_t> RunContext::random_offsets() {
 }
 
 void RunContext::record(RunEvent event) {
-  if (const auto* fault = get_event<FaultStarted>(event)) fault_kinds_[fault->id] = fault->fault;
+  if (const auto* fault = get_event<FaultStarted>(event)) {
+    fault_kinds_[fault->id] = fault->fault;
+    if (workload_ && !view_.leaders().empty()) workload_->end_start_up(now_);
+  }
   measurements_.on_event(event, now_);
   out_.actions.push_back(Record{std::move(event)});
 }
@@ -195,6 +199,7 @@ void RunContext::kill(raft::NodeId node, std::optional<raft::Duration> restart_a
   } else if (restart_after) {
     restart_at_[node] = std::max(restart_at_[node], now_ + *restart_after);
   }
+  if (wire_ && how == node::ProcessEnd::wiped) wire_->on_wiped(node);
   record(NodeKilled{node, view_.at(node).incarnation, how});
   out_.actions.push_back(KillNode{node, how});
   look_for_lost_writes();

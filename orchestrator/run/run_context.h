@@ -17,6 +17,7 @@
 #include "orchestrator/run/clients/unclear_replies.h"
 #include "orchestrator/run/clients/workload.h"
 #include "orchestrator/run/conditions/failed_operations.h"
+#include "orchestrator/run/conditions/look_back.h"
 #include "orchestrator/run/conditions/measurements.h"
 #include "orchestrator/run/faults/addresses.h"
 #include "orchestrator/run/faults/faults.h"
@@ -66,6 +67,9 @@ class RunContext {
   const FailedOperations& failed_operations() const { return failed_operations_; }
   // Null if the scenario has no workload.
   Workload* workload() { return workload_ ? &*workload_ : nullptr; }
+  std::vector<evidence::Arrivals> unsent_operations() const {
+    return workload_ ? workload_->unsent(now_) : std::vector<evidence::Arrivals>{};
+  }
   // Null unless the reads of the kinds may be stale.
   // Null unless a kind describes its client.
   UnclearReplies* unclear_replies() { return unclear_replies_ ? &*unclear_replies_ : nullptr; }
@@ -153,6 +157,7 @@ class RunContext {
   void write_back() { out_.actions.emplace_back(WriteBack{}); }
   void on_disk_report(raft::NodeId node, const node::DiskReport& report);
   Joins& joins() { return joins_; }
+  LookBack& look_back() { return look_back_; }
   void on_ready(raft::NodeId node);
   void on_exited(raft::NodeId node);
 
@@ -250,6 +255,7 @@ class RunContext {
       restart_after_;                              // its exit; of nodes that are about to exit
   std::map<raft::NodeId, raft::Time> restart_at_;  // of nodes that are down
   Joins joins_{*this};
+  LookBack look_back_;
   std::set<raft::NodeId> disk_may_not_match_;
   std::unique_ptr<Addresses> addresses_ = addresses_for(scenario_);
   Faults faults_{*this};

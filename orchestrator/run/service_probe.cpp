@@ -26,8 +26,7 @@ bool can_be_probed(const scenario::Scenario& scenario) {
 }
 
 bool limits_outages(const scenario::Scenario& scenario) {
-  return !scenario.thresholds.availability_gap.empty() ||
-         has_condition<scenario::GapCondition>(scenario);
+  return scenario.thresholds.limit_outages() || has_condition<scenario::GapCondition>(scenario);
 }
 
 // A limit on outages passes only if the service was seen well within it.
@@ -38,7 +37,9 @@ raft::Duration period_of_probes(const scenario::Scenario& scenario) {
                                    scenario.cluster.settings.raft.election_timeout_max) /
                                kProbesPerGrace;
   raft::Duration period = usual;
-  for (const scenario::Threshold& limit : scenario.thresholds.availability_gap) {
+  std::vector<scenario::Threshold> limits = scenario.thresholds.outage;
+  limits.append_range(scenario.thresholds.availability_gap);
+  for (const scenario::Threshold& limit : limits) {
     if (limit.statistic != scenario::Threshold::Statistic::max) continue;
     period =
         std::min(period, raft::Duration(static_cast<std::int64_t>(limit.limit)) / kProbesPerLimit);

@@ -31,6 +31,7 @@ class WireView {
   // nothing for so long, it has most likely read that.
   void look_at_silence(raft::NodeId node, raft::Time now, raft::Duration patience);
   void on_exited(raft::NodeId node);
+  void on_wiped(raft::NodeId node) { nodes_[node].server.shown.commit_index = 0; }
   // A write is on its way to the node. If that leads, the next new entry that it sends is taken for
   // the write's. A server need not append a write at once, or at all.
   void on_write(raft::NodeId node, const node::ClientRequest& request);

@@ -62,7 +62,7 @@ struct Threshold {
   double percentile = 0;
   Comparison comparison = Comparison::less;
   double limit = 0;  // a number for count, operations per second for rate, otherwise microseconds
-  std::string of{};  // of outages: their class; empty: any
+  std::string of{};  // of outages and latencies: their class; empty: any
   std::string queue{};  // likewise
   bool is_duration() const { return statistic < Statistic::count; }
   friend bool operator==(const Threshold&, const Threshold&) = default;
@@ -84,16 +84,17 @@ struct Thresholds {
   std::vector<Threshold> election_duration{};
   std::vector<Threshold> latency{};
   std::vector<Threshold> throughput{};
-  std::vector<Threshold> availability_gap{};
+  std::vector<Threshold> outage{};
+  std::vector<Threshold> availability_gap{};  // another name for the same
   std::vector<ResourceLimit> memory{};
   std::vector<ResourceLimit> descriptors{};
   std::vector<ResourceLimit> threads{};
   std::vector<ResourceLimit> disk{};
   std::vector<ResourceLimit> traffic{};
   bool judge_times() const {
-    return !election_duration.empty() || !latency.empty() || !throughput.empty() ||
-           !availability_gap.empty();
+    return !election_duration.empty() || !latency.empty() || !throughput.empty() || limit_outages();
   }
+  bool limit_outages() const { return !outage.empty() || !availability_gap.empty(); }
   friend bool operator==(const Thresholds&, const Thresholds&) = default;
 };
 

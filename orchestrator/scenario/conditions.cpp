@@ -6,6 +6,7 @@
 #include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
+#include "orchestrator/workloads/workload.h"
 
 namespace scenario {
 namespace {
@@ -122,6 +123,11 @@ void fields(Form& f, EntryCondition& c) {
 void fields(Form& f, ConvergedCondition&) {
   f.needs("converged", can::kApplied);
   f.required("converged", constant("true"));
+}
+
+void fields(Form& f, CaughtUpCondition& c) {
+  f.needs("caught_up", can::kShowsEntries);
+  f.required("caught_up", fixed_target(c.nodes));
 }
 
 void fields(Form& f, StartedElectionCondition& c) {
@@ -246,24 +252,37 @@ void fields(Form& f, OperationCondition& c) {
 }
 
 template <class C>
-void period_fields(Form& f, C& c) {
-  f.required(C::kWord, map_listed_as("elapsed, gap", C::kWord, [&c](Form& inside) {
+void period_fields(Form& f, C& c, std::string_view key) {
+  f.required(key, map_listed_as("elapsed, outage, gap", key, [&c, key](Form& inside) {
                inside.optional("since", moment_id(c.since));
                inside.optional("at_least", duration(c.at_least, {}, std::chrono::hours(24)));
                inside.optional("at_most", maybe_duration(c.at_most, {}, std::chrono::hours(24)));
                inside.check(c.at_least > Duration{} || c.at_most, {"at_least"},
-                            fmt::format("{} needs 'at_least', 'at_most' or both", C::kWord));
+                            fmt::format("{} needs 'at_least', 'at_most' or both", key));
                inside.check(!c.at_most || c.at_least <= *c.at_most, {"at_least", "at_most"},
                             "at_least is greater than at_most");
              }));
 }
 
 void fields(Form& f, ElapsedCondition& c) {
-  period_fields(f, c);
+  period_fields(f, c, ElapsedCondition::kWord);
 }
 
 void fields(Form& f, GapCondition& c) {
-  period_fields(f, c);
+  period_fields(f, c, word_of(c));
+}
+
+// The first class has all operations, as the empty text does.
+Value class_word(std::string& field) {
+  static const std::vector<std::string_view> classes = workloads::class_names();
+  return word(
+      classes,
+      [&field] {
+        return field.empty()
+                   ? std::size_t{0}
+                   : static_cast<std::size_t>(std::ranges::find(classes, field) - classes.begin());
+      },
+      [&field](std::size_t index) { field = index == 0 ? "" : classes[index]; });
 }
 
 void fields(Form& f, LatencyCondition& c) {
@@ -271,6 +290,7 @@ void fields(Form& f, LatencyCondition& c) {
                inside.optional("percentile", percent(c.percentile));
                inside.required("at_most", duration(c.at_most, Duration(1), std::chrono::hours(1)));
                inside.optional("since", moment_id(c.since));
+               if (!inside.writing() || !c.of.empty()) inside.optional("for", class_word(c.of));
              }));
 }
 
@@ -352,7 +372,10 @@ void fields(Form& f, EventCondition& c) {
                inside.check_kind(kind.speaks.has_driver, "type", fmt::format("'type: {}'", c.type),
                                  "is no server");
              }));
-  if (!c.is_of_server()) f.needs("event", can::kStore);
+  static constexpr Capability kEvents{
+      [](can::Kind kind) { return kind.has_store(); },
+      "reports no such events; wait for a 'message', or for 'type: printed' or 'type: disk_call'"};
+  if (!c.is_of_server()) f.needs("event", kEvents);
 }
 
 void fields(Form& f, MessageCondition& c) {

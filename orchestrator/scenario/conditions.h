@@ -87,6 +87,15 @@ struct ConvergedCondition {
   friend bool operator==(const ConvergedCondition&, const ConvergedCondition&) = default;
 };
 
+// Each of these nodes has applied all that was committed when the step began.
+struct CaughtUpCondition {
+  static constexpr std::string_view kWord = "caught_up";
+  Target nodes{};
+
+  Targets targets() const { return {&nodes}; }
+  friend bool operator==(const CaughtUpCondition&, const CaughtUpCondition&) = default;
+};
+
 // This node was the first candidate of the term.
 struct StartedElectionCondition {
   static constexpr std::string_view kWord = "started_election";
@@ -236,23 +245,26 @@ struct ElapsedCondition {
   friend bool operator==(const ElapsedCondition&, const ElapsedCondition&) = default;
 };
 
-// A percentile of the times from the invocation of an operation to its successful answer.
+// A percentile of the latencies: see orchestrator/replay/latency.h.
 struct LatencyCondition {
   static constexpr std::string_view kWord = "latency";
   static constexpr bool kLocal = true;
   double percentile = 100;
   Duration at_most{};
   std::string since{};
+  std::string of{};  // the class of the operations; empty: any
   friend bool operator==(const LatencyCondition&, const LatencyCondition&) = default;
 };
 
 // The longest time in which no operation succeeded.
 struct GapCondition {
-  static constexpr std::string_view kWord = "gap";
+  enum class Word : std::uint8_t { outage, gap };
+  static constexpr std::string_view kWords[] = {"outage", "gap"};
   static constexpr bool kLocal = true;
   std::string since{};
   Duration at_least{};
   std::optional<Duration> at_most{};
+  Word word = Word::outage;
   friend bool operator==(const GapCondition&, const GapCondition&) = default;
 };
 
@@ -313,7 +325,7 @@ struct ErrorsCondition {
   friend bool operator==(const ErrorsCondition&, const ErrorsCondition&) = default;
 };
 
-// One of these nodes logs this event after the step has started.
+// One of these nodes logs this event. run/conditions/look_back.h says from when on.
 struct EventCondition {
   static constexpr std::string_view kWord = "event";
   static constexpr std::string_view kDiskCall = "disk_call";
@@ -337,7 +349,7 @@ struct LinkSelector {
   friend bool operator==(const LinkSelector&, const LinkSelector&) = default;
 };
 
-// Such a message enters the network after the step has started.
+// Such a message enters the network.
 struct MessageCondition {
   static constexpr std::string_view kWord = "message";
   LinkSelector link{};
@@ -357,7 +369,7 @@ using Condition = proxy::Outlined<std::variant<
     TermAtMostCondition, MessagesCondition, AffectedCondition, ErrorsCondition, EventCondition,
     MessageCondition, RoleCondition, VoteCondition, GaugeCondition, ValueCondition,
     OperationCondition, ElapsedCondition, LatencyCondition, GapCondition, CountCondition,
-    DownCondition, AcceptedCondition, TermChangedCondition>>;
+    DownCondition, AcceptedCondition, TermChangedCondition, CaughtUpCondition>>;
 
 Targets targets_of(const Condition& condition);
 

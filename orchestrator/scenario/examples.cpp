@@ -24,7 +24,8 @@ constexpr std::string_view kFirstExamples = R"yaml(
 - {fault: loss, percent: 10}
 - {agree: {nodes: 3}, start: {target: leader, count: 1}, remove: n1, demote: {nodes: [n1]}}
 - {remove: [n1], demote: [n1], nodes: n1}
-- {elapsed: {at_most: 5s}, gap: {at_most: 1s}, latency: {percentile: 99, at_most: 50ms}}
+- {elapsed: {at_most: 5s}, outage: {at_most: 1s}, gap: {at_most: 1s}}
+- {latency: {percentile: 99, at_most: 50ms}}
 - {current_term: {at_least: 2}, last_term: {at_least: 2}, applied_index: {at_least: 7}}
 - {last_index: {at_least: 7}, log_entries: {at_most: 100}, messages: {at_most: 60}}
 - {state_bytes: {at_most: 8000}, snapshot_bytes: {at_most: 8000}, groups: [[n1], [n2, n3]]}

@@ -336,6 +336,9 @@ Value condition_value(const std::string& name, Condition& field) {
                  "'message' waits for the next message: use it in wait_for or when");
     inside.check(!std::holds_alternative<EventCondition>(field), {"event"},
                  "'event' waits for the next event: use it in wait_for or when");
+    inside.check(!std::holds_alternative<CaughtUpCondition>(field), {"caught_up"},
+                 "a follower is always a moment behind its leader: use 'caught_up' in wait_for "
+                 "or when");
   });
   value.sample = [sample = value.sample](Sampler& s) { return s.named("condition", sample); };
   return value;

@@ -83,7 +83,7 @@ void read_class(const YamlNode& node, const std::string& text, Threshold& thresh
                            fmt::join(classes, ", ")));
 }
 
-void read_threshold_of_outages(const YamlNode& node, Threshold& threshold, Reading& reading) {
+void read_threshold_of_class(const YamlNode& node, Threshold& threshold, Reading& reading) {
   constexpr std::string_view kFor = " for ";
   const std::size_t at = node.text.find(kFor);
   YamlNode limit = node;
@@ -93,11 +93,11 @@ void read_threshold_of_outages(const YamlNode& node, Threshold& threshold, Readi
     read_class(node, node.text.substr(at + kFor.size()), threshold, reading);
 }
 
-Value threshold_list(std::vector<Threshold>& field, bool of_times, bool of_outages = false) {
-  return list<Threshold>(field, "thresholds", [of_times, of_outages](Threshold& threshold) {
+Value threshold_list(std::vector<Threshold>& field, bool of_times, bool has_class = false) {
+  return list<Threshold>(field, "thresholds", [of_times, has_class](Threshold& threshold) {
     Value value{.expected = "a threshold"};
-    value.read = [&threshold, of_times, of_outages](const YamlNode& node, Reading& reading) {
-      if (of_outages) return read_threshold_of_outages(node, threshold, reading);
+    value.read = [&threshold, of_times, has_class](const YamlNode& node, Reading& reading) {
+      if (has_class) return read_threshold_of_class(node, threshold, reading);
       read_threshold(node, threshold, of_times, reading);
     };
     value.write = [&threshold] {
@@ -137,13 +137,14 @@ std::string threshold_text(const Threshold& threshold) {
 Value thresholds_value(Thresholds& field) {
   Value value = map("thresholds", [&field](Form& f) {
     f.optional("election_duration", threshold_list(field.election_duration, /*of_times=*/true));
-    f.optional("latency", threshold_list(field.latency, /*of_times=*/true));
+    f.optional("latency", threshold_list(field.latency, /*of_times=*/true, /*has_class=*/true));
     f.optional("throughput", threshold_list(field.throughput, /*of_times=*/false));
+    f.optional("outage", threshold_list(field.outage, /*of_times=*/true, /*has_class=*/true));
     f.optional("availability_gap",
-               threshold_list(field.availability_gap, /*of_times=*/true, /*of_outages=*/true));
+               threshold_list(field.availability_gap, /*of_times=*/true, /*has_class=*/true));
     f.needs("election_duration", can::kShowsRoles);
     f.needs("election_duration", can::kShowsElections);
-    for (const char* key : {"latency", "throughput", "availability_gap"})
+    for (const char* key : {"latency", "throughput", "outage", "availability_gap"})
       f.needs(key, can::kRequests);
     f.optional("memory", resource_limits(field.memory, /*in_bytes=*/true));
     f.optional("descriptors", resource_limits(field.descriptors, /*in_bytes=*/false));

@@ -86,7 +86,7 @@ Sample Run::apply(const Load& load) {
   workload_.run(cluster_.now());
   while (cluster_.now() < meter.until())
     wait_for_event(meter.until());
-  workload_.pause();
+  workload_.pause(cluster_.now());
   while (!workload_.idle())
     wait_for_event(cluster_.now() + kTimeout);
   meter_ = nullptr;

@@ -148,7 +148,7 @@ await pageTest("suite: the plot has the table's numbers, and fits a narrow windo
   assert.deepEqual(await plot.locator("div").allTextContents(),
     ["a, 3", "a, 5", `${kHostile}, 3`, `${kHostile}, 5`]);
   assert.deepEqual(await plot.locator("svg:not(.axis) text").allTextContents(),
-    await t.texts("#comparison td:nth-child(3)"));
+    await t.texts("#comparison tr:nth-child(odd) td:nth-child(3)"));  // the others are the worst
   assert.ok((await plot.locator(".mean").first().boundingBox()).width > 0);
   assert.ok(await t.page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
   await t.accessible();

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 """`squall run` with lists of values, and the hints for near misses."""
-import math
 import statistics
 
 from daily import Daily
@@ -20,24 +19,15 @@ class Comparison(Daily):
         self.write("s.yaml", FAILOVER)
 
     def figures_of(self, folder):
-        invoked, latencies = {}, []
-        finish = next(event["mono_us"] for event in self.file_of_run("faults.jsonl", folder)
-                      if event["event"] == "finishing")
-        for event in self.file_of_run("history.jsonl", folder):
-            if event["event"] == "invoke":
-                invoked[event["client"]] = event["mono_us"]
-            if event["event"] == "ok" and invoked[event["client"]] < finish:
-                latencies.append((event["mono_us"] - invoked[event["client"]]) / 1000)
         wins = sorted(event["mono_us"] for node in "123"
                       for event in self.file_of_run(f"nodes/n{node}.jsonl", folder)
                       if event["event"] == "role_changed" and event["role"] == "leader")
         kill = next(event["mono_us"] for event in self.file_of_run("faults.jsonl", folder)
                     if event["event"] == "node_killed")
-        latencies.sort()
         result = self.file_of_run("result.json", folder)[0]
-        return {"p50_ms": latencies[math.ceil(len(latencies) * 0.5) - 1], "elections": len(wins),
-                "failover_seconds": (wins[1] - kill) / 1e6,
-                "p99_ms": latencies[math.ceil(len(latencies) * 0.99) - 1],
+        latency = result["latency"][0]
+        return {**{f"{name}_ms": latency[name]["ms"] for name in ("p50", "p99", "max")},
+                "elections": len(wins), "failover_seconds": (wins[1] - kill) / 1e6,
                 "outage_seconds": result["longest_outage"]["seconds"]}
 
     def test_each_figure_follows_from_the_runs_of_its_variant(self):
@@ -54,6 +44,7 @@ class Comparison(Daily):
                 values = [run[name] for run in runs]
                 self.assertAlmostEqual(row[name]["mean"], statistics.mean(values), 2)
                 self.assertAlmostEqual(row[name]["deviation"], statistics.stdev(values), 2)
+                self.assertAlmostEqual(row[name]["max"], max(values), 2)
         self.assertLess(rows[0]["outage_seconds"]["max"], rows[1]["outage_seconds"]["min"])
         self.assertIn('id="comparison"', (self.folder / "runs/suite.html").read_text())
 

@@ -59,7 +59,7 @@ class Strikes(ClockCase):
                 ("etcd", "sleep: 1s, " + EARLY, "only the first step"),
                 ("etcd", "while_starting: [put: {key: x}]", "takes only fault"),
                 ("dqlite", EARLY, "run only once"),
-                ("etcd", "wait_for: {event: {type: applied}}", "keeps its log"),
+                ("etcd", "wait_for: {event: {type: applied}}", "reports no such events"),
                 ("squall-node", "wait_for: {event: {type: printed}}", "is no server"),
                 ("squall-node", "wait_for: {event: {type: disk_call}}", "is no server"),
                 ("squall-node", "wait_for: {event: {type: applied, text: x}}", "type: printed")]:

@@ -146,6 +146,8 @@ class WitnessCase(Case):
     flags = ["--simulate"]
 
     def play(self, steps, verdict=PASS, **keys):
+        # The waits measure time. Without a sleep they would count the lines of the step before.
+        steps = [one for step in steps for one in ["sleep: 1ms"] * ("wait_for" in step) + [step]]
         self.steps = steps
         kind = self.kind(
             speaks="ip", time_scale=1, ready={"port": 7000}, formed=["true"],

@@ -32,14 +32,15 @@ void add_run(const RunRecord& run, Repetitions& same) {
   ++same.runs;
   same.failures += run.figures.exit_code == kFail ? 1U : 0U;
   const RunRecord::Service& service = run.figures.service;
-  for (const auto& [sample, value] : {std::pair(&same.failover, service.failover_seconds),
-                                      std::pair(&same.outage, service.outage_seconds),
-                                      std::pair(&same.elections, service.elections),
-                                      std::pair(&same.median_latency, service.median_ms),
-                                      std::pair(&same.tail_latency, service.p99_ms)}) {
-    if (value) sample->add(*value);
-  }
-  same.has_unended_outage = same.has_unended_outage || service.has_unended_outage;
+  const auto add = [](Sample& sample, std::optional<double> value, bool is_lower_bound = false) {
+    if (value) sample.add(*value, is_lower_bound);
+  };
+  add(same.failover, service.failover_seconds);
+  add(same.outage, service.outage_seconds, service.has_unended_outage);
+  add(same.elections, service.elections);
+  add(same.median_latency, service.median_ms, service.may_median_be_more);
+  add(same.tail_latency, service.p99_ms, service.may_p99_be_more);
+  add(same.max_latency, service.max_ms);
   if (!run.passed()) return same.failed_seeds.push_back(run.seed);
   const checks::Numbers& numbers = run.figures.numbers;
   same.seconds.add(numbers.seconds);
@@ -88,20 +89,36 @@ bool fails_without_randomness(const Repetitions& one) {
   return one.passed() < one.runs && std::ranges::any_of(one.varied, is_single_timeout);
 }
 
-std::string cell_of(const Sample& sample, int digits) {
+// Below 10, a whole number says too little.
+int digits_for(const Sample& sample, const Column& column) {
+  return sample.worst() < 10 ? std::max(column.digits, 1) : column.digits;
+}
+
+std::string cell_of(const Sample& sample, const Column& column) {
   if (sample.empty()) return "-";
-  if (sample.size() == 1) return fmt::format("{:.{}f}", sample.mean(), digits);
-  return fmt::format("{0:.{2}f} ± {1:.{2}f}", sample.mean(), sample.deviation(), digits);
+  const int digits = digits_for(sample, column);
+  std::string text =
+      fmt::format("{}{:.{}f}", sample.has_lower_bound() ? ">" : "", sample.mean(), digits);
+  return sample.size() == 1 ? text : text + fmt::format(" ± {:.{}f}", sample.deviation(), digits);
+}
+
+std::vector<std::string> worst_of(const Repetitions& one) {
+  std::vector<std::string> row{"  worst", ""};
+  for (const Column& column : kComparedColumns) {
+    const Sample& sample = one.*column.sample;
+    row.push_back(sample.empty() ? "-"
+                                 : fmt::format("{}{:.{}f}", sample.has_lower_bound() ? ">" : "",
+                                               sample.worst(), digits_for(sample, column)));
+  }
+  return row;
 }
 
 Comparison::Setting setting_of(const Repetitions& one, std::string label) {
   Comparison::Setting setting{std::move(label), one.runs, one.failures};
   for (const Column& column : kComparedColumns) {
     const Sample& sample = one.*column.sample;
-    const bool is_bound = &sample == &one.outage && one.has_unended_outage;
     setting.values.push_back({sample.empty() ? std::nullopt : std::optional(sample.mean()),
-                              sample.deviation(),
-                              (is_bound ? ">" : "") + cell_of(sample, column.digits)});
+                              sample.deviation(), cell_of(sample, column)});
   }
   return setting;
 }
@@ -138,7 +155,7 @@ std::vector<std::string> notes_on(const std::vector<Repetitions>& all, bool has_
   std::vector<std::string> notes{
       "Mean ± deviation. verdicts: pass/fail/unknown. failover: a run's longest time from a fault "
       "on a leader to the next leader. outage: its longest time without service. p50, p99: latency "
-      "of successes."};
+      "from when an operation was due."};
   if (std::ranges::any_of(all, has_runs_cut_short))
     notes.emplace_back("*: the figures leave out runs that ended early, and may look too good.");
   if (std::ranges::any_of(all, fails_without_randomness))
@@ -148,8 +165,13 @@ std::vector<std::string> notes_on(const std::vector<Repetitions>& all, bool has_
     notes.emplace_back("change: against the first row; ~ may be chance (Mann-Whitney, p > 0.05).");
   if (!has_changes && !all.front().varied.empty())
     notes.emplace_back("--repeat 10 runs ten seeds of each, and tests the differences.");
-  if (std::ranges::any_of(all, &Repetitions::has_unended_outage))
-    notes.emplace_back(">: an outage lasted until the end of a run.");
+  const auto has_lower_bound = [](const Repetitions& one) {
+    return std::ranges::any_of(kComparedColumns, [&one](const Column& column) {
+      return (one.*column.sample).has_lower_bound();
+    });
+  };
+  if (std::ranges::any_of(all, has_lower_bound))
+    notes.emplace_back(">: at least; an outage never ended, or operations got no answer.");
   const bool lacks_clients =
       std::ranges::all_of(all, [](const Repetitions& one) { return one.outage.empty(); });
   notes.emplace_back(lacks_clients ? "Outages need a scenario with a `workload`."
@@ -161,6 +183,10 @@ std::vector<std::string> notes_on(const std::vector<Repetitions>& all, bool has_
 
 double Sample::mean() const {
   return std::reduce(values_.begin(), values_.end()) / static_cast<double>(values_.size());
+}
+
+double Sample::worst() const {
+  return std::ranges::max(values_);
 }
 
 double Sample::deviation() const {
@@ -225,6 +251,7 @@ Comparison comparison_of(const RunRecords& runs) {
   for (const Repetitions& one : all) {
     table.settings.push_back(setting_of(one, label_of(one, all)));
     table.rows.push_back(figures_of(one, table.settings.back()));
+    if (one.runs > 1) table.rows.push_back(worst_of(one));
     if (first == nullptr || first->path != one.path) {
       first = &one;
     } else if (std::min(one.runs, first->runs) >= kRunsForDifference) {

@@ -13,11 +13,16 @@ namespace engine {
 
 class Sample {
  public:
-  void add(double value) { values_.push_back(value); }
+  void add(double value, bool is_lower_bound = false) {
+    values_.push_back(value);
+    has_lower_bound_ = has_lower_bound_ || is_lower_bound;
+  }
+  bool has_lower_bound() const { return has_lower_bound_; }
   bool empty() const { return values_.empty(); }
   std::size_t size() const { return values_.size(); }
   // These need a value.
   double mean() const;
+  double worst() const;
   double deviation() const;  // of the sample
   void write(proxy::JsonLine& json, std::string_view name) const;
   // Whether chance alone would part the two so far in fewer than 5 of 100 cases.
@@ -25,6 +30,7 @@ class Sample {
 
  private:
   std::vector<double> values_;
+  bool has_lower_bound_ = false;
 };
 
 // The runs of one scenario with one variant.
@@ -38,8 +44,7 @@ struct Repetitions {
   Sample seconds{}, messages{}, bytes{}, commits{};  // of those that passed
   bool shows_commits = false;
   // Of those that reached their end, whatever the verdict.
-  Sample failover{}, outage{}, elections{}, median_latency{}, tail_latency{};
-  bool has_unended_outage = false;
+  Sample failover{}, outage{}, elections{}, median_latency{}, tail_latency{}, max_latency{};
 
   std::size_t passed() const { return runs - failed_seeds.size(); }
 };

@@ -170,7 +170,15 @@ std::string not_understood_in(const checks::Operations& operations) {
 // A run that was cut short has had less time for outages and elections.
 RunRecord::Service service_in(const FinishedRun& run, const ServiceMeter& meter) {
   if (run.result.ended != "completed") return {};
-  RunRecord::Service service{.median_ms = meter.latency_ms(50), .p99_ms = meter.latency_ms(99)};
+  RunRecord::Service service;
+  if (!run.result.operations.latencies.empty()) {
+    const checks::Latency& latency = run.result.operations.latencies.front();
+    service.median_ms = latency.p50.ms;
+    service.p99_ms = latency.p99.ms;
+    service.max_ms = latency.max.ms;
+    service.may_median_be_more = latency.p50.may_be_much_more();
+    service.may_p99_be_more = latency.p99.may_be_much_more();
+  }
   service.failover_seconds = meter.longest_failover_seconds();
   if (run.tally.terms > 0) service.elections = run.tally.terms;
   if (const std::optional<checks::Outage>& outage = run.result.operations.longest_outage) {

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "orchestrator/run/conditions/measurements.h"
 #include "proxy/wire/seconds.h"
 
 namespace engine {
@@ -21,15 +20,7 @@ void ServiceMeter::on_node(const evidence::NodeEvent& event) {
   if (term > 0) leaders_.try_emplace(term, Moment{event.at, event.node});
 }
 
-void ServiceMeter::on_operation(const evidence::Operation& operation) {
-  using Phase = evidence::Operation::Phase;
-  raft::Time& invoked = invoked_[operation.client];
-  if (operation.phase == Phase::invoke) invoked = operation.at;
-  if (operation.phase == Phase::ok) successes_.push_back({invoked, operation.at - invoked});
-}
-
 void ServiceMeter::on_fault(const evidence::FaultEvent& event) {
-  if (std::holds_alternative<evidence::Finishing>(event.detail)) finish_ = event.at;
   if (const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail))
     strikes_.push_back({event.at, killed->node});
   const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
@@ -40,14 +31,6 @@ void ServiceMeter::on_fault(const evidence::FaultEvent& event) {
   if (!fault->targets.empty()) return;
   for (const proxy::Link& link : fault->cut())
     strikes_.push_back({event.at, node::host_at(link.src)});
-}
-
-std::optional<double> ServiceMeter::latency_ms(double percentile) const {
-  run::Durations latencies;
-  for (const Success& success : successes_)
-    if (success.invoked < finish_) latencies.push_back(success.latency);
-  if (latencies.empty()) return std::nullopt;
-  return 1000 * squall::in_seconds(run::percentile_of(std::move(latencies), percentile));
 }
 
 std::optional<double> ServiceMeter::longest_failover_seconds() const {

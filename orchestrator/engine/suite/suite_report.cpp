@@ -270,6 +270,7 @@ std::string summary_json(const RunRecords& runs, std::size_t skipped) {
     same.elections.write(json, "elections");
     same.median_latency.write(json, "p50_ms");
     same.tail_latency.write(json, "p99_ms");
+    same.max_latency.write(json, "max_ms");
     json.end_object();
   }
   json.end_array().end_line();

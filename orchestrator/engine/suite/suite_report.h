@@ -27,8 +27,11 @@ struct RunRecord {
     bool has_unended_outage = false;
     std::optional<double> failover_seconds{};  // the longest; nothing without one
     std::optional<double> elections{};         // that were won; nothing if the kind shows no leader
-    std::optional<double> median_ms{};         // of latencies
+    std::optional<double> median_ms{};         // of latencies; these are lower bounds
     std::optional<double> p99_ms{};
+    std::optional<double> max_ms{};
+    bool may_median_be_more = false;
+    bool may_p99_be_more = false;
   };
   struct Figures {
     int exit_code = kHarnessError;

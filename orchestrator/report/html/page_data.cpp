@@ -6,11 +6,13 @@
 #include "node/protocol/requests.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/json/json_record.h"
+#include "orchestrator/replay/service.h"
 #include "orchestrator/report/html/table.h"
 #include "orchestrator/report/html/workload_picture.h"
 #include "orchestrator/report/operation_text.h"
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/text/printable.h"
+#include "orchestrator/workloads/workload.h"
 #include "proxy/wire/utf8.h"
 
 namespace report {
@@ -126,6 +128,7 @@ void PageData::make_room() {
   };
   std::erase_if(events_, is_forgotten);
   std::erase_if(operations_, is_forgotten);
+  std::erase_if(unsent_, [this](const auto& one) { return one.until.count() < details_from_; });
 }
 
 void PageData::on(const evidence::NodeEvent& event) {
@@ -178,7 +181,17 @@ void PageData::on(const evidence::Operation& event) {
     row.request = event.request;
     row.line = event.where.line;
     row.text = invocation_text(event);
+    const bool is_measured = replay::is_of_workload(event.client) &&
+                             (event.due || !is_finishing_) &&
+                             workloads::class_of({event.op, event.key, event.value, {}});
+    if (is_measured) row.waited = (event.at - event.due.value_or(event.at)).count();
     return;
+  }
+  row.is_answered = replay::is_answer(event);
+  if (event.error == node::ClientError::malformed) row.waited = -1;
+  for (const evidence::Arrivals& due : event.unsent) {
+    if (row.waited >= 0 && !details_to_)
+      unsent_.push_back({{due.first - *start_, due.interval, due.count}, raft::Time(now_)});
   }
   const bool reads =
       event.op == node::OpKind::get || (event.op == node::OpKind::cas && !event.swapped);
@@ -220,6 +233,7 @@ void PageData::on(const evidence::FaultEvent& event) {
     nodes_ = run->nodes;
     if (!run->is_squall_node()) system_ = printable(run->system.empty() ? run->kind : run->system);
   }
+  is_finishing_ = is_finishing_ || std::holds_alternative<evidence::Finishing>(event.detail);
   proxy::JsonLine mark = begin_mark(&event);
   std::visit(
       [&](const auto& detail) {
@@ -300,6 +314,8 @@ void PageData::write_operations(proxy::JsonLine& json, bool packed) const {
   table.numbers("request", Delta::group, of(&OperationRow::request));
   table.numbers("at", Delta::row, of(&OperationRow::at));
   table.numbers("took", Delta::none, of(&OperationRow::took));
+  table.numbers("waited", Delta::none, of(&OperationRow::waited));
+  table.numbers("answered", Delta::none, of(&OperationRow::is_answered));
   table.numbers("outcome", Delta::none, of(&OperationRow::outcome));
   table.numbers("node", Delta::none, of(&OperationRow::node));
   table.numbers("sent_to", Delta::none, of(&OperationRow::sent_to));
@@ -308,6 +324,15 @@ void PageData::write_operations(proxy::JsonLine& json, bool packed) const {
   table.numbers("end_line", Delta::row, of(&OperationRow::end_line));
   table.texts("text", [&](std::size_t i) { return std::string_view(rows[i]->text); });
   table.end();
+}
+
+void PageData::write_unsent(proxy::JsonLine& json) const {
+  json.begin_array("unsent");
+  for (const replay::Unsent& one : unsent_) {
+    json.begin_array().element(one.due.first.count()).element(one.due.interval.count());
+    json.element(one.due.count).element(one.until.count()).end_array();
+  }
+  json.end_array();
 }
 
 void PageData::write_terms(proxy::JsonLine& json) const {
@@ -357,6 +382,7 @@ std::string PageData::json(const std::vector<std::string>& damage) const {
   write_events(line, packed);
   messages_.write(line, packed);
   write_operations(line, packed);
+  write_unsent(line);
   TableWriter resources(line, "resources", resources_.size(), /*packed=*/false);
   for (const evidence::ResourceColumn& column : evidence::kResourceColumns) {
     resources.numbers(column.name, TableWriter::Delta::none,

@@ -18,6 +18,7 @@
 
 #include "orchestrator/checks/servers/replicas.h"
 #include "orchestrator/evidence/resources.h"
+#include "orchestrator/replay/latency.h"
 #include "orchestrator/report/html/message_table.h"
 #include "orchestrator/report/html/node_picture.h"
 #include "orchestrator/report/logs/narrator.h"
@@ -77,6 +78,7 @@ class PageData {
   struct OperationRow {
     std::int64_t at = 0;
     std::int64_t took = -1;
+    std::int64_t waited = -1;  // for its client; -1: its latency is not measured
     std::int64_t log_index = -1;
     std::int64_t end_line = -1;
     std::uint64_t request = 0;
@@ -85,6 +87,7 @@ class PageData {
     std::uint32_t client = 0;
     std::uint32_t line = 0;
     evidence::Operation::Phase outcome = evidence::Operation::Phase::invoke;
+    bool is_answered = false;
     bool is_detail = true;
     std::string text;
   };
@@ -98,6 +101,7 @@ class PageData {
   void make_room();
   void write_events(proxy::JsonLine& json, bool packed) const;
   void write_operations(proxy::JsonLine& json, bool packed) const;
+  void write_unsent(proxy::JsonLine& json) const;
   void write_terms(proxy::JsonLine& json) const;
 
   PageOptions options_;
@@ -107,6 +111,8 @@ class PageData {
   std::set<evidence::Where> proof_;        // the lines that the checks name
   std::set<evidence::Where> wrong_steps_;  // the first line of each
   WireRoles roles_;
+  std::vector<replay::Unsent> unsent_;  // with the times of the page
+  bool is_finishing_ = false;
   Narrator narrator_;
   std::optional<raft::Time> start_;
   std::int64_t now_ = 0;  // microseconds since the start, like all times here

@@ -185,7 +185,9 @@ Clues clues_from_wire(const checks::Result& result, const std::filesystem::path&
   const checks::Rule* rule = checks::find_rule(check->broken.front().rule);
   const bool lacks_progress = rule != nullptr && (rule->rule_class == checks::Rule::timing ||
                                                   check->name == "expectations");
-  const evidence::Where failure = check->lines.front();
+  // A missed limit cites its operations before its own line.
+  const evidence::Where failure =
+      check->name == "expectations" ? check->lines.back() : check->lines.front();
   if (!lacks_progress && failure.file != evidence::Where::kHistory) return {};
 
   Time end{};

@@ -9,6 +9,7 @@
 
 #include "proxy/wire/numbers.h"
 #include "proxy/wire/seconds.h"
+#include "raft/assert.h"
 
 namespace run {
 namespace {
@@ -23,8 +24,9 @@ std::string padded(std::string id, std::size_t size) {
 }  // namespace
 
 Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
-                   bool sessions, bool numbers_attempts, bool has_clerks, bool deduplicates)
-    : spec_(spec), random_(seed), appended_(spec.keys) {
+                   bool sessions, bool numbers_attempts, bool has_clerks, bool deduplicates,
+                   bool catches_up)
+    : spec_(spec), random_(seed), catches_up_(catches_up), appended_(spec.keys) {
   if (const auto* described = workloads::of_type(spec.type))
     usage_ = described->generator(spec, nodes);
   for (std::size_t i = 0; !usage_ && i < spec.keys; ++i)
@@ -44,6 +46,16 @@ Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint
                        .has_clerk = has_clerks,
                        .deduplicates = deduplicates && !usage_});
   }
+  const bool shares_operations = catches_up && !usage_ && spec.operations == 0;
+  // Clients that are tied to different nodes do not stand in for each other.
+  pools_.resize(shares_operations ? std::clamp<std::size_t>(spec.at.size(), 1, clients_.size())
+                                  : clients_.size());
+  for (std::size_t i = 0; i < clients_.size(); ++i) {
+    clients_[i].pool = i % pools_.size();
+    Pool& pool = pools_[clients_[i].pool];
+    ++pool.size;
+    pool.idle.push_back(i);
+  }
 }
 
 void Workload::run(raft::Time now) {
@@ -55,8 +67,14 @@ void Workload::run(raft::Time now) {
 void Workload::run_for_finish(raft::Time now) {
   finishing_ = true;
   running_ = true;
+  catches_up_ = is_closed_ = false;
   // The steps may have ended with a rate at which no client would ask again in time.
   set_rate(std::max(spec_.rate, spec_.clients / squall::in_seconds(spec_.request_timeout)), now);
+}
+
+void Workload::hold(raft::Time now) {
+  collect_arrivals(now, /*keeps_them=*/false);
+  ++holds_;
 }
 
 void Workload::release(raft::Time now) {
@@ -64,10 +82,41 @@ void Workload::release(raft::Time now) {
 }
 
 void Workload::set_rate(double rate, raft::Time now) {
+  collect_arrivals(now, catches_up_);
   spec_.rate = rate;
-  for (ClientState& state : clients_)
-    state.next_start = now;
+  for (Pool& pool : pools_)
+    pool.queue.set_next(now);
   draw_starts(now);
+}
+
+void Workload::close(raft::Time now) {
+  collect_arrivals(now, catches_up_);
+  is_closed_ = true;
+}
+
+void Workload::end_start_up(raft::Time now) {
+  for (Pool& pool : pools_)
+    pool.queue.end_start_up(now);
+}
+
+// Operations wait only while all clients of their pool are busy, and have more to send.
+bool Workload::is_behind(const Pool& pool) const {
+  const ClientState& first = clients_[static_cast<std::size_t>(&pool - pools_.data())];
+  return pool.idle.empty() && has_work(first);
+}
+
+void Workload::collect_arrivals(raft::Time now, bool keeps_them) {
+  for (Pool& pool : pools_) {
+    if (has_arrivals() && is_behind(pool)) pool.queue.collect(now);
+    if (!keeps_them) pool.queue.drop_backlog();
+  }
+}
+
+std::vector<evidence::Arrivals> Workload::unsent(raft::Time now) const {
+  std::vector<evidence::Arrivals> all;
+  for (const Pool& pool : pools_)
+    all.append_range(pool.queue.unsent(now, has_arrivals() && is_behind(pool)));
+  return all;
 }
 
 bool Workload::has_work(const ClientState& state) const {
@@ -103,13 +152,15 @@ bool Workload::is_finished() const {
 }
 
 void Workload::draw_starts(raft::Time now) {
-  for (std::size_t i = 0; i < clients_.size(); ++i) {
-    clients_[i].next_start = std::max(clients_[i].next_start, now + draw_interarrival());
-    schedule(i);
+  for (Pool& pool : pools_) {
+    pool.queue.set_interval(raft::Duration(std::llround(mean_interarrival_us(pool))));
+    pool.queue.postpone_to(now + draw_interarrival(pool));
+    if (!pool.idle.empty()) schedule(pool.idle.front());
   }
 }
 
-void Workload::pause() {
+void Workload::pause(raft::Time now) {
+  collect_arrivals(now, /*keeps_them=*/false);
   running_ = false;
 }
 
@@ -159,23 +210,43 @@ void Workload::step(std::size_t index, ClientOutput& out, Step&& act) {
   ClientState& state = clients_[index];
   const bool was_idle = state.client.idle();
   act(state.client);
-  if (was_idle && !state.client.idle()) ++open_;
+  if (was_idle && !state.client.idle()) {
+    ++open_;
+    leave_pool(state);
+  }
   if (!was_idle && state.client.idle()) {
     --open_;
     on_operation_end(state, out.history.back());
+    return_to_pool(state, out.history.back());
   }
   schedule(index);
 }
 
+void Workload::leave_pool(const ClientState& state) {
+  std::deque<std::size_t>& idle = pools_[state.pool].idle;
+  RAFT_ASSERT(idle.front() == position_of(state));
+  idle.pop_front();
+  if (!idle.empty()) schedule(idle.front());
+}
+
+void Workload::return_to_pool(const ClientState& state, evidence::Operation& end) {
+  Pool& pool = pools_[state.pool];
+  if (counts_.ok > 0) pool.queue.end_start_up(end.at);
+  if (!catches_up_ && has_arrivals() && is_behind(pool)) pool.queue.drop_all_but_oldest(end.at);
+  end.unsent = pool.queue.take_dropped();
+  pool.idle.push_back(position_of(state));
+}
+
 void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
-  state.next_start = now + draw_interarrival();
+  Pool& pool = pools_[state.pool];
+  const std::optional<raft::Time> due = pool.queue.take(now, draw_interarrival(pool), catches_up_);
   const std::string id = fmt::format("{}.{}", state.client.name(), state.client.request() + 1);
-  if (!usage_) {
-    node::Operation operation = draw_operation(state, id);
-    Conduct conduct = draw_conduct(state, operation.kind);
-    return state.client.invoke(std::move(operation), now, out, std::move(conduct));
+  workloads::OperationGenerator::Call call;
+  if (usage_) {
+    call = usage_->next(position_of(state), id, random_);
+  } else {
+    call.operation = draw_operation(state, id);
   }
-  workloads::OperationGenerator::Call call = usage_->next(position_of(state), id, random_);
   Conduct conduct = draw_conduct(state, call.operation.kind);
   if (call.pinned_to != raft::NodeId{} && !conduct.only.empty())
     call.pinned_to = conduct.only.front();
@@ -183,6 +254,7 @@ void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
     conduct = {
         .only = {call.pinned_to}, .retry = false, .give_up_after = 2 * spec_.request_timeout};
   state.client.invoke(std::move(call.operation), now, out, std::move(conduct));
+  if (!finishing_) out.history.back().due = due;
 }
 
 Conduct Workload::draw_conduct(ClientState& state, node::OpKind kind) {
@@ -267,7 +339,10 @@ void Workload::schedule(std::size_t index) {
 std::optional<raft::Time> Workload::next_wake(const ClientState& state) const {
   if (!state.client.idle()) return state.client.wake_at();
   if (holds_ > 0 || !has_work(state)) return std::nullopt;
-  return state.next_start;
+  const Pool& pool = pools_[state.pool];
+  const bool is_its_turn = pool.idle.front() == position_of(state);
+  if (!is_its_turn || (is_closed_ && !pool.queue.has_backlog())) return std::nullopt;
+  return pool.queue.next();
 }
 
 Workload::ClientState* Workload::find_client(std::string_view client) {
@@ -285,13 +360,17 @@ node::OpKind Workload::draw_kind() {
   return draw - mix.put < mix.append ? node::OpKind::append : node::OpKind::cas;
 }
 
-// The time between two starts of one client. It is exponential, so the starts of all clients
-// together are a Poisson process.
-raft::Duration Workload::draw_interarrival() {
+double Workload::mean_interarrival_us(const Pool& pool) const {
+  return spec_.rate == 0 ? 0 : 1e6 * spec_.clients / spec_.rate / static_cast<double>(pool.size);
+}
+
+// The time between two operations of one pool. It is exponential, so those of all pools together
+// are a Poisson process.
+raft::Duration Workload::draw_interarrival(const Pool& pool) {
   if (spec_.rate == 0) return raft::Duration(0);
   const double uniform = static_cast<double>(random_.next() >> 11) * 0x1p-53;  // in [0, 1)
-  const double mean_us = 1e6 * spec_.clients / spec_.rate;
-  return raft::Duration(static_cast<std::int64_t>(-std::log1p(-uniform) * mean_us));
+  return raft::Duration(
+      static_cast<std::int64_t>(-std::log1p(-uniform) * mean_interarrival_us(pool)));
 }
 
 }  // namespace run

@@ -62,6 +62,8 @@ std::string clause(const scenario::VoteCondition& c, const BoundCondition& bound
 ConditionResult judge(const scenario::VoteCondition& c, const Facts& facts);
 std::string clause(const scenario::GaugeCondition& c, const BoundCondition& bound);
 ConditionResult judge(const scenario::GaugeCondition& c, const Facts& facts);
+std::string clause(const scenario::CaughtUpCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::CaughtUpCondition& c, const Facts& facts);
 std::string clause(const scenario::ValueCondition& c, const BoundCondition& bound);
 ConditionResult judge(const scenario::ValueCondition& c, const Facts& facts);
 

@@ -84,6 +84,7 @@ bool needs_quorum(const scenario::Condition& condition) {
     return operation->is == scenario::OperationCondition::State::ok;
   }
   return std::holds_alternative<scenario::ConvergedCondition>(condition) ||
+         std::holds_alternative<scenario::CaughtUpCondition>(condition) ||
          std::holds_alternative<scenario::MembersCondition>(condition) ||
          std::holds_alternative<scenario::SnapshotCondition>(condition);
 }

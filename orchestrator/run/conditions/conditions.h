@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "orchestrator/run/faults/partitions.h"
 #include "orchestrator/run/interpreter_output.h"
@@ -22,8 +23,10 @@ struct BoundCondition {
   raft::Time since{};                                     // acknowledged: the start of the fault
   std::string since_fault{};                              // and its kind: "partition"
   std::map<raft::NodeId, std::uint64_t> events_before{};  // event: logged already
-  std::uint64_t watch = 0;                                // message: the proxy's watch; 0: no link
+  std::vector<std::uint64_t> watches{};                   // message: the proxy's; empty: no link
   const RunContext* run = nullptr;
+  raft::Time until = raft::Time::max();  // latency: later operations do not count
+  std::optional<raft::Index> goal{};     // caught_up: known once the nodes have answered
 };
 
 struct ConditionResult {
@@ -33,6 +36,8 @@ struct ConditionResult {
   std::optional<raft::NodeId> leader{};  // found by a leader condition, or by an event
   raft::Duration span{};                 // the time before now that was judged
   bool is_undecided = false;             // as in Expectation
+  bool awaits_answers = false;           // they would decide it
+  std::vector<std::uint32_t> history_lines{};  // as in Expectation
 };
 
 inline ConditionResult undecided(std::string observed) {

@@ -115,6 +115,47 @@ ConditionResult judge(const scenario::GaugeCondition& c, const Facts& facts) {
   });
 }
 
+std::string clause(const scenario::CaughtUpCondition& c, const BoundCondition& bound) {
+  return subject(c.nodes, bound) + " has caught up";
+}
+
+// The goal stays where it was when the step began, so that a node can reach it under load. That of
+// a server may include entries that are never committed, or that a new leader replaces. So a server
+// must hold what is left of them, and know each commit among them that a leader has announced.
+ConditionResult judge(const scenario::CaughtUpCondition& c, const Facts& facts) {
+  if (!facts.bound.goal) return {false, "the nodes have not answered yet"};
+  const WireView* const wire = facts.bound.run->wire();
+  if (wire != nullptr && !wire->is_complete())
+    return undecided("the servers' messages were not decoded in full");
+  const raft::Index goal =
+      wire ? std::min(*facts.bound.goal, wire->last_index_of_leader()) : *facts.bound.goal;
+  return judge_each(&c.nodes, facts, [&](const node::Status& status) -> ConditionResult {
+    const bool is_member = facts.view.configuration().contains(status.node);
+    const bool can_be_reached = is_member && facts.view.is_connected(status.node) &&
+                                !facts.bound.run->faults().is_paused(status.node);
+    const Expectation::About about =
+        can_be_reached ? Expectation::About::time : Expectation::About::scenario;
+    const char* const obstacle = can_be_reached ? ""
+                                 : is_member    ? ", and is cut off or paused"
+                                                : ", and is no member";
+    const bool has_applied =
+        status.applied_index >= (wire ? std::min(goal, facts.view.commit_index()) : goal);
+    if (!has_applied || wire == nullptr) {
+      return {has_applied,
+              fmt::format("is at entry {} of {}{}", status.applied_index.value, goal.value,
+                          has_applied ? "" : obstacle),
+              has_applied ? Expectation::About::time : about};
+    }
+    if (status.leader == raft::NodeId{})
+      return {false, fmt::format("follows no leader{}", obstacle), about};
+    const bool holds_all = status.log_index >= goal;
+    return {holds_all,
+            fmt::format("is at entry {} of {}{}", status.log_index.value, goal.value,
+                        holds_all ? "" : obstacle),
+            holds_all ? Expectation::About::time : about};
+  });
+}
+
 std::string clause(const scenario::ValueCondition& c, const BoundCondition& bound) {
   return fmt::format("{} is {} on {}", c.key, value_text(c.is),
                      c.of ? subject(*c.of, bound) : "each node");

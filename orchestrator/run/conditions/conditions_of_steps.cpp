@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "orchestrator/run/conditions/condition_rules.h"
+#include "orchestrator/run/conditions/latency_limit.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
@@ -72,17 +73,20 @@ ConditionResult judge(const scenario::ElapsedCondition& c, const Facts& facts) {
 }
 
 std::string clause(const scenario::LatencyCondition& c, const BoundCondition&) {
-  return fmt::format("{}% of the operations{} took at most {}", c.percentile, since_text(c.since),
+  return fmt::format("{}% of the {}{} took at most {}", c.percentile,
+                     c.of.empty() ? "operations" : c.of, since_text(c.since),
                      scenario::duration_text(c.at_most));
 }
 
 ConditionResult judge(const scenario::LatencyCondition& c, const Facts& facts) {
   const RunContext& run = *facts.bound.run;
-  const Durations all = run.measurements().latencies(run.moment(c.since)->at);
-  if (all.empty()) return {false, "no operation succeeded", Expectation::About::scenario};
-  const raft::Duration latency = percentile_of(all, c.percentile);
-  return {latency <= c.at_most, fmt::format("they took up to {}, of {}", measured_text(latency),
-                                            evidence::count(all.size(), "operation"))};
+  const scenario::Threshold limit{.statistic = scenario::Threshold::Statistic::percentile,
+                                  .percentile = c.percentile,
+                                  .comparison = scenario::Threshold::Comparison::at_most,
+                                  .limit = static_cast<double>(c.at_most.count()),
+                                  .of = c.of};
+  return judge_latency(limit, {run.moment(c.since)->at, std::min(run.now(), facts.bound.until)},
+                       run);
 }
 
 std::string clause(const scenario::GapCondition& c, const BoundCondition&) {
@@ -95,7 +99,11 @@ ConditionResult judge(const scenario::GapCondition& c, const Facts& facts) {
   const Measurements::Gaps gaps = run.measurements().gaps({run.moment(c.since)->at, run.now()});
   const raft::Duration seen = percentile_of(gaps.seen, 100);
   const raft::Duration possible = percentile_of(gaps.possible, 100);
-  const ConditionResult result = judge_period(seen, c);
+  ConditionResult result = judge_period(seen, c);
+  if (c.at_most && seen > *c.at_most) {
+    result.observed += gaps.longest_text(run.started_at());
+    result.history_lines = gaps.longest_lines();
+  }
   const bool is_refuted = possible < c.at_least || (c.at_most && seen > *c.at_most);
   if (is_refuted) return result;
   if (c.at_most && !run.measurements().first_service())

@@ -138,10 +138,13 @@ std::string clause(const scenario::MessageCondition& c, const BoundCondition& bo
 }
 
 ConditionResult judge(const scenario::MessageCondition&, const Facts& facts) {
-  if (facts.bound.watch == 0)
+  if (facts.bound.watches.empty())
     return {false, "a target matches no node", Expectation::About::scenario};
-  const bool seen = facts.view.has_seen(facts.bound.watch);
-  return {seen, seen ? "it was sent" : "none was sent during this step"};
+  const bool seen = std::ranges::any_of(
+      facts.bound.watches, [&](std::uint64_t watch) { return facts.view.has_seen(watch); });
+  if (seen) return {true, "it was sent"};
+  return {false, facts.bound.watches.size() > 1 ? "none was sent since the step before began"
+                                                : "none was sent during this step"};
 }
 
 }  // namespace run

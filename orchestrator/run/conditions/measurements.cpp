@@ -24,6 +24,22 @@ bool add_lengths(Durations& lengths, const std::vector<replay::Outage>& outages,
   return has_longest;
 }
 
+// Each request is a short outage, and each class has its own view of a real one. So statistics
+// other than the maximum take one length for each group of notable outages that overlap.
+Durations notable_lengths(std::vector<replay::Outage> outages) {
+  constexpr std::chrono::milliseconds kNotable{100};
+  std::erase_if(outages, [=](const replay::Outage& one) { return one.length() < kNotable; });
+  std::ranges::sort(outages, {}, &replay::Outage::from);
+  Durations lengths;
+  raft::Time end = raft::Time::min();
+  for (const replay::Outage& outage : outages) {
+    if (outage.from >= end) lengths.emplace_back();
+    lengths.back() = std::max(lengths.back(), outage.length());
+    end = std::max(end, outage.to);
+  }
+  return lengths;
+}
+
 }  // namespace
 
 Measurements::Measurements(const scenario::Scenario& scenario)
@@ -35,16 +51,12 @@ Measurements::Measurements(const scenario::Scenario& scenario)
           scenario.cluster.settings.raft.election_timeout_max)) {}
 
 void Measurements::on_history(const evidence::Operation& event) {
+  ++history_lines_;
   if (!is_needed_) return;
-  service_.on_operation(event);
-  if (event.phase == evidence::Operation::Phase::invoke) {
-    invoked_[event.client] = event.at;
-    return;
-  }
-  const auto invoked = invoked_.extract(event.client);
-  if (invoked && event.phase == evidence::Operation::Phase::ok) {
-    answers_.push_back({event.at, event.at - invoked.mapped()});
-  }
+  evidence::Operation numbered = event;
+  numbered.where = {evidence::Where::kHistory, history_lines_};
+  service_.on_operation(numbered);
+  if (event.phase == evidence::Operation::Phase::ok) successes_.push_back(event.at);
 }
 
 void Measurements::on_event(const RunEvent& event, raft::Time now) {
@@ -66,30 +78,44 @@ void Measurements::look(const ClusterView& view, raft::Time now) {
   if (!is_needed_) return;
   const bool is_electing = !view.leader() && view.has_quorum();
   if (is_electing == leaderless_since_.has_value()) return;
-  if (!is_electing && view.leader()) elections_.push_back(now - *leaderless_since_);
+  if (!is_electing && view.leader()) elections_.push_back({*leaderless_since_, now});
   leaderless_since_ = is_electing ? std::optional(now) : std::nullopt;
 }
 
-Durations Measurements::latencies(raft::Time from) const {
-  Durations all;
-  for (const Answer& answer : answers_) {
-    if (answer.at >= from) all.push_back(answer.latency);
-  }
+replay::Latencies Measurements::latencies(raft::Time now) const {
+  replay::Latencies all = service_.latencies();
+  for (const replay::Timed& open : service_.open_operations(now))
+    all.keep(open);
   return all;
+}
+
+bool Measurements::has_open_operation(raft::Time due_by) const {
+  return std::ranges::any_of(service_.open_operations(due_by),
+                             [due_by](const replay::Timed& open) { return open.due <= due_by; });
+}
+
+std::uint64_t Measurements::successes(raft::Time from) const {
+  return static_cast<std::uint64_t>(successes_.end() - std::ranges::lower_bound(successes_, from));
 }
 
 Measurements::Gaps Measurements::gaps(replay::Interval within,
                                       const scenario::Threshold& threshold) const {
   Gaps all;
+  replay::OutageBounds of_all_classes;
   bool was_asked = false;
   const bool selects_all = threshold.of.empty() && threshold.queue.empty();
   const auto add = [&](const replay::RequestClass& of) {
     // An outage of all operations is also one of the writes, and must not count again.
     const bool repeats_others = selects_all || of.at != raft::NodeId{};
     const replay::OutageBounds bounds = service_.bounds(of, within, grace_);
-    if (add_lengths(all.seen, bounds.seen, repeats_others)) all.longest_of = of.text();
+    if (add_lengths(all.seen, bounds.seen, repeats_others)) {
+      all.longest = std::ranges::max(bounds.seen, {}, &replay::Outage::length);
+      all.longest_of = of.text();
+    }
     if (add_lengths(all.possible, bounds.possible, repeats_others))
       all.longest_possible_of = of.text();
+    of_all_classes.seen.append_range(bounds.seen);
+    of_all_classes.possible.append_range(bounds.possible);
     if (bounds.is_unbounded && all.unbounded_of.empty()) all.unbounded_of = of.text();
   };
   for (const replay::RequestClass& of : service_.classes()) {
@@ -104,14 +130,29 @@ Measurements::Gaps Measurements::gaps(replay::Interval within,
     if (!selects_all) return {};
     return {{within.to - within.from}, {within.to - within.from}};
   }
+  if (threshold.statistic != scenario::Threshold::Statistic::max) {
+    all.seen = notable_lengths(std::move(of_all_classes.seen));
+    all.possible = notable_lengths(std::move(of_all_classes.possible));
+  }
   if (all.seen.empty()) all.seen.emplace_back();
   if (all.possible.empty()) all.possible.emplace_back();
   return all;
 }
 
-Durations Measurements::elections(raft::Time now) const {
-  Durations all = elections_;
-  if (leaderless_since_) all.push_back(now - *leaderless_since_);
+std::string Measurements::Gaps::longest_text(raft::Time start) const {
+  if (longest_of.empty()) return {};
+  return fmt::format("; the longest is an outage of {} {}", longest_of,
+                     interval_text(longest, start));
+}
+
+std::vector<std::uint32_t> Measurements::Gaps::longest_lines() const {
+  if (longest.where.file != evidence::Where::kHistory) return {};  // only probes have seen it
+  return {longest.where.line};
+}
+
+std::vector<replay::Interval> Measurements::elections(raft::Time now) const {
+  std::vector<replay::Interval> all = elections_;
+  if (leaderless_since_) all.push_back({*leaderless_since_, now});
   return all;
 }
 
@@ -122,24 +163,25 @@ raft::Duration percentile_of(Durations times, double percent) {
   return *place;
 }
 
-std::optional<double> statistic_of(const scenario::Threshold& threshold, const Durations& times,
-                                   raft::Duration span) {
+double percent_of(const scenario::Threshold& threshold) {
   using Statistic = scenario::Threshold::Statistic;
-  const Statistic statistic = threshold.statistic;
+  return threshold.statistic == Statistic::min   ? 0
+         : threshold.statistic == Statistic::med ? 50
+         : threshold.statistic == Statistic::max ? 100
+                                                 : threshold.percentile;
+}
+
+std::optional<double> statistic_of(const scenario::Threshold& threshold, const Durations& times) {
+  using Statistic = scenario::Threshold::Statistic;
   const auto count = static_cast<double>(times.size());
-  if (statistic == Statistic::count) return count;
-  if (statistic == Statistic::rate) {
-    return times.empty() ? 0 : count / squall::in_seconds(span);
-  }
+  // A time of 0 stands for the absence of any outage.
+  if (threshold.statistic == Statistic::count)
+    return count - static_cast<double>(std::ranges::count(times, raft::Duration{}));
   if (times.empty()) return std::nullopt;
-  if (statistic == Statistic::avg) {
+  if (threshold.statistic == Statistic::avg) {
     return static_cast<double>(std::reduce(times.begin(), times.end()).count()) / count;
   }
-  const double percent = statistic == Statistic::min   ? 0
-                         : statistic == Statistic::med ? 50
-                         : statistic == Statistic::max ? 100
-                                                       : threshold.percentile;
-  return static_cast<double>(percentile_of(times, percent).count());
+  return static_cast<double>(percentile_of(times, percent_of(threshold)).count());
 }
 
 bool is_met(const scenario::Threshold& threshold, double statistic) {
@@ -162,6 +204,11 @@ std::string doubt_text(const Measurements::Gaps& gaps) {
       "an outage of {} may have lasted {}, since no client asked while others were stuck or "
       "failing. More clients, a higher rate or a shorter give_up_after would tell",
       gaps.longest_possible_of, measured_text(std::ranges::max(gaps.possible)));
+}
+
+std::string interval_text(replay::Interval time, raft::Time start) {
+  return fmt::format("from {:.3f} to {:.3f} s", squall::in_seconds(time.from - start),
+                     squall::in_seconds(time.to - start));
 }
 
 std::string measured_text(raft::Duration time) {

@@ -43,7 +43,7 @@ class ServerElection final : public RunningStep {
         round_(2 * context.scenario().cluster.settings.raft.election_timeout_max),
         deadline_(context.now() + step.timeout),
         next_try_(context.now()) {
-    if (context.workload()) context.workload()->hold();
+    if (context.workload()) context.workload()->hold(context.now());
     context.faults().heal(kElectFault);
   }
 

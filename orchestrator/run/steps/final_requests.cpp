@@ -53,7 +53,7 @@ bool FinalRequests::advance(RunContext& context) {
   }
   if (!is_late && !(has_asked_all_ && workload.is_finished())) return false;
   caller_.give_up(context);
-  workload.pause();
+  workload.pause(context.now());
   context.give_up_clients();
   return true;
 }

@@ -27,7 +27,8 @@ struct StepResult {
   std::string identity{};                // as in Expectation
   bool is_unsupported = false;  // the nodes have answered that they cannot do what the step asks
   bool is_premise = false;
-  bool is_undecided = false;  // as in Expectation
+  bool is_undecided = false;                   // as in Expectation
+  std::vector<std::uint32_t> history_lines{};  // likewise
 };
 // The scenario asks for something that cannot happen now, for example to kill a node that is down.
 // This says nothing about the system under test.
@@ -109,8 +110,6 @@ Running begin_with_nodes(
 Running begin_look(const scenario::Condition& condition, int number, RunContext& context);
 // Waits until every beginning and end of a fault is confirmed.
 Running begin_settling(RunContext& context);
-// The outcomes of the scenario's thresholds, for the time from the first step until now.
-std::vector<StepResult> judge_thresholds(const RunContext& context);
 
 // Waits until the step with this `when` may begin.
 Running begin_when(const scenario::WaitForStep& when, int number, RunContext& context);

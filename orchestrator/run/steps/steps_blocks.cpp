@@ -67,7 +67,8 @@ class Chain : public RunningStep {
 // One step of the file: its chance, its conditions, then its action.
 class Turn final : public Chain {
  public:
-  explicit Turn(const scenario::Step& step) : step_(step) {}
+  explicit Turn(const scenario::Step& step, const scenario::Condition* looking_back = nullptr)
+      : step_(step), looking_back_(looking_back) {}
 
   bool advance(RunContext& context) override {
     if (!began_) began_ = context.now();
@@ -105,6 +106,7 @@ class Turn final : public Chain {
       if (step_.when) return begin_when(*step_.when, number, context);
     }
     if (!enters(Stage::action)) return nullptr;
+    if (looking_back_ != nullptr) context.look_back().begin(*looking_back_, context);
     return std::visit([&](const auto& action) { return begin(action, number, context); },
                       step_.action);
   }
@@ -164,6 +166,7 @@ class Turn final : public Chain {
   }
 
   const scenario::Step& step_;
+  const scenario::Condition* looking_back_;  // of a later step
   Stage stage_ = Stage::chance;
   std::optional<raft::Time> began_;
   bool lacked_quorum_ = false;  // at some time during the step
@@ -176,7 +179,8 @@ class Sequence final : public Chain {
  private:
   Running next(const Ended& last, RunContext&) override {
     if (has_failed(last) || next_ == steps_.size()) return end(last);
-    return std::make_unique<Turn>(steps_[next_++]);
+    const std::span<const scenario::Step> rest = steps_.subspan(next_++);
+    return std::make_unique<Turn>(rest.front(), condition_looking_back(rest));
   }
 
   std::span<const scenario::Step> steps_;
@@ -432,7 +436,8 @@ bool record_outcome(const StepResult& result, RunContext& context) {
                              {},
                              outcome.is_premise && outcome.is_unsupported,
                              is_premise,
-                             outcome.is_undecided});
+                             outcome.is_undecided,
+                             outcome.history_lines});
   return is_premise;
 }
 

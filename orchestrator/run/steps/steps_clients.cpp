@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The operations of clerks, the step `clients`, and the thresholds.
+// The operations of clerks, and the step `clients`.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -242,7 +242,7 @@ class RunningReadAll final : public RunningStep {
  public:
   RunningReadAll(raft::Duration timeout, int number, RunContext& context)
       : timeout_(timeout), reader_(context.clerks().named(fmt::format("reader.{}", number))) {
-    context.workload()->hold();
+    context.workload()->hold(context.now());
   }
 
   bool advance(RunContext& context) override {
@@ -283,43 +283,6 @@ class RunningReadAll final : public RunningStep {
   std::size_t asked_ = 0;
 };
 
-StepResult judge_threshold(std::string_view name, const scenario::Threshold& threshold,
-                           const Durations& times, raft::Duration span) {
-  const std::string text = fmt::format("{}: {}", name, scenario::threshold_text(threshold));
-  const std::optional<double> value = statistic_of(threshold, times, span);
-  if (!value) return impossible(text, "the run has nothing to measure");
-  const std::string observed =
-      threshold.is_duration()
-          ? fmt::format("it is {}, of {}",
-                        measured_text(raft::Duration(static_cast<std::int64_t>(*value))),
-                        evidence::count(times.size(), "measurement"))
-          : fmt::format("it is {:.6g}", *value);
-  return {is_met(threshold, *value), text, observed, Expectation::About::time, false, span};
-}
-
-// A limit fails only on both bounds of the outages, and passes only on both.
-StepResult judge_outages(const scenario::Threshold& threshold, Measurements::Gaps gaps,
-                         raft::Duration span) {
-  constexpr std::chrono::hours kForEver{24 * 365};
-  const auto judged = [&](const Durations& times) {
-    return judge_threshold("availability_gap", threshold, times, span);
-  };
-  StepResult result = judged(gaps.seen);
-  if (gaps.seen.empty()) return result;
-  std::string doubt = doubt_text(gaps);
-  if (judged(gaps.possible).met == result.met && !gaps.unbounded_of.empty()) {
-    *std::ranges::max_element(gaps.possible) = kForEver;
-    doubt = fmt::format("an outage of {} had not ended when the steps did", gaps.unbounded_of);
-  }
-  if (judged(gaps.possible).met != result.met) {
-    result = impossible(result.text, fmt::format("{}, but {}", result.observed, doubt));
-    result.is_undecided = true;
-  } else if (!result.met && !gaps.longest_of.empty()) {
-    result.observed += "; the longest is an outage of " + gaps.longest_of;
-  }
-  return result;
-}
-
 }  // namespace
 
 Running begin(const scenario::OperationStep& step, int number, RunContext& context) {
@@ -349,37 +312,18 @@ Running begin(const scenario::ClientsStep& step, int number, RunContext& context
   if (!workload) return ended_with(impossible("the scenario has a workload", "it has none"));
   switch (step.order) {
     case Order::pause:
-      workload->pause();
+      workload->pause(context.now());
       break;
     case Order::resume:
       workload->run(context.now());
       break;
     case Order::finish:
-      if (context.scenario().workload->operations == 0) workload->pause();
+      if (context.scenario().workload->operations == 0) workload->pause(context.now());
       return std::make_unique<RunningDrain>(step.timeout, context);
     case Order::read_all:
       return std::make_unique<RunningReadAll>(step.timeout, number, context);
   }
   return ended_with();
-}
-
-std::vector<StepResult> judge_thresholds(const RunContext& context) {
-  const scenario::Thresholds& all = context.scenario().thresholds;
-  const Measurements& measured = context.measurements();
-  const raft::Time began = context.moment("")->at;
-  std::vector<StepResult> outcomes;
-  const auto add = [&](std::string_view name, const auto& thresholds, const Durations& times) {
-    for (const scenario::Threshold& threshold : thresholds)
-      outcomes.push_back(judge_threshold(name, threshold, times, context.now() - began));
-  };
-  add("election_duration", all.election_duration, measured.elections(context.now()));
-  add("latency", all.latency, measured.latencies(began));
-  add("throughput", all.throughput, measured.latencies(began));
-  for (const scenario::Threshold& threshold : all.availability_gap) {
-    outcomes.push_back(judge_outages(threshold, measured.gaps({began, context.now()}, threshold),
-                                     context.now() - began));
-  }
-  return outcomes;
 }
 
 }  // namespace run

@@ -40,7 +40,7 @@ class RunningFinish final : public RunningStep {
         sees_entries_(scenario::offers(context.scenario(), scenario::can::kApplied)) {
     const scenario::Finish& finish = context.scenario().finish;
     context.record(Finishing{finish.converge});
-    if (context.workload()) context.workload()->pause();
+    if (context.workload()) context.workload()->pause(context.now());
     if (!finish.converge) return;
     context.faults().heal_all();
     restart_ = begin_restart(context.view().all(), context);

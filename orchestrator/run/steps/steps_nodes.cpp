@@ -26,7 +26,7 @@ class RunningElect final : public RunningStep {
  public:
   RunningElect(const scenario::ElectStep& step, raft::NodeId node, RunContext& context)
       : step_(step), node_(node), deadline_(context.now() + step.timeout) {
-    if (context.workload()) context.workload()->hold();
+    if (context.workload()) context.workload()->hold(context.now());
     freeze_rivals(node, context);
   }
 

@@ -45,8 +45,9 @@ BoundCondition bind_condition(const scenario::Condition& condition, int number,
       bound.events_before[node] = view.events().of(*event, node);
   }
   if (const auto* message = std::get_if<scenario::MessageCondition>(&condition)) {
-    bound.watch = watch_for(*message, bound, context);
+    if (const std::uint64_t watch = watch_for(*message, bound, context)) bound.watches = {watch};
   }
+  context.look_back().apply(bound);
   return bound;
 }
 
@@ -82,13 +83,15 @@ class RunningWait final : public RunningStep {
     if (std::holds_alternative<scenario::ConvergedCondition>(condition) && patience.count() > 0) {
       converging_.emplace(deadline_);
       // The clients pause, because members rarely agree on the applied index while writes arrive.
-      if (context.workload()) context.workload()->hold();
+      if (context.workload()) context.workload()->hold(context.now());
     }
     is_local_ = is_local(condition) && !needs_latest_progress(context);
     if (!is_local_) ask(context);
   }
 
   bool advance(RunContext& context) override {
+    if (const auto* limit = std::get_if<scenario::LatencyCondition>(bound_.condition))
+      return advance_latency(*limit, context);
     if (is_local_) {
       const ConditionResult now = evaluate(bound_, context.view(), kLatestReports);
       next_ask_ = std::min(deadline_, context.now() + kLookInterval);
@@ -105,6 +108,7 @@ class RunningWait final : public RunningStep {
     const bool all_answered =
         context.all_answered(*asked_) && (!needs_totals_ || context.view().network_totals());
     if (!all_answered && context.now() < answers_due_) return false;
+    if (!bound_.goal) bound_.goal = end_of_history(context);
     const ConditionResult result = evaluate(bound_, context.view(), *asked_);
     if (converging_ && !result.met) {
       converging_->look(context);
@@ -125,6 +129,27 @@ class RunningWait final : public RunningStep {
   }
 
  private:
+  // Some operation is nearly always in flight. It has missed the limit or met it once that time has
+  // passed. Each look sorts all latencies, so there is none for each event.
+  bool advance_latency(const scenario::LatencyCondition& limit, RunContext& context) {
+    if (context.now() < next_ask_) return false;
+    bound_.until = deadline_;
+    const ConditionResult result = evaluate(bound_, context.view(), kLatestReports);
+    const raft::Time end =
+        deadline_ + (result.awaits_answers ? limit.at_most + kLookInterval : raft::Duration{});
+    next_ask_ = std::min(end, context.now() + kLookInterval);
+    return (result.met || context.now() >= end) && finish(result, context);
+  }
+
+  // No acknowledged write has a higher index. A server announces a commit only in its next message.
+  static raft::Index end_of_history(const RunContext& context) {
+    if (context.wire() != nullptr) return context.wire()->last_index_of_leader();
+    raft::Index highest = context.view().commit_index();
+    for (const raft::NodeId node : context.view().all())
+      highest = std::max(highest, context.view().at(node).applied);
+    return highest;
+  }
+
   // Nodes report their progress with some delay. That misleads no step that waits for more of it.
   bool needs_latest_progress(const RunContext& context) const {
     const auto* applied = std::get_if<scenario::AppliedCondition>(bound_.condition);
@@ -141,6 +166,7 @@ class RunningWait final : public RunningStep {
         result.met, std::move(text), result.observed, result.about, needs_quorum(*bound_.condition),
         result.span};
     outcome->is_undecided = result.is_undecided;
+    outcome->history_lines = result.history_lines;
     if (converging_ && !result.met && converging_->seen()) {
       outcome->observed += "; they were still catching up";
       if (result.about == Expectation::About::time) outcome->about = Expectation::About::scenario;

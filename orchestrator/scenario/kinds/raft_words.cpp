@@ -20,7 +20,7 @@ bool asks_about_raft(const Condition* condition) {
     return count->word == MessagesCondition::Word::messages;
   return holds_any_of<TermsEqualCondition, AppliedCondition, EntryCondition,
                       StartedElectionCondition, TermAtMostCondition, RoleCondition, VoteCondition,
-                      GaugeCondition, TermChangedCondition>(*condition);
+                      GaugeCondition, TermChangedCondition, CaughtUpCondition>(*condition);
 }
 
 bool speaks_of_raft(const Step* step) {

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // How each fault affected the clients: their latency, and the longest time without an answer.
 
+import {eachLatency, percentile} from "./latency.js";
+
 /**
- * @typedef {{at: ArrayLike<number>, took: ArrayLike<number>, outcome: ArrayLike<number>}} Operations
+ * @typedef {import("./latency.js").Measured & {operations: {outcome: ArrayLike<number>}}} Run
  * @typedef {{from: number, to: number}} Span
- * @typedef {{answers: number, median: ?number, slowest: ?number, gap: number}} Effect
+ * @typedef {ReturnType<typeof percentile>} Figure
+ * @typedef {{answers: number, median: Figure, slowest: Figure, gap: number}} Effect
  */
 
 /**
@@ -22,23 +25,25 @@ export function spansOf(faults, end) {
 
 /**
  * A gap that overlaps the span counts in full, so it includes the recovery after the fault.
- * @param {Operations} operations
+ * @param {Run} run
  * @param {number} ok the outcome of an answered operation
  * @param {Span[]} spans
  * @param {number} end of the run
  * @returns {Effect[]}
  */
-export function effectsIn({at, took, outcome}, ok, spans, end) {
+export function effectsIn(run, ok, spans, end) {
+  const {at, took, outcome} = run.operations;
   const rows = Array.from(outcome, (_, row) => row).filter((row) => outcome[row] === ok);
   const answers = Float64Array.from([0, ...rows.map((row) => at[row] + took[row]), end]).sort();
   return spans.map(({from, to}) => {
     const within = rows.filter((row) => at[row] >= from && at[row] < to);
-    const latencies = Float64Array.from(within, (row) => took[row]).sort();
+    /** @type {import("./latency.js").Latency[]} */
+    const latencies = [];
+    eachLatency(run, from, to, (_, latency) => latencies.push(latency));
     let gap = 0;
     for (let i = 1; i < answers.length && answers[i - 1] < to; i++) {
       if (answers[i] > from) gap = Math.max(gap, answers[i] - answers[i - 1]);
     }
-    const median = latencies[latencies.length >> 1] ?? null;
-    return {answers: within.length, median, slowest: latencies.at(-1) ?? null, gap};
+    return {answers: within.length, median: percentile(latencies, 50), slowest: percentile(latencies, 100), gap};
   });
 }

@@ -6,6 +6,7 @@ import uPlot from "uplot";
 import {effectsIn, spansOf} from "./availability.js";
 import {button, element, fill, grouped, oncePerFrame, scrolling, whenQuiet} from "./dom.js";
 import {kLeft} from "./frame.js";
+import {eachLatency, percentile} from "./latency.js";
 import {kOk} from "./model.js";
 import {lowerBound} from "./table.js";
 import {colours, kFont, onTheme} from "./theme.js";
@@ -15,7 +16,7 @@ const kBins = 120;
 const kHeight = 64;
 const kPlots = [
   {title: "Throughput", lines: {rate: ["leader", "answers per second"]}},
-  {title: "Latency", lines: {median: ["good", "median"], tail: ["candidate", "99th percentile"]}},
+  {title: "Latency, by due time", lines: {median: ["good", "median"], tail: ["candidate", "99th percentile"]}},
   {title: "Lateness", lines: {disk: ["leader", "slowest write to disk"], loop: ["bad", "loop woke up late"]}},
 ];
 
@@ -24,18 +25,21 @@ export function series(run, from, to, bins = kBins) {
   const width = (to - from) / bins;
   const made = (value) => Array.from({length: bins}, (_, i) => value(i));
   const binOf = (time) => Math.floor((time - from) / width);
-  const [answers, disk, loop] = [made(() => []), made(() => null), made(() => null)];
-  const {at: invoked, took: latency, outcome} = run.operations;
-  for (let row = 0; invoked[row] < to; row++) if (outcome[row] === kOk) answers[binOf(invoked[row] + latency[row])]?.push(latency[row]);
+  const [answers, latencies, disk, loop] = [made(() => 0), made(() => []), made(() => null), made(() => null)];
+  const {at: invoked, took: lasted, outcome} = run.operations;
+  for (let row = 0; invoked[row] < to; row++) {
+    const bin = binOf(invoked[row] + lasted[row]);
+    if (outcome[row] === kOk && bin >= 0 && bin < bins) answers[bin]++;
+  }
+  eachLatency(run, from, to, (due, latency) => latencies[binOf(due)]?.push(latency));
   const raise = (values, time, value) => values[binOf(time)] = Math.max(1, values[binOf(time)], value);
   const {at, took, kind} = run.events;
   const target = run.data.kinds.map((name) => ({persisted: disk, stalled: loop})[name]);
   for (let row = lowerBound(at, from); at[row] < to; row++) if (took[row] >= 0 && target[kind[row]]) raise(target[kind[row]], at[row], took[row]);
   for (const mark of run.marks) if (mark.late_us && mark.at >= from && mark.at < to) raise(loop, mark.at, mark.late_us);
-  const sorted = answers.map((bin) => Float64Array.from(bin).sort());
-  const quantile = (share) => sorted.map((bin) => bin[Math.floor(share * bin.length)] || null);
-  return {times: made((i) => from + (i + 0.5) * width), rate: answers.map((bin) => bin.length * 1e6 / width),
-    median: quantile(0.5), tail: quantile(0.99), disk, loop};
+  const ofEach = (percent) => latencies.map((bin) => percentile(bin, percent)?.time || null);
+  return {times: made((i) => from + (i + 0.5) * width), rate: answers.map((count) => count * 1e6 / width),
+    median: ofEach(50), tail: ofEach(99), disk, loop};
 }
 
 // A row for each fault within the details. The table is made when its section is opened.
@@ -43,13 +47,13 @@ export function faultEffects(run, view) {
   const [first, last] = run.data.details;
   const faults = run.faults.filter(({from}) => from >= first && from < last);
   if (!faults.length || run.operations.at.length < 10) return null;
-  const time = (value) => value === null ? "-" : duration(value);
+  const time = (latency) => latency === null ? "-" : (latency.exact ? "" : "≥ ") + duration(latency.time);
   const box = element("details.card.effects", {ontoggle() {
     if (box.children.length > 1) return;
     const spans = spansOf(faults, Math.min(last, run.duration));
-    const rows = effectsIn(run.operations, kOk, spans, Math.min(last, run.duration)).map((effect, i) => element("tr",
+    const rows = effectsIn(run, kOk, spans, Math.min(last, run.duration)).map((effect, i) => element("tr",
       element("td", button(clock(spans[i].from), () => view.set(spans[i].from, spans[i].to))),
-      [faults[i].text, grouped(effect.answers), time(effect.median), time(effect.slowest), time(effect.gap)].map((text) => element("td", text))));
+      [faults[i].text, grouped(effect.answers), time(effect.median), time(effect.slowest), duration(effect.gap)].map((text) => element("td", text))));
     const heads = ["at", "fault", "answers", "median latency", "slowest", "longest gap"];
     box.append(scrolling("Effects of the faults", element("table", element("tr", heads.map((text) => element("th", text))), rows)));
   }}, element("summary", "Latency and availability under each fault"));

@@ -61,13 +61,18 @@ function lengthOf({seconds, max_seconds: max = seconds, unended_from: unended}) 
 
 function longestOutage(outage) {
   return outage?.seconds >= 0.1 && `Longest outage: ${lengthOf(outage)} from ${outage.from.toFixed(1)} s` + (outage.node ? ` at ${outage.node}` : "") +
-    (outage.fault && `, after ${outage.fault}`) + (outage.unended_from === undefined ? "" : `; the one from ${outage.unended_from.toFixed(1)} s never ended`);
+    (outage.fault && `, after ${outage.fault}`) + (outage.more_faults > 0 ? `, with ${outage.more_faults} more ${outage.more_faults > 1 ? "faults" : "fault"}` : "") +
+    (outage.unended_from === undefined ? "" : `; the one from ${outage.unended_from.toFixed(1)} s never ended`);
 }
 
 function outagesByClass(outages) {
   const classes = outages.filter((outage) => outage.class !== "operations").sort((a, b) => b.seconds - a.seconds);
   const nameOf = (outage) => outage.class + (outage.queue ? ` of ${outage.queue}` : "") + (outage.node ? ` at ${outage.node}` : "");
   return classes.length > 1 && classes[0].seconds >= 0.1 && `By class: ${classes.map((outage) => `${nameOf(outage)} ${lengthOf(outage)}`).join(", ")}`;
+}
+
+function latencyNote([all]) {
+  return all && `Latency: p50 ${all.p50.text}, p99 ${all.p99.text}, max ${all.max.text}${all.open_loop ? "" : " (closed loop)"}`;
 }
 
 export function verdictOf(panel) {
@@ -81,6 +86,7 @@ export function verdictOf(panel) {
       .sort((a, b) => (b.name === result.cause) - (a.name === result.cause)).map(({name, message}) => `${name}: ${message}`),
     longestOutage(result.longest_outage),
     outagesByClass(result.outages ?? []),
+    latencyNote(result.latency ?? []),
     ...suspensionNotes(result.ledger ?? []),
     ...allowanceNotes(result.ledger ?? []),
     ...data.server_errors ?? [],

@@ -45,7 +45,8 @@ const data = () => ({
     [110, 20, 1, 1, 1, 2, 0, 0, 1, 0, 0, 1, 0, -1],
     [171, 19, 2, 1, 1, 1, 1, 0, 1, 1, -1, -1, -1, 1],
     [400, 0, 1, 1, 2, 2, 0, 1, -1, -1, -1, -1, -1, -1]]),
-  operations: table("at took client request outcome node sent_to log_index line end_line text", [[90, 110, 0, 1, 1, 1, 1, 1, 1, 2, "put k1"]]),
+  operations: table("at took client request outcome node sent_to log_index line end_line text waited answered", [[90, 110, 0, 1, 1, 1, 1, 1, 1, 2, "put k1", 0, 1]]),
+  unsent: [],
 });
 const run = new Run(data());
 const [answer, timeout] = [item("operations", 0), item("events", 7)].map((one) => chainOf(run, one));

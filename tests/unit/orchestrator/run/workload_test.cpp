@@ -229,7 +229,7 @@ TEST(Workload, a_paused_workload_starts_no_operation) {
   PerfectCluster cluster(load, Duration(20'000));
   load.run(Time(0));
   cluster.run(Time(1'000'000));
-  load.pause();
+  load.pause(cluster.now());
   const std::size_t before = cluster.history().size();
   cluster.run(Time(3'000'000));
   EXPECT_TRUE(load.idle());
@@ -257,7 +257,7 @@ TEST(Workload, give_up_ends_open_operations_as_info) {
   load.on_wake(Time(60'000'000), out);
   EXPECT_EQ(out.requests.size(), 4u);
   EXPECT_FALSE(load.idle());
-  load.pause();
+  load.pause(Time(60'000'000));
   load.give_up(Time(60'000'001), out);
   EXPECT_TRUE(load.idle());
   EXPECT_EQ(load.counts().info, 4u);
