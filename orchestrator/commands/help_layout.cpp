@@ -63,7 +63,8 @@ constexpr auto kOptionGroups = std::to_array<OptionGroup>({
     {"What to test", " filter tag set race upgrade-from time-scale fails-over encoded start-date "},
     {"How long", " seed repeat until-fail grace time-limit jobs resume shard "},
     {"Faults and load",
-     " fault-interval max-down without disk-faults workload nodes rate checks guided vary "},
+     " fault-interval max-down down-for without disk-faults workload nodes rate checks guided "
+     "vary "},
     {"Your own tests", " test alias test-timeout "},
     {"After a failure", " keep-going known known-panic known-file no-shrink shrink-for confirm "},
     {"Which events",

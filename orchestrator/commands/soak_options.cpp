@@ -5,12 +5,14 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/commands/options.h"
 #include "orchestrator/commands/soak.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/scenario/start_date.h"
 #include "orchestrator/scenario/time_scale.h"
+#include "orchestrator/scenario/values.h"
 #include "orchestrator/search/campaign/campaign_file.h"
 #include "orchestrator/search/grammar/motif_loop.h"
 #include "orchestrator/text/printable.h"
@@ -42,9 +44,36 @@ void apply_defaults_of_length(search::SoakOptions& o, bool has_keep) {
 
 void apply_defaults_of_pace(search::Limits& limits) {
   constexpr int kFaultsPerRun = 10;
-  if (limits.max_down && !limits.fault_interval) limits.fault_interval = std::chrono::seconds(10);
-  if (limits.fault_interval && !limits.length)
-    limits.length = std::min(kFaultsPerRun * *limits.fault_interval, search::kMaxLength);
+  if ((limits.max_down || limits.down_for) && !limits.fault_interval)
+    limits.fault_interval = std::chrono::seconds(10);
+  const search::DowntimeRange down = limits.down_for.value_or(search::DowntimeRange{});
+  if (limits.fault_interval && !limits.length) {
+    limits.length = std::min(kFaultsPerRun * (*limits.fault_interval + (down.min + down.max) / 2),
+                             search::kMaxLength);
+  }
+  const auto is_allowed = [&limits](const char* fault) {
+    return (limits.faults.empty() || std::ranges::contains(limits.faults, fault)) &&
+           !std::ranges::contains(limits.without, fault);
+  };
+  if (limits.down_for && std::ranges::none_of(search::kFaultsWithDowntime, is_allowed)) {
+    throw CLI::ValidationError(
+        "--down-for",
+        fmt::format("needs one of the faults {}", fmt::join(search::kFaultsWithDowntime, ", ")));
+  }
+}
+
+// "10s..1m", or one time.
+search::DowntimeRange downtimes_from(const std::string& text) {
+  const auto time_of = [](const std::string& part) {
+    const auto time = scenario::parse_duration(part, scenario::Duration{}, std::chrono::hours(1));
+    if (!time) throw CLI::ValidationError("--down-for", time.error() + "; a range is 10s..1m");
+    return *time;
+  };
+  const std::size_t dots = text.find("..");
+  const scenario::Duration min = time_of(text.substr(0, dots));
+  const scenario::Duration max = dots == text.npos ? min : time_of(text.substr(dots + 2));
+  if (min > max) throw CLI::ValidationError("--down-for", "the shorter time comes first");
+  return {min, max};
 }
 
 // A burst of the grammar must not exceed the user's rate.
@@ -82,6 +111,10 @@ void add_pace_and_settings(CLI::App& soak, search::SoakOptions& o) {
                   "kill or pause up to N random nodes at once, and never have more down")
       ->type_name("N")
       ->check(whole_number(1, 101));
+  soak.add_option_function<std::string>(
+          "--down-for", [&o](const std::string& text) { o.limits.down_for = downtimes_from(text); },
+          "keep each node that is killed down for so long: 10s..1m")
+      ->type_name("MIN..MAX");
   soak.add_option("--set", o.overrides,
                   "fix a setting, such as 'cluster.election_timeout={min: 1s, max: 2s}'; the "
                   "others fit around it")
@@ -105,7 +138,7 @@ void add_upgrade(CLI::App& soak, const std::shared_ptr<search::SoakOptions>& o) 
                                         "start on this older binary, and upgrade node by node")
       ->check(CLI::ExistingFile.description(""))
       ->type_name("FILE")
-      ->excludes("--length", "--fault-interval", "--max-down");
+      ->excludes("--length", "--fault-interval", "--max-down", "--down-for");
 }
 
 void complete(const CLI::App& soak, search::SoakOptions& o) {

@@ -47,7 +47,8 @@ class Settings(Daily):
 
     def test_a_long_run_keeps_its_pace_and_its_limit(self):
         self.squall(PASS, *SOAK, "--faults", "kill,blackout", "--length", "2m", "--seeds", 1,
-                    "--nodes", 5, "--rate", 2, "--fault-interval", "4s", "--max-down", 2)
+                    "--nodes", 5, "--rate", 2, "--fault-interval", "4s", "--max-down", 2,
+                    "--down-for", "0ms..50ms")
         down, most, kills = set(), 0, []
         for event in self.file_of_run("faults.jsonl"):
             if event["event"] == "node_killed":
@@ -60,6 +61,30 @@ class Settings(Daily):
         self.assertEqual(most, 2)
         self.assertTrue(all(2 <= b - a <= 6.1 for a, b in zip(kills, kills[1:])), kills)
         self.assertEqual({one["pre_vote"] for one in self.settings_of_all_nodes()}, {True})
+
+    def downtimes(self, *words):
+        self.squall(PASS, *SOAK, "--seeds", 1, *words)
+        return [one["from"] - one["down_since"] for node in ("n1", "n2", "n3")
+                for one in self.events("logs", "--why", node)[0]["catch_ups"]
+                if one["cause"] == "restart"]
+
+    def test_nodes_stay_down_briefly_and_long_and_past_a_snapshot(self):
+        for pace in ["--fault-interval", "3s"], []:
+            times = self.downtimes("--faults", "kill", "--length", "5m", "--rate", 10, *pace,
+                                   "--set", "cluster.snapshot_threshold=300",
+                                   "--set", "cluster.trailing_entries=10")
+            self.assertLess(min(times), 1)
+            self.assertGreater(sorted(times)[-2], 3)
+            self.assertGreater(self.file_of_run("result.json")[0]["restarts"]["snapshot"], 0)
+            self.squall(PASS, "validate", "runs/latest/scenario.yaml")
+
+    def test_down_for_sets_all_downtimes(self):
+        times = self.downtimes("--faults", "kill,terminate", "--rate", 2, "--down-for", "20s..30s")
+        self.assertTrue(len(times) > 5 and all(20 <= time <= 30.1 for time in times), times)
+        for wrong in ["5"], ["2s..1s"], ["1s", "--faults", "partition"]:
+            self.squall(USAGE, *SOAK, "--down-for", *wrong)
+        self.downtimes("--rate", 2, "--length", "2m")
+        self.squall(PASS, "check", "runs/latest")  # without room for a snapshot
 
     def test_a_pass_leaves_one_run(self):
         self.squall(PASS, *SOAK, "--seeds", 3, "--faults", "kill")

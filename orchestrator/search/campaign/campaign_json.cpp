@@ -43,6 +43,9 @@ void list_fields(Io& io, checks::ActionCount& a) {
 
 template <class Io>
 void list_fields(Io& io, Recoveries& r) {
+  io.optional("more_faults", r.longest.more_faults).optional("caught_up", r.restarts.by_means);
+  io.optional("longest_down_ms", r.restarts.longest_down_ms);
+  io.optional("longest_catch_up_ms", r.restarts.longest_catch_up_ms);
   io("seconds", r.longest.seconds)("from", r.longest.from)("fault", r.longest.fault);
   io.optional("class", r.longest.of).optional("queue", r.longest.queue);
   io.optional("node", r.longest.node).optional("max_seconds", r.longest.max_seconds);

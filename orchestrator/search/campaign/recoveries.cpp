@@ -30,6 +30,7 @@ Recoveries Recoveries::of_run(const checks::Operations& operations, std::uint64_
                  operations.actions,
                  operations.wire};
   run.effects = operations.effects;
+  run.restarts = operations.restarts;
   for (const auto& [fault, times] : operations.recoveries) {
     for (const std::uint64_t ms : times) {
       std::uint64_t unit = 100;
@@ -48,6 +49,7 @@ void Recoveries::add(const Recoveries& more) {
     longest_seed = more.longest_seed;
   }
   wire.add(more.wire);
+  restarts.add(more.restarts);
   for (const auto& [fault, count] : more.effects)
     effects[fault] += count;
   for (const auto& [reason, rules] : more.suspended) {
@@ -114,6 +116,7 @@ std::vector<std::string> Recoveries::facts() const {
   if (!counts.empty())
     all.push_back(
         fmt::format("seconds to recover, median/worst: {}", fmt::join(times_by_fault(), ", ")));
+  all.append_range(restarts.lines());
   std::string untried;
   for (const auto& [name, count] : actions) {
     if (count.tried == 0) untried += (untried.empty() ? "" : ", ") + name;

@@ -22,6 +22,7 @@ struct Recoveries {
   // By reason and rule: the number of seeds in which the rule was suspended.
   std::map<std::string, std::map<std::string, std::uint64_t>> suspended{};
   checks::FaultCounts effects{};
+  checks::Restarts restarts{};
 
   static Recoveries of_run(const checks::Operations& operations, std::uint64_t seed);
   void add(const Recoveries& more);

@@ -54,6 +54,10 @@ std::string drawing_flags(const SoakOptions& options) {
   if (limits.fault_interval)
     flags += fmt::format("--fault-interval {} ", scenario::duration_text(*limits.fault_interval));
   if (limits.max_down) flags += fmt::format("--max-down {} ", *limits.max_down);
+  if (limits.down_for) {
+    flags += fmt::format("--down-for {}..{} ", scenario::duration_text(limits.down_for->min),
+                         scenario::duration_text(limits.down_for->max));
+  }
   for (const std::string& setting : options.overrides)
     flags += fmt::format("--set {} ", engine::shell_quoted(setting));
   if (limits.time_scale) flags += fmt::format("--time-scale {} ", *limits.time_scale);

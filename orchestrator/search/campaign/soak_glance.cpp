@@ -125,6 +125,8 @@ std::string glance_at(const Campaign& campaign, const std::vector<std::string>& 
   if (recoveries.longest.seconds > 0)
     text += glance_line(fmt::format("longest outage: {} (seed {})", recoveries.longest.text(),
                                     recoveries.longest_seed));
+  for (const std::string& line : recoveries.restarts.lines())
+    text += glance_line(line);
   return text + glance_list("never tried: ", never_tried(campaign)) +
          first_notes(with_untried_actions(notes, recoveries));
 }

@@ -284,8 +284,15 @@ class Generator {
     }
     if (slept_ == slept_before && limits_.faults.empty())
       throw GrammarError({}, "--length needs motifs that take time; add `between: [sleep: 1s]`");
+    constexpr int kLongRestarts = 2;
+    for (int i = 0; i < kLongRestarts && is_ordinary(); ++i) {
+      add_restart(Downtime::lengthy);
+      if (!steps_.children.empty())
+        motifs.push_back(std::exchange(steps_, {.kind = Tree::Kind::sequence}));
+    }
     steps_ = std::move(before);
     steps_.children.push_back(loop_over(std::move(motifs)));
+    if (is_ordinary()) add_restart(Downtime::past_snapshot);
   }
 
   void add_paced_loop() {
@@ -293,18 +300,47 @@ class Generator {
     raft::Random random(plan_.motifs.back());
     std::vector<Tree> motifs;
     const std::size_t count = std::max(motifs_in_loop(*limits_.length), named_.size());
+    std::size_t restarts = 0;
     for (std::size_t i = 0; i < count && !named_.empty(); ++i) {
-      std::optional<Tree> steps =
-          paced(draw_plain(*named_[i % named_.size()]), nodes_, limits_.max_down, random);
+      const Motif& plain = *named_[i % named_.size()];
+      std::optional<Tree> steps = paced(draw_plain(plain), nodes_, limits_.max_down, random);
       if (Words few = small_targets(); !steps || !is_within_limits(*steps, few, /*is_plain=*/true))
         continue;
+      if (const auto downtime = has_downtime(plain.name) ? downtime_of(restarts++) : std::nullopt)
+        ask_for_downtime(*steps, *downtime);
       ++motifs_;
       append(*std::move(steps));
       motifs.push_back(std::exchange(steps_, {.kind = Tree::Kind::sequence}));
     }
     steps_ = std::move(before);
-    if (!motifs.empty()) return steps_.children.push_back(loop_over(std::move(motifs)));
-    if (limits_.faults.empty()) throw GrammarError({}, why_no_motif());
+    if (motifs.empty() && limits_.faults.empty()) throw GrammarError({}, why_no_motif());
+    if (motifs.empty()) return;
+    steps_.children.push_back(loop_over(std::move(motifs)));
+    // It comes last, so that the faults begin at once.
+    if (restarts > 0 && !limits_.down_for) add_restart(Downtime::past_snapshot);
+  }
+
+  // Of seven restarts, five are quick. A smaller cluster would serve nobody during a long one.
+  std::optional<Downtime> downtime_of(std::size_t restart) const {
+    constexpr std::size_t kCycle = 7;
+    if (limits_.down_for || (nodes_ >= 3 && restart % kCycle == 1)) return Downtime::lengthy;
+    if (nodes_ >= 3 && restart % kCycle == 4) return Downtime::medium;
+    return std::nullopt;
+  }
+
+  // Ends one node of a healthy cluster, if the limits allow a fault for that.
+  void add_restart(Downtime downtime) {
+    const auto named = std::ranges::find_if(limits_.faults, has_downtime);
+    if (nodes_ < 3 || (named == limits_.faults.end() && !limits_.faults.empty())) return;
+    const Motif* plain = plain_motif_of(limits_.faults.empty() ? "kill" : *named);
+    raft::Random random(plan_.frame);
+    std::optional<Tree> steps = paced(draw_plain(*plain), nodes_, std::nullopt, random);
+    if (Words few = small_targets(); !steps || !is_within_limits(*steps, few, /*is_plain=*/true))
+      return;
+    if (limits_.faults.empty() && !std::ranges::contains(grammar_.faults, plain->name)) return;
+    ask_for_downtime(*steps, downtime);
+    ++motifs_;
+    append(*std::move(steps));
   }
 
   bool add_opening(Tree& root) {
@@ -525,7 +561,10 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
   if (grammar.is_built_in) aim_actions(drawn.steps, scenario::kind_of(drawn.cluster.settings));
   if (limits.fails_over) drawn.fails_over = true;
   if (limits.time_scale) drawn = scenario::fitted_to_time_scale(drawn, *limits.time_scale);
-  if (limits.length) set_loop_length(drawn, *limits.length, limits.fault_interval);
+  if (limits.length) {
+    set_loop_length(drawn, *limits.length, limits.fault_interval);
+    set_downtimes(drawn, *limits.length, limits.fault_interval, limits.down_for);
+  }
   return std::move(drawn);
 }
 

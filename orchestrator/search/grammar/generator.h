@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "orchestrator/scenario/test_keys.h"
+#include "orchestrator/search/grammar/downtimes.h"
 #include "orchestrator/search/grammar/grammar.h"
 
 namespace search {
@@ -33,6 +34,7 @@ struct Limits {
   // With it and `length`, one plain fault comes at a time, in place of the grammar's motifs.
   std::optional<Duration> fault_interval{};
   std::optional<unsigned> max_down{};  // the nodes that one of those faults may end or pause
+  std::optional<DowntimeRange> down_for{};  // of the nodes that it ends
 };
 
 // The seeds that made a scenario. The first draws it, each further one varies its list of motifs,
