@@ -61,13 +61,16 @@ void warn_of_omissions(const evidence::RunFolder& run, raft::Time from,
     report::print_error("squall logs: {}\n", sentence);
 }
 
-int explain(const fs::path& folder, const std::string& why, const report::Layout& layout,
-            engine::Page& page) {
-  const auto question = report::read_question(why);
+int explain(const fs::path& folder, const LogsOptions& options, replay::Interval within,
+            const report::Layout& layout, engine::Page& page) {
+  const auto question = report::read_question(options.why);
   if (!question) return usage_error(question.error());
-  const auto answer = report::answer(folder, *question, layout);
-  if (!answer) return usage_error(answer.error());
-  page.print(*answer);
+  const auto answers = report::answer(folder, *question, within, layout);
+  if (!answers) return usage_error(answers.error());
+  for (const report::Answer& answer : *answers) {
+    if (!options.json && &answer != &answers->front()) page.print("\n");
+    page.print(options.json ? answer.json() : answer.text());
+  }
   return engine::kPass;
 }
 
@@ -201,7 +204,8 @@ int logs(const LogsOptions& options) {
     report::print_error("{} ({})\n", report::printable(folder.string()),
                         engine::is_live(folder) ? "still running" : "ended");
   }
-  if (!options.why.empty()) return explain(folder, options.why, layout, page);
+  if (!options.why.empty())
+    return explain(folder, options, {request->from, request->to}, layout, page);
   const auto print = [&page](std::string_view text) { return page.print(text); };
   if (const auto format = report::export_from(options.format)) {
     request->filter.messages = true;

@@ -59,14 +59,15 @@ Command declare_logs(CLI::App& logs) {
       logs.add_flag("--columns", options->columns, "one column per node, abbreviated");
   CLI::Option* follow =
       logs.add_flag("--follow", options->follow, "follow a running cluster until the run ends");
-  CLI::Option* json = logs.add_flag("--json", options->json, "print each event as a JSON object")
-                          ->excludes(columns);
+  CLI::Option* json =
+      logs.add_flag("--json", options->json, "print each event or answer as a JSON object")
+          ->excludes(columns);
   logs.add_option("--why", options->why,
-                  "explain an entry (n2:17), an election (term=4) or an operation (c3/12)")
+                  "explain the outages, the leaders, a node's catch-ups (n3), an election "
+                  "(term=4), an entry (n2:17) or an operation (c3/12)")
       ->type_name("WHAT")
       ->excludes(columns)
-      ->excludes(follow)
-      ->excludes(json);
+      ->excludes(follow);
   logs.add_option("--format", options->format,
                   "export a trace for ShiViz (shiviz), ui.perfetto.dev (perfetto) or a database "
                   "(sqlite)")

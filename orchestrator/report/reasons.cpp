@@ -79,6 +79,8 @@ void NodeContext::log_ends_at(raft::Index index, raft::Term term) {
 }
 
 void NodeContext::on_event(const NodeEvent& event) {
+  const auto* wire = std::get_if<evidence::OnWire>(&event.detail);
+  has_messages_ = has_messages_ || (wire != nullptr && wire->message.group.empty());
   if (const auto* recovered = std::get_if<evidence::Recovered>(&event.detail)) {
     log_ends_at(recovered->last.index, recovered->last.term);
     leader_ = {};

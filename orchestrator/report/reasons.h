@@ -21,6 +21,8 @@ class NodeContext {
   bool knows_log() const { return knows_log_; }
   // The leader that the node last heard from in its term; NodeId{} if there is none.
   raft::NodeId leader() const { return leader_; }
+  // Whether it is a server whose messages show its role.
+  bool has_messages() const { return has_messages_; }
 
  private:
   void log_ends_at(raft::Index index, raft::Term term);
@@ -28,6 +30,7 @@ class NodeContext {
   raft::Index last_index_;
   raft::Term last_term_;
   bool knows_log_ = false;
+  bool has_messages_ = false;
   raft::NodeId leader_;
 };
 

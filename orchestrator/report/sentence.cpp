@@ -64,12 +64,17 @@ struct NodeSentence {
   std::string operator()(const evidence::RoleChanged& e) const {
     if (e.reason == "unanswered") return "does not answer its driver, so its role is unknown";
     if (e.reason == "answered") return "answers its driver again, and still leads";
+    const std::string of_term =
+        event.term == raft::Term{} ? "" : fmt::format(" of term {}", event.term.value);
+    if (e.reason == kWonOnWire) return "becomes leader" + of_term + ", as its messages show";
     if (e.reason == kShownOnWire) {
       return fmt::format(
           "is {}{}, as its messages show", evidence::words(raft::name_of(event.role)),
           event.term == raft::Term{} ? "" : fmt::format(" in term {}", event.term.value));
     }
     if (e.reason == "unreported") {  // by a node of another kind
+      if (event.role == raft::Role::leader && !context.has_messages())
+        return "becomes leader" + of_term;
       std::string text =
           event.has_role ? "is " + evidence::words(raft::name_of(event.role)) : "knows no leader";
       if (event.term != raft::Term{}) text += fmt::format(" in term {}", event.term.value);

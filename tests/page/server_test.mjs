@@ -47,9 +47,9 @@ await pageTest("the wrong vote leads back to its request and the restart", async
   assert.match((await t.texts(".chain li")).join("\n"),
     /^n3 sends to n1: request_vote_reply.*\nn1 → n3 request_vote .*\nn1 is candidate.*\n n1.* started/);
   await t.open(report(correct));
-  await t.page.getByText(/is leader in term 3/).click();
+  await t.page.getByText(/becomes leader of term 3/).click();
   assert.match((await t.texts(".chain li")).join("\n"),
-    /is leader.*\n.*request_vote_reply \(term 3, yes.*\n.*request_vote \(term 3.*\n.*is candidate.*\n.*lost/);
+    /becomes leader.*\n.*request_vote_reply \(term 3, yes.*\n.*request_vote \(term 3.*\n.*is candidate.*\n.*lost/);
 });
 
 await pageTest("a new commit index leads back to an acknowledgement", async (t) => {

@@ -44,6 +44,9 @@ bool EntryOnWire::is_step_of_leader(raft::NodeId leader, const evidence::OnWire&
   const node::WireMessage& message = wire.message;
   const std::optional<std::uint64_t> shown = term_shown_at(message, entry_.index);
   if (shown) is_in_log_of_[message.term] = *shown == entry_.term;
+  const auto known = is_in_log_of_.find(message.term);
+  if (known != is_in_log_of_.end() && !known->second && message.commit_index >= entry_.index)
+    is_rival_committed_ = true;
   if (shown && *shown != entry_.term) return std::exchange(rival_, shown) != shown;
   bool is_news = false;
   if (entry_in(message, entry_.index)) {
@@ -69,6 +72,8 @@ std::string EntryOnWire::summary() const {
                         acknowledged_by_then_.empty()
                             ? ""
                             : " after the acknowledgement of " + names_in(acknowledged_by_then_));
+  } else if (is_rival_committed_) {
+    text += " Another entry was committed in its place.";
   } else if (is_index_committed_) {
     text +=
         " A later leader announced a commit beyond this index, but did not show its entry here.";

@@ -33,6 +33,8 @@ class EntryOnWire {
   // moves the entry on, or replaces it.
   bool is_step(const evidence::NodeEvent& event);
   std::string summary() const;
+  bool is_committed() const { return announcer_.has_value(); }
+  const std::set<raft::NodeId>& acknowledged() const { return acknowledged_; }
 
  private:
   bool is_step_of_leader(raft::NodeId leader, const evidence::OnWire& wire);
@@ -47,7 +49,8 @@ class EntryOnWire {
   std::set<raft::NodeId> acknowledged_by_then_;
   std::set<raft::NodeId> told_;         // of its commit
   std::optional<std::uint64_t> rival_;  // the term of the latest other entry at its index
-  bool is_index_committed_ = false;     // by a leader that may have either
+  bool is_rival_committed_ = false;
+  bool is_index_committed_ = false;  // by a leader that may have either
 };
 
 }  // namespace report

@@ -74,6 +74,9 @@ void Narrator::fill(const evidence::NodeEvent& event, LogLine& line) const {
         timed_out->leader == raft::NodeId{} ? "" : silence_.between(timed_out->leader, event.node);
     if (!why.empty()) line.text += "; " + why;
   }
+  const auto* role = std::get_if<evidence::RoleChanged>(&event.detail);
+  if (role && role->reason == "unreported" && (offers_ & evidence::offer::kRoles) == 0)
+    line.text += " (polled: it may have happened earlier)";
   const auto* changed = std::get_if<evidence::ConfigChanged>(&event.detail);
   if (changed && changed->log_index < node.configuration) line.text = "again " + line.text;
 }

@@ -4,7 +4,13 @@
 #include <algorithm>
 #include <iterator>
 
+#include <fmt/format.h>
+
+#include "orchestrator/report/logs/json_line.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/text/printable.h"
+#include "proxy/wire/seconds.h"
+#include "raft/assert.h"
 
 namespace report {
 namespace {
@@ -17,26 +23,60 @@ void Story::add(const LogEvent& event, const Narrator& narrator) {
   std::move(context_.begin(), context_.end(), std::back_inserter(lines_));
   context_.clear();
   const LogLine line = narrator.describe(event);
-  lines_.emplace_back(line.at, layout_.text_of(event, line));
+  lines_.push_back({line, where_of(event), layout_.text_of(event, line)});
 }
 
-void Story::add(const LogLine& line) {
-  lines_.emplace_back(line.at, layout_.text_of({}, line));
+void Story::add(const LogLine& line, evidence::Where where) {
+  lines_.push_back({line, where, layout_.text_of({}, line)});
 }
 
 void Story::add_context(const LogEvent& event, const Narrator& narrator) {
   const LogLine line = narrator.describe(event);
-  context_.emplace_back(line.at, layout_.text_of(event, line));
+  context_.push_back({line, where_of(event), layout_.text_of(event, line)});
   if (lines_.empty() && context_.size() > kFaultsBefore) context_.pop_front();
 }
 
-std::string Story::text(const std::string& summary) {
-  std::stable_sort(lines_.begin(), lines_.end(),
-                   [](const Line& a, const Line& b) { return a.first < b.first; });
-  std::string out = hanging(summary, 0) + "\n\n";
-  for (const Line& line : lines_)
-    out += line.second;
+std::vector<Answer::Line> Story::events() const {
+  std::vector<Answer::Line> sorted = lines_;
+  std::ranges::stable_sort(sorted, {}, [](const Answer::Line& one) { return one.line.at; });
+  return sorted;
+}
+
+std::string Answer::text() const {
+  constexpr std::size_t kItemIndent = 11;  // after its time
+  std::string out = preface + hanging(summary, 0) + '\n';
+  if (!items.empty() || !events.empty()) out += '\n';
+  for (const Item& item : items) {
+    out +=
+        fmt::format("{:>9}  {}\n", clock_text(item.at), hanging(printable(item.text), kItemIndent));
+  }
+  for (const Line& event : events)
+    out += event.text;
   return out;
+}
+
+std::string Answer::json() const {
+  std::string out;
+  proxy::JsonLine line(out, facts);
+  line.field("summary", preface + summary);
+  if (!events.empty()) line.begin_array("events");
+  for (const Line& event : events) {
+    add_event_fields(line.begin_object(), event.where, event.line);
+    line.end_object();
+  }
+  if (!events.empty()) line.end_array();
+  line.end_line();
+  return out;
+}
+
+std::string facts_of(const std::function<void(proxy::JsonLine&)>& add) {
+  std::string facts = proxy::JsonLine::fields_of(add);
+  RAFT_ASSERT(facts.size() > 1);
+  return facts;
+}
+
+std::string clock_text(raft::Duration since_start) {
+  return fmt::format("{:.3f}", squall::in_seconds(since_start));
 }
 
 }  // namespace report

@@ -26,6 +26,10 @@ bool run_offers(const std::filesystem::path& run, unsigned bits) {
 
 squall::Result<Question> read_question(const std::string& text) {
   const std::string_view view = text;
+  if (view == "outages") return Question{WhyOutages{}};
+  if (view == "leaders") return Question{WhyLeaders{}};
+  if (const auto node = node::node_from_name(view); node && *node != raft::NodeId{})
+    return Question{WhyNode{*node}};
   if (view.starts_with("term=")) {
     if (const auto term = number_from(view.substr(5))) return Question{WhyTerm{{*term}}};
   }
@@ -39,15 +43,21 @@ squall::Result<Question> read_question(const std::string& text) {
     if (request) return Question{WhyOperation{text.substr(0, slash), *request}};
   }
   return squall::Error{fmt::format(
-      "'{}' is no question: ask for an entry (n2:17), an election (term=4) or an operation (c3/12)",
+      "'{}' is no question: ask for the outages (outages), the leaders (leaders), a node's "
+      "catch-ups (n3), an election (term=4), an entry (n2:17) or an operation (c3/12)",
       text)};
 }
 
-squall::Result<std::string> answer(const std::filesystem::path& run, const Question& question,
-                                   const Layout& layout) {
+squall::Result<std::vector<Answer>> answer(const std::filesystem::path& run,
+                                           const Question& question, replay::Interval within,
+                                           const Layout& layout) {
   if (const auto* entry = std::get_if<WhyEntry>(&question)) return life_of(run, *entry, layout);
   if (const auto* term = std::get_if<WhyTerm>(&question)) return election_of(run, *term, layout);
-  return way_of(run, std::get<WhyOperation>(question), layout);
+  if (const auto* one = std::get_if<WhyOperation>(&question)) return way_of(run, *one, layout);
+  if (const auto* one = std::get_if<WhyNode>(&question))
+    return catch_ups_of(run, one->node, within);
+  return std::holds_alternative<WhyLeaders>(question) ? leaders_of(run, within)
+                                                      : outages_in(run, within);
 }
 
 }  // namespace report

@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Explains how something came about in a run: the life of one log entry, the story of one election,
-// or the way of one client operation. The answer is a summary and the events that led there.
+// or the way of one client operation. The answer is a summary and the events that led there. For an
+// incident review, it lists the outages, the leaders, or the times at which a node caught up.
 #pragma once
 
 #include <cstdint>
 #include <filesystem>
 #include <string>
 #include <variant>
+#include <vector>
 
+#include "orchestrator/replay/incidents.h"
 #include "orchestrator/report/logs/layout.h"
+#include "orchestrator/report/logs/story.h"
 #include "proxy/wire/result.h"
 #include "raft/types.h"
 
@@ -25,12 +29,20 @@ struct WhyOperation {  // "c3/12"
   std::string client;
   std::uint64_t request = 0;
 };
-using Question = std::variant<WhyEntry, WhyTerm, WhyOperation>;
+struct WhyOutages {};  // "outages"
+struct WhyLeaders {};  // "leaders"
+struct WhyNode {       // "n3"
+  raft::NodeId node;
+};
+using Question = std::variant<WhyEntry, WhyTerm, WhyOperation, WhyOutages, WhyLeaders, WhyNode>;
 
 squall::Result<Question> read_question(const std::string& text);
 
 // The error says why the run has no answer: "no node reached term 9; the last one is 4".
-squall::Result<std::string> answer(const std::filesystem::path& run, const Question& question,
-                                   const Layout& layout);
+// There are several answers if the node has had several entries at that index. A list has only what
+// overlaps `within`, which counts from the start of the run.
+squall::Result<std::vector<Answer>> answer(const std::filesystem::path& run,
+                                           const Question& question, replay::Interval within,
+                                           const Layout& layout);
 
 }  // namespace report

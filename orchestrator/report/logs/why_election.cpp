@@ -9,6 +9,7 @@
 #include "orchestrator/report/logs/filter.h"
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/report/logs/story.h"
+#include "orchestrator/report/logs/tenures.h"
 #include "orchestrator/report/logs/why_parts.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/text/printable.h"
@@ -18,10 +19,6 @@ namespace report {
 namespace {
 
 using evidence::NodeEvent;
-
-std::string clock_text(raft::Duration time) {
-  return fmt::format("{:.3f}", squall::in_seconds(time));
-}
 
 class Election {
  public:
@@ -37,6 +34,7 @@ class Election {
       const auto* message = std::get_if<evidence::MessageEvent>(&(*network)->detail);
       if (message && is_hindered_vote(*message)) story_.add(event, narrator_);
     }
+    tenures_.on_event(event, narrator_.since_start(event));
     read_[where_of(event).file] = where_of(event).line;
     narrator_.on_event(event);
   }
@@ -52,9 +50,30 @@ class Election {
   }
   bool found() const { return !story_.empty(); }
   raft::Term last_term() const { return last_term_; }
-  std::string text() {
-    if (before_ && before_->step_down) story_.add(*before_->step_down);
-    return story_.text(summary());
+  Answer answer() {
+    if (before_ && before_->step_down) story_.add(*before_->step_down, before_->step_down_line);
+    const std::vector<Tenure>& all = tenures_.all();
+    const auto tenure = std::ranges::find_if(all, [this](const Tenure& one) {
+      return before_ && one.node == before_->node && one.term == before_->term;
+    });
+    const std::vector<Answer::Line> events = story_.events();
+    // After a lost election, the old leader may have gone on for any time.
+    const bool has_ended = tenure != all.end() && tenure->to &&
+                           *tenure->to <= (winner_ ? won_at_ : events.back().line.at);
+    const auto add_facts = [&](proxy::JsonLine& json) {
+      json.field("term", term_.value);
+      if (winner_) {
+        json.field("winner", node::node_name(*winner_))
+            .field("won_at", squall::in_seconds(won_at_));
+        json.array("votes", quorum_, [](raft::NodeId id) { return node::node_name(id); });
+      }
+      if (tenure == all.end()) return;
+      tenure->add_fields(json.begin_object("before"));
+      json.end_object();
+    };
+    return {.summary = summary() + (has_ended ? tenure->circumstances() : ""),
+            .facts = facts_of(add_facts),
+            .events = events};
   }
 
  private:
@@ -64,17 +83,22 @@ class Election {
     raft::Duration since{};
     std::string end;  // how its time ended; empty while it leads
     std::optional<LogLine> step_down{};
+    evidence::Where step_down_line{};
   };
 
   void visit(const LogEvent& event, const evidence::FaultEvent& fault) {
     if (const auto* closed = std::get_if<evidence::LogsClosed>(&fault.detail)) closed_ = *closed;
-    if (topic_of(fault) != Topic::fault) return;
+    const auto* step = std::get_if<evidence::StepFired>(&fault.detail);
+    if (topic_of(fault) != Topic::fault && (step == nullptr || !step->moves_leader)) return;
     const auto* exited = std::get_if<evidence::NodeExited>(&fault.detail);
     const auto* killed = std::get_if<evidence::NodeKilled>(&fault.detail);
     const raft::NodeId node = exited ? exited->node : killed ? killed->node : raft::NodeId{};
-    if (before_ && before_->end.empty() && node == before_->node) {
-      before_->end = fmt::format("It {} at {}.", killed ? "was killed" : "ended unexpectedly",
-                                 clock_text(narrator_.since_start(event)));
+    if (before_ && before_->end.empty() && node == before_->node && !winner_) {
+      const char* const how = !killed                                       ? "ended unexpectedly"
+                              : killed->how == node::ProcessEnd::terminated ? "was terminated"
+                              : killed->how == node::ProcessEnd::power_lost ? "lost power"
+                                                                            : "was killed";
+      before_->end = fmt::format("It {} at {}.", how, clock_text(narrator_.since_start(event)));
     }
     if (!winner_) story_.add_context(event, narrator_);
   }
@@ -101,6 +125,7 @@ class Election {
                       changed->reason == "unreported" ? "the kind does not report why"
                                                       : reason_of(node_event, *changed));
       before_->step_down = narrator_.describe(event);
+      before_->step_down_line = where_of(event);
       return;
     }
     const bool leads = changed && node_event.role == raft::Role::leader;
@@ -128,6 +153,7 @@ class Election {
     before_->end = fmt::format("At {} it reported that it no longer leads.",
                                clock_text(narrator_.since_start(event)));
     before_->step_down = narrator_.describe(event);
+    before_->step_down_line = where_of(event);
   }
 
   void visit(const LogEvent& event, raft::NodeId node, const evidence::OnWire& wire) {
@@ -140,6 +166,9 @@ class Election {
     // Each group has its own terms. The story is of the first one that has reached this term.
     if (leads && message.group.empty() && term < term_ && (!before_ || before_->term < term))
       before_ = Leader{node, term, narrator_.since_start(event), ""};
+    if (message.type == node::WireType::timeout_now && term.next() == term_ && !winner_ &&
+        message.group.empty())
+      story_.add_context(event, narrator_);
     if (term == term_ && !group_) group_ = message.group;
     if (term != term_ || message.group != group_) return;
     if (asks || message.type == node::WireType::request_vote_reply || (leads && !winner_))
@@ -223,6 +252,7 @@ class Election {
   bool has_messages_ = false;  // of a server
   Story story_;
   Narrator narrator_;
+  Tenures tenures_;
   raft::Term last_term_;
   evidence::LogsClosed closed_;
   std::map<std::uint32_t, std::uint32_t> read_;  // the last line of each file
@@ -237,8 +267,8 @@ class Election {
 
 }  // namespace
 
-squall::Result<std::string> election_of(const std::filesystem::path& run, const WhyTerm& question,
-                                        const Layout& layout) {
+Answers election_of(const std::filesystem::path& run, const WhyTerm& question,
+                    const Layout& layout) {
   const bool has_roles = run_offers(run, evidence::offer::kRoles);
   if (!has_roles && !run_offers(run, evidence::offer::kTerms) &&
       !run_offers(run, evidence::offer::kWire))
@@ -257,7 +287,9 @@ squall::Result<std::string> election_of(const std::filesystem::path& run, const 
     warnings += hanging("This story may be incomplete: " + printable(damage), 0) + "\n\n";
   for (const std::string& file : election.short_logs())
     warnings += fmt::format("This story may be incomplete: {} ends early.\n\n", file);
-  return warnings + election.text();
+  Answer answer = election.answer();
+  answer.preface = warnings;
+  return std::vector{answer};
 }
 
 }  // namespace report

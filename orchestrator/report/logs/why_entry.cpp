@@ -15,6 +15,7 @@
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/report/logs/story.h"
 #include "orchestrator/report/logs/why_parts.h"
+#include "orchestrator/report/logs/write_sighting.h"
 #include "proxy/wire/seconds.h"
 
 namespace report {
@@ -26,15 +27,17 @@ using evidence::NodeEvent;
 // The client operation and the log entry that a story is about. Either may be missing.
 struct Subject {
   std::optional<LogEntry> entry;
-  std::string client;  // empty: no client's command, or not known
+  std::string client{};  // empty: no client's command, or not known
   std::uint64_t request = 0;
-  std::string kind;             // of an entry that is no command: noop, configuration
+  std::string kind{};           // of an entry that is no command: noop, configuration
   std::uint64_t others = 0;     // entries that the node had at this index before
   bool reports_entries = true;  // the kind says which operation an entry holds
   bool reports_commits = true;
   std::string preface{};
   std::optional<SeenEntry> on_wire{};  // of a server, in place of `entry`
+  Sighting sighting{};
 };
+using Subjects = squall::Result<std::vector<Subject>>;
 
 const LogEntry* entry_at(const evidence::EntriesAppended& appended, raft::Index index) {
   const raft::Index first = appended.entries.front().index;
@@ -71,10 +74,10 @@ void find_writer(const std::filesystem::path& run, const std::string& write, Sub
   }
 }
 
-// The last entry at that index which the node has sent, or else got.
-squall::Result<Subject> find_on_wire(const std::filesystem::path& run, const WhyEntry& question) {
+// Each entry at that index which the node has sent or got, the oldest first.
+Subjects find_on_wire(const std::filesystem::path& run, const WhyEntry& question) {
   const std::string name = node::node_name(question.node);
-  Subject subject;
+  std::map<std::uint64_t, Subject> by_term;
   std::uint64_t last = 0;
   std::optional<std::uint64_t> snapshot;  // the first that has brought it that index
   std::optional<SeenEntry> of_others;
@@ -90,20 +93,24 @@ squall::Result<Subject> find_on_wire(const std::filesystem::path& run, const Why
     if (message.type == node::WireType::install_snapshot && !wire->is_sent && !snapshot &&
         message.log_index >= question.index.value)
       snapshot = message.log_index;
-    if (seen) subject.on_wire = seen;
+    if (seen) by_term[seen->term].on_wire = seen;
   });
-  if (!subject.on_wire && snapshot && of_others) {
-    subject.on_wire = of_others;
-    subject.preface = fmt::format("{} got entry {} in a snapshot up to entry {}.\n", name,
-                                  question.index.value, *snapshot);
+  if (snapshot && of_others && !by_term.contains(of_others->term)) {
+    by_term[of_others->term].on_wire = of_others;
+    by_term[of_others->term].preface = fmt::format(
+        "{} got entry {} in a snapshot up to entry {}.\n", name, question.index.value, *snapshot);
   }
-  if (!subject.on_wire) {
+  if (by_term.empty()) {
     return squall::Error{
         fmt::format("no message from or to {} has an entry {}: {}", name, question.index.value,
                     last == 0 ? "none has any" : fmt::format("the last is {}", last))};
   }
-  if (!subject.on_wire->write.empty()) find_writer(run, subject.on_wire->write, subject);
-  return subject;
+  std::vector<Subject> subjects;
+  for (auto& [term, subject] : by_term) {
+    if (!subject.on_wire->write.empty()) find_writer(run, subject.on_wire->write, subject);
+    subjects.push_back(std::move(subject));
+  }
+  return subjects;
 }
 
 // The entry with this write that was sent last.
@@ -121,12 +128,12 @@ std::optional<SeenEntry> find_write(const std::filesystem::path& run, const std:
   return found;
 }
 
-squall::Result<Subject> find(const std::filesystem::path& run, const WhyEntry& question) {
+Subjects find(const std::filesystem::path& run, const WhyEntry& question) {
   if (!run_offers(run, evidence::offer::kStore)) {
     if (run_offers(run, evidence::offer::kWire)) return find_on_wire(run, question);
     return squall::Error{"the kind does not report the entries of its log, and has no `wire`"};
   }
-  Subject subject;
+  std::vector<Subject> subjects;                            // the oldest first
   raft::Index last;                                         // that the node ever had
   std::map<std::uint64_t, evidence::AppliedEntry> applied;  // at this index, by digest
   std::optional<raft::Index> snapshot;                      // the first that brought it the entry
@@ -144,34 +151,35 @@ squall::Result<Subject> find(const std::filesystem::path& run, const WhyEntry& q
     if (event.node != question.node || !appended) return;
     last = std::max(last, appended->entries.back().index);
     const LogEntry* entry = entry_at(*appended, question.index);
-    if (!entry) return;
-    if (subject.entry && subject.entry->digest != entry->digest) ++subject.others;
-    subject.entry = *entry;
+    if (entry && (subjects.empty() || subjects.back().entry->digest != entry->digest))
+      subjects.push_back({.entry = *entry, .others = subjects.size()});
   });
-  const bool has_it_committed = subject.entry && applied.contains(subject.entry->digest);
+  const bool has_it_committed =
+      !subjects.empty() && applied.contains(subjects.back().entry->digest);
   if (snapshot && !has_it_committed && !applied.empty()) {
-    if (subject.entry) ++subject.others;
-    subject.entry = applied.begin()->second.entry;
-    subject.preface =
-        fmt::format("{} got entry {} in a snapshot up to entry {}.\n",
-                    node::node_name(question.node), question.index.value, snapshot->value);
+    subjects.push_back({.entry = applied.begin()->second.entry,
+                        .others = subjects.size(),
+                        .preface = fmt::format("{} got entry {} in a snapshot up to entry {}.\n",
+                                               node::node_name(question.node), question.index.value,
+                                               snapshot->value)});
   }
-  if (!subject.entry) {
+  if (subjects.empty()) {
     return squall::Error{fmt::format(
         "{} never appended an entry {}: {}", node::node_name(question.node), question.index.value,
         last == raft::Index{} ? "it appended none"
                               : fmt::format("its last one is {}", last.value))};
   }
-  const auto known = applied.find(subject.entry->digest);
-  if (known != applied.end()) {
+  for (Subject& subject : subjects) {
+    const auto known = applied.find(subject.entry->digest);
+    if (known == applied.end()) continue;
     subject.client = known->second.client;
     subject.request = known->second.request;
     subject.kind = known->second.kind;
   }
-  return subject;
+  return subjects;
 }
 
-squall::Result<Subject> find(const std::filesystem::path& run, const WhyOperation& question) {
+Subjects find(const std::filesystem::path& run, const WhyOperation& question) {
   Subject subject;
   subject.client = question.client;
   subject.request = question.request;
@@ -195,7 +203,7 @@ squall::Result<Subject> find(const std::filesystem::path& run, const WhyOperatio
     Subject writer;
     find_writer(run, write, writer);
     if (writer.client == question.client) subject.on_wire = find_write(run, write);
-    return subject;
+    return std::vector{subject};
   }
   each_node_event(run, [&](const NodeEvent& event) {
     const auto* applied = std::get_if<evidence::Applied>(&event.detail);
@@ -206,7 +214,7 @@ squall::Result<Subject> find(const std::filesystem::path& run, const WhyOperatio
       if (same && (effective || !subject.entry)) subject.entry = entry.entry;
     }
   });
-  return subject;
+  return std::vector{subject};
 }
 
 // The events that a subject passes through, and the facts for the summary.
@@ -221,7 +229,12 @@ class Life {
     narrator_.on_event(event);
   }
 
-  std::string text() { return story_.text(summary()); }
+  Answer answer() const {
+    return {.summary = summary(),
+            .facts = facts_of([this](proxy::JsonLine& json) { add_facts(json); }),
+            .events = story_.events(),
+            .preface = subject_.preface};
+  }
 
  private:
   struct Node {
@@ -235,6 +248,7 @@ class Life {
     std::uint32_t incarnation = 0;
     std::uint64_t number = 0;
     LogLine line;
+    evidence::Where where;
   };
   static constexpr std::size_t kMostSent = 10'000;  // the latest messages, to find the entry's
   static constexpr std::size_t kMostOutputLines = 40;
@@ -261,20 +275,27 @@ class Life {
   }
 
   // The first read after a loss shows whether the write has survived it. If the write is gone, no
-  // later loss can have taken it.
-  void note_read_after_loss(const LogEvent& event, const evidence::Operation& read) {
-    if (harmed_.empty() || is_gone_ || read.op != node::OpKind::get || read.key != key_) return;
+  // later loss can have taken it. Returns whether the story has the event now.
+  bool note_read_after_loss(const LogEvent& event, const evidence::Operation& read) {
+    if (harmed_.empty() || is_gone_ || read.op != node::OpKind::get || read.key != key_)
+      return false;
     if (read.phase == evidence::Operation::Phase::invoke) readers_.insert(read.client);
-    if (read.phase != evidence::Operation::Phase::ok || !readers_.contains(read.client)) return;
+    if (read.phase != evidence::Operation::Phase::ok || !readers_.contains(read.client))
+      return false;
     story_.add(event, narrator_);
     readers_.clear();
     is_gone_ = appends_ ? read.value.find(value_) == std::string::npos : read.value != value_;
     is_past_loss_ = is_gone_;
     if (!is_gone_) harmed_.clear();
+    return true;
   }
 
   void visit(const LogEvent& event, const evidence::Operation& operation) {
-    note_read_after_loss(event, operation);
+    const bool is_told = note_read_after_loss(event, operation);
+    if (subject_.sighting.reply && subject_.sighting.reply->where == operation.where) {
+      seen_at_ = narrator_.since_start(event);
+      if (!is_told && outcome_ != evidence::Operation::Phase::ok) story_.add(event, narrator_);
+    }
     if (subject_.client.empty() || operation.client != subject_.client ||
         operation.request != subject_.request) {
       return;
@@ -304,8 +325,8 @@ class Life {
     const bool may_carry = subject_.entry && message && !message->reply &&
                            message->type == proxy::MessageType::append_entries;
     if (!may_carry) return;
-    sent_.push_back(
-        {message->src, message->incarnation, message->number, narrator_.describe(event)});
+    sent_.push_back({message->src, message->incarnation, message->number, narrator_.describe(event),
+                     where_of(event)});
     if (sent_.size() > kMostSent) sent_.pop_front();
   }
 
@@ -386,7 +407,7 @@ class Life {
     for (const Sent& sent : sent_) {
       const bool same = sent.src == cause->src && sent.incarnation == cause->incarnation &&
                         sent.number == cause->number;
-      if (same) story_.add(sent.line);
+      if (same) story_.add(sent.line, sent.where);
     }
   }
 
@@ -404,7 +425,7 @@ class Life {
       text += fmt::format(" {} applied it.",
                           evidence::names_of_nodes({applied_.begin(), applied_.end()}));
     }
-    text += outcome();
+    text += outcome() + sighting_text();
     if (!harmed_.empty()) {
       text +=
           fmt::format(" At {:.3f} s a disk fault took data from {}, which may have held the write.",
@@ -435,6 +456,12 @@ class Life {
       return fmt::format("{} is {} {}. The kind does not report its way through the logs.", request,
                          appends_ ? "an" : "a", operation_);
     }
+    if (!subject_.entry && outcome_ != evidence::Operation::Phase::ok) {
+      return fmt::format(
+          "{}, {}, was applied by no node. It may have been in a log, but only an entry that is "
+          "applied names its client.",
+          request, operation_);
+    }
     if (!subject_.entry) return fmt::format("{}, {}, is in no node's log.", request, operation_);
     std::string text = fmt::format("Entry {} of term {} is ", subject_.entry->index.value,
                                    subject_.entry->term.value);
@@ -450,6 +477,67 @@ class Life {
                           evidence::count(subject_.others, "other entry", "other entries"));
     }
     return text;
+  }
+
+  bool is_committed() const {
+    return committed_by_ || !applied_.empty() || (on_wire_ && on_wire_->is_committed());
+  }
+
+  std::string reader() const {
+    const evidence::Operation& reply = subject_.sighting.reply.value();
+    return evidence::request_name(reply.client, reply.request);
+  }
+
+  // Empty for a write whose own outcome has settled it.
+  std::string sighting_text() const {
+    using Phase = evidence::Operation::Phase;
+    const Sighting& sighting = subject_.sighting;
+    if (!sighting.is_register_write || outcome_ == Phase::ok) return {};
+    if (seen_at_) {
+      return fmt::format(" The write took effect: {} found its value at {}.", reader(),
+                         clock_text(*seen_at_));
+    }
+    if (outcome_ == Phase::fail) return {};
+    return std::string(sighting.is_unique ? " No later reply shows its value"
+                                          : " Another write has the same value") +
+           (is_committed() ? "." : ", so the history does not tell whether it took effect.");
+  }
+
+  // A committed cas may have found another value, and a committed retry may be a duplicate.
+  const char* effect() const {
+    using Phase = evidence::Operation::Phase;
+    if (seen_at_ || (outcome_ == Phase::ok && writes_)) return "took_effect";
+    if (outcome_ == Phase::fail || !writes_) return "none";
+    return is_committed() ? "committed" : "unknown";
+  }
+
+  void add_facts(proxy::JsonLine& json) const {
+    if (subject_.entry || subject_.on_wire) add_entry(json.begin_object("entry"));
+    if (invoked_) add_operation(json.begin_object("operation"));
+  }
+
+  void add_entry(proxy::JsonLine& json) const {
+    const auto name = [](raft::NodeId node) { return node::node_name(node); };
+    const std::optional<SeenEntry>& seen = subject_.on_wire;
+    json.field("index", seen ? seen->index : subject_.entry.value().index.value);
+    json.field("term", seen ? seen->term : subject_.entry.value().term.value);
+    json.field("is_seen_committed", is_committed());
+    if (on_wire_) {
+      json.array("acknowledged_by", on_wire_->acknowledged(), name);
+    } else {
+      json.array("applied_by", applied_, name);
+    }
+    json.end_object();
+  }
+
+  void add_operation(proxy::JsonLine& json) const {
+    json.field("name", evidence::request_name(subject_.client, subject_.request));
+    json.field("invoked_at", squall::in_seconds(invoked_.value()));
+    json.field("outcome", ended_ ? evidence::name_of(outcome_) : "open");
+    if (ended_) json.field("ended_at", squall::in_seconds(*ended_));
+    json.field("effect", effect());
+    if (seen_at_) json.field("seen_by", reader()).field("seen_at", squall::in_seconds(*seen_at_));
+    json.end_object();
   }
 
   std::string outcome() const {
@@ -479,6 +567,7 @@ class Life {
   std::size_t output_lines_ = 0;
   std::optional<raft::Duration> invoked_;
   std::optional<raft::Duration> ended_;
+  std::optional<raft::Duration> seen_at_;
   evidence::Operation::Phase outcome_{};
   std::optional<raft::NodeId> committed_by_;
   std::vector<raft::NodeId> quorum_;
@@ -495,29 +584,40 @@ class Life {
 };
 
 template <class Asked>
-squall::Result<std::string> explain(const std::filesystem::path& run, const Asked& question,
-                                    const Layout& layout) {
-  const squall::Result<Subject> found = find(run, question);
+Answers explain(const std::filesystem::path& run, const Asked& question, const Layout& layout) {
+  Subjects found = find(run, question);
   if (!found) return squall::Error{found.error()};
-  Subject subject = *found;
-  subject.reports_entries = run_offers(run, evidence::offer::kStore);
-  subject.reports_commits = run_offers(run, evidence::offer::kCommits);
-  Life life(subject, layout);
+  std::deque<Life> lives;
+  for (Subject& subject : *found) {
+    subject.reports_entries = run_offers(run, evidence::offer::kStore);
+    subject.reports_commits = run_offers(run, evidence::offer::kCommits);
+    if (!subject.client.empty())
+      subject.sighting = sighting_of(run, subject.client, subject.request);
+    lives.emplace_back(subject, layout);
+  }
   Merge merge(run, {.nodes = evidence::RunFolder{run}.logged_nodes()});
-  while (const auto event = merge.next())
-    life.on_event(*event);
-  return subject.preface + life.text();
+  while (const auto event = merge.next()) {
+    for (Life& life : lives)
+      life.on_event(*event);
+  }
+  std::vector<Answer> answers(lives.size());
+  std::ranges::transform(lives, answers.begin(), &Life::answer);
+  if (answers.size() > 1) {
+    answers.front().preface.insert(
+        0,
+        fmt::format("This index has held {} entries. The oldest comes first.\n", answers.size()));
+  }
+  return answers;
 }
 
 }  // namespace
 
-squall::Result<std::string> life_of(const std::filesystem::path& run, const WhyEntry& question,
-                                    const Layout& layout) {
+Answers life_of(const std::filesystem::path& run, const WhyEntry& question, const Layout& layout) {
   return explain(run, question, layout);
 }
 
-squall::Result<std::string> way_of(const std::filesystem::path& run, const WhyOperation& question,
-                                   const Layout& layout) {
+Answers way_of(const std::filesystem::path& run, const WhyOperation& question,
+               const Layout& layout) {
   return explain(run, question, layout);
 }
 

@@ -9,8 +9,10 @@ namespace report {
 WireRoles::Told WireRoles::on_event(const LogEvent& event) {
   namespace offer = evidence::offer;
   if (const auto* fault = std::get_if<const evidence::FaultEvent*>(&event)) {
-    if (const auto* run = std::get_if<evidence::RunStarted>(&(*fault)->detail))
-      applies_ = (run->offers() & (offer::kWire | offer::kRoles | offer::kTerms)) == offer::kWire;
+    if (const auto* run = std::get_if<evidence::RunStarted>(&(*fault)->detail)) {
+      applies_ = (run->offers() & (offer::kWire | offer::kRoles)) == offer::kWire;
+      polls_have_terms_ = (run->offers() & offer::kTerms) != 0;
+    }
   }
   if (!applies_ || !std::holds_alternative<const evidence::NodeEvent*>(event)) return {event};
   const evidence::NodeEvent& own = *std::get<const evidence::NodeEvent*>(event);
@@ -27,9 +29,19 @@ WireRoles::Told WireRoles::on_event(const LogEvent& event) {
   if (!node.is_shown) return {event};
   // A poll that contradicts the messages may be of any term. A leader resigns without a message.
   if (std::holds_alternative<evidence::RoleChanged>(own.detail) && own.role != shown.role) {
+    const bool has_term = polls_have_terms_ && own.has_role;
+    if (has_term && own.term.value < shown.term) return {event};
     if (shown.role == raft::Role::leader) shown.resign();
+    // A leader without followers sends nothing.
+    if (has_term && own.role == raft::Role::leader) {
+      shown.enter(own.term.value);
+      shown.role = raft::Role::leader;
+    }
     return {event};
   }
+  const bool is_poll = std::holds_alternative<evidence::RoleChanged>(own.detail) ||
+                       std::holds_alternative<evidence::TermAdvanced>(own.detail);
+  if (is_poll && polls_have_terms_) return {event};
   with_term_ = own;
   with_term_.term = raft::Term{shown.term};
   with_term_.role = shown.role;
@@ -37,7 +49,10 @@ WireRoles::Told WireRoles::on_event(const LogEvent& event) {
   change_ = with_term_;
   change_.name = "role_changed";
   change_.has_role = true;
-  change_.detail = evidence::RoleChanged{before, std::string(kShownOnWire), {}, {}, {}, 0};
+  const bool has_won =
+      shown.role == raft::Role::leader && std::exchange(node.led, shown.term) != shown.term;
+  change_.detail = evidence::RoleChanged{
+      before, std::string(has_won ? kWonOnWire : kShownOnWire), {}, {}, {}, 0};
   return {&with_term_, &change_};
 }
 

@@ -66,10 +66,10 @@ TEST(Question, is_about_an_entry_an_election_or_an_operation) {
   EXPECT_EQ(std::get<WhyEntry>(*read_question("n2:17")).index, raft::Index{17});
   EXPECT_EQ(std::get<WhyTerm>(*read_question("term=4")).term, raft::Term{4});
   EXPECT_EQ(std::get<WhyOperation>(*read_question("c3/12")).client, "c3");
-  for (const char* text : {"", "n2", "n2:0", "term=", "term=x", "c3/", "/3", "17"}) {
+  for (const char* text : {"", "n0", "n2:0", "term=", "term=x", "c3/", "/3", "17"}) {
     const auto question = read_question(text);
     ASSERT_FALSE(question) << text;
-    EXPECT_THAT(question.error(), HasSubstr("ask for an entry (n2:17), an election"));
+    EXPECT_THAT(question.error(), HasSubstr("an entry (n2:17)"));
   }
 }
 
