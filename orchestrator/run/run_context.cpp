@@ -274,7 +274,7 @@ void RunContext::run_due() {
   if (probe_) probe_->run_due();
   if (sampler_) sample_replicas();
   // A step that waits for a leader has the other half of its patience left for the guess.
-  if (!wire_due_) wire_due_ = now_ + scaled(kLeaderPatience) / 2;
+  if (!wire_due_) wire_due_ = now_ + leader_patience() / 2;
   if (guess_ && guess_->is_due(now_)) guess_commands_.insert(command(proxy::AskTotals{}));
   for (const raft::NodeId node : view_.all()) {
     const auto restart = restart_at_.find(node);

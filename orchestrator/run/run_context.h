@@ -3,6 +3,7 @@
 // ids that steps have defined, and the output that the current call has produced so far.
 #pragma once
 
+#include <algorithm>
 #include <list>
 #include <map>
 #include <set>
@@ -94,6 +95,11 @@ class RunContext {
   // A time limit of the interpreter itself, stretched like those of the scenario.
   raft::Duration scaled(raft::Duration limit) const {
     return limit * scenario::factor_of_limits(scenario_);
+  }
+
+  // How long a step whose target depends on the leader waits for one.
+  raft::Duration leader_patience() const {
+    return std::max(scaled(std::chrono::seconds(5)), scenario::least_timeout(scenario_.cluster));
   }
 
   // The node has not done within `waited` what the rule demands. The checks judge that.

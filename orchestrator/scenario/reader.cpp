@@ -60,13 +60,8 @@ bool is_written_for_any_kind(std::string_view file, const Scenario& scenario) {
          is_copy_of_shipped(file);
 }
 
-// The times and rates that the user has chosen: all in a file of their own, and those of --set.
-std::vector<std::string> stated_paths(const YamlNode& root, const Scenario& scenario,
-                                      std::string_view file, const Overrides& overrides) {
-  const auto is_unscaled = [](const NodeKind* kind) {
-    return kind->time_scale.value_or(has(*kind, can::kElectionTimeout) ? 1 : 0) == 1;
-  };
-  if (std::ranges::all_of(kinds_of(scenario), is_unscaled)) return {};
+// The paths of the times and rates that the file has, as opposed to their defaults.
+std::vector<std::string> written_paths(const YamlNode& root, std::string_view file) {
   const auto read_with = [&](unsigned factor) {
     Reading reading{.file = std::string(file), .time_scale = factor};
     Scenario one;
@@ -74,20 +69,37 @@ std::vector<std::string> stated_paths(const YamlNode& root, const Scenario& scen
     fit_to_kinds(root, one, reading);
     return one;
   };
+  return paths_of_differences(read_with(1), read_with(2));
+}
+
+// The times and rates that the user has chosen: all in a file of their own, and those of --set.
+std::vector<std::string> stated_paths(const YamlNode& root, const Scenario& scenario,
+                                      std::string_view file, const Overrides& overrides) {
+  const auto is_unscaled = [](const NodeKind* kind) {
+    return kind->time_scale.value_or(has(*kind, can::kElectionTimeout) ? 1 : 0) == 1;
+  };
+  if (std::ranges::all_of(kinds_of(scenario), is_unscaled)) return {};
   std::vector<std::string> paths;
-  if (!is_written_for_any_kind(file, scenario))
-    paths = paths_of_differences(read_with(1), read_with(2));
+  if (!is_written_for_any_kind(file, scenario)) paths = written_paths(root, file);
   for (const std::string& one : overrides)
     paths.push_back(one.substr(0, one.find('=')));
   return paths;
 }
 
+bool sets_timeout(const std::string& override) {
+  return override.starts_with("cluster.election_timeout");
+}
+
+// A built-in scenario with slow timers has the timeouts that its author wanted.
+bool has_timeouts_to_lengthen(const Scenario& scenario, std::string_view file,
+                              const Overrides& overrides) {
+  return least_timeout(scenario.cluster) > WaitForStep{}.timeout &&
+         (std::ranges::any_of(overrides, sets_timeout) || !is_shipped(file));
+}
+
 // Whoever states an election timeout that the kinds take has chosen their time scale.
 bool has_given_timers(const YamlNode& root, const Scenario& scenario, std::string_view file,
                       const Overrides& overrides) {
-  const auto sets_timeout = [](const std::string& one) {
-    return one.starts_with("cluster.election_timeout");
-  };
   const YamlNode* cluster = root.find("cluster");
   const bool is_in_own_file = cluster != nullptr && cluster->find("election_timeout") != nullptr &&
                               kinds_of(scenario) != std::vector{&default_kind()} &&
@@ -139,6 +151,9 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
   }
   if (reading.errors.empty() && purpose != Purpose::list)
     fit_to_kinds(document.root, scenario, reading);
+  if (reading.errors.empty() && purpose != Purpose::list &&
+      has_timeouts_to_lengthen(scenario, file, overrides))
+    scenario = following_timers(std::move(scenario), written_paths(document.root, file));
   if (!scenario.scaled_by) scenario.stated = stated;
   if (reading.errors.empty() && purpose == Purpose::run && !scenario.scaled_by) {
     if (has_given_timers(document.root, scenario, file, overrides)) {

@@ -5,6 +5,7 @@
 
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/values.h"
 
 namespace scenario {
 namespace {
@@ -113,6 +114,41 @@ Scenario fitted_to_stated_time_scale(Scenario scenario) {
     largest = std::max(largest, kind->time_scale);
   if (largest) return fitted_to_time_scale(scenario, *largest);
   return scenario;
+}
+
+Duration longest_election_timeout(const ClusterSpec& cluster) {
+  Duration longest = cluster.settings.raft.election_timeout_max;
+  for (const auto& [node, settings] : cluster.node_settings)
+    longest = std::max(longest, settings.raft.election_timeout_max);
+  return longest;
+}
+
+Duration least_timeout(Duration election_timeout) {
+  // At the usual timers, the shortest default is that many election timeouts.
+  constexpr int kElectionTimeouts = 16;
+  return std::min<Duration>(kElectionTimeouts * election_timeout, std::chrono::hours(1));
+}
+
+Duration least_timeout(const ClusterSpec& cluster) {
+  const bool takes_timeout = has(kind_of(cluster.settings), can::kElectionTimeout);
+  return takes_timeout ? least_timeout(longest_election_timeout(cluster)) : Duration{};
+}
+
+Scenario following_timers(Scenario scenario, const std::vector<std::string>& stated) {
+  constexpr int kTimeoutsInLimit = 24;  // the same for the defaults of a `wait_for` and a run
+  const Duration least = least_timeout(scenario.cluster);
+  const YamlNode written = scenario_value(scenario).write().value();
+  YamlNode tree = written;
+  visit_pairs("", written, tree, [&](const std::string& path, const YamlNode&, YamlNode& place) {
+    const bool is_limit = path == "time_limit";
+    // That of the user's tests has nothing to do with the cluster's timers.
+    const bool is_timeout = place.key == "timeout" && path != "tests.timeout";
+    if ((!is_limit && !is_timeout) || std::ranges::contains(stated, path)) return true;
+    const Duration usual = parse_duration(place.text, {}, Duration::max()).value();
+    place.text = duration_text(std::max(usual, is_limit ? kTimeoutsInLimit * least : least));
+    return false;
+  });
+  return reread(tree, scenario, 1);
 }
 
 unsigned factor_of_limits(const Scenario& scenario) {

@@ -25,6 +25,14 @@ Scenario fitted_to_time_scale(const Scenario& scenario, unsigned time_scale);
 // The same for the largest time scale that the files of its kinds state, if any does.
 Scenario fitted_to_stated_time_scale(Scenario scenario);
 
+Duration longest_election_timeout(const ClusterSpec& cluster);
+// No default timeout is shorter than this, so that it suits timers that are slower than usual.
+Duration least_timeout(Duration election_timeout);
+// Zero if the kind keeps its own timers, since its time scale stretches the defaults.
+Duration least_timeout(const ClusterSpec& cluster);
+// Lengthens each timeout to that, and the time limit in proportion, unless its path is `stated`.
+Scenario following_timers(Scenario scenario, const std::vector<std::string>& stated);
+
 // The factor for time limits that are not in the file.
 unsigned factor_of_limits(const Scenario& scenario);
 

@@ -13,7 +13,7 @@ rules:
   victim: {one_of: [leader, follower, minority]}
 
 motif_count: 2..4
-first: [{wait_for: {leader: stable, timeout: 10s}}]
+first: [{wait_for: {leader: stable, timeout: 34T}}]
 between: [{sleep: 2T..5T}, {heal: all}, {restart: all}, {sleep: 2T..3T}]
 last: [{sleep: 12T}]
 

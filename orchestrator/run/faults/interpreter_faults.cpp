@@ -43,7 +43,7 @@ class RunningFault final : public RunningStep {
       : step_(step),
         number_(number),
         id_(step.id),
-        leader_deadline_(context.now() + context.scaled(kLeaderPatience)) {}
+        leader_deadline_(context.now() + context.leader_patience()) {}
 
   bool advance(RunContext& context) override {
     if (!confirming_) {

@@ -121,8 +121,6 @@ Running begin_finish(RunContext& context);
 // Starts those of `nodes` that are down, and ends when all are ready.
 Running begin_restart(const std::vector<raft::NodeId>& nodes, RunContext& context);
 
-// How long a step whose target depends on the leader waits for one.
-inline constexpr scenario::Duration kLeaderPatience{5'000'000};
 // How long a step waits until the proxy and the nodes have confirmed a fault or its end.
 inline constexpr scenario::Duration kConfirmPatience{10'000'000};
 // How long a step waits for the answers to a status request.

@@ -203,9 +203,7 @@ class RunningAgree final : public RunningStep {
 class RunningStart final : public RunningStep {
  public:
   RunningStart(const scenario::StartStep& step, int number, RunContext& context)
-      : step_(step),
-        number_(number),
-        leader_deadline_(context.now() + context.scaled(kLeaderPatience)) {}
+      : step_(step), number_(number), leader_deadline_(context.now() + context.leader_patience()) {}
 
   bool advance(RunContext& context) override {
     if (!fired_) {

@@ -128,8 +128,8 @@ class Turn final : public Chain {
     return runs;
   }
 
-  // The default timeouts of the steps do not suit election timeouts of many seconds. A timeout
-  // below a second is no default: its author demands this speed.
+  // A scenario's own timeouts may not suit an election timeout of many seconds from --set. With
+  // one below a second, its author demands this speed.
   bool election_takes_longer(const RunContext& context) const {
     const raft::Duration waited = context.now() - *began_;
     return !context.view().leader() && waited >= std::chrono::seconds(1) &&
@@ -310,7 +310,7 @@ class WithNodes final : public Chain {
       return std::exchange(then_, nullptr)(context.resolve(target_, number_), context);
     }
     if (!std::exchange(has_waited_, true)) {
-      const raft::Time due = context.now() + context.scaled(kLeaderPatience);
+      const raft::Time due = context.now() + context.leader_patience();
       return wait_until(
           [due](RunContext& then) { return then.view().presumed_leader() || then.now() >= due; },
           due);

@@ -34,7 +34,7 @@ class RunningMaintenance final : public RunningStep {
         name_(step.action.empty() ? std::filesystem::path(step.command.front()).filename().string()
                                   : step.action),
         leader_deadline_(context.now() +
-                         (step.may_fail ? raft::Duration{} : context.scaled(kLeaderPatience))) {}
+                         (step.may_fail ? raft::Duration{} : context.leader_patience())) {}
 
   bool advance(RunContext& context) override {
     if (leader_deadline_) {

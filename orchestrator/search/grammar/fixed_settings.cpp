@@ -16,7 +16,6 @@ constexpr int kLineOfOverrides = 1 << 30;  // beyond any file
 // The ratios of the default timers.
 constexpr int kHeartbeatsInShortest = 3;
 constexpr int kShortestInLongest = 2;
-constexpr int kTimeoutsToFinish = 35;
 
 Tree duration_scalar(Duration time) {
   return scalar(scenario::duration_text(std::chrono::ceil<std::chrono::milliseconds>(time)));
@@ -125,7 +124,9 @@ void FixedSettings::fit_timers(Tree& root) const {
                                  .value_or(raft::Settings{}.heartbeat_interval);
   if (!has("heartbeat_interval") && heartbeat > slowest_heartbeat)
     put(cluster, "heartbeat_interval", duration_scalar(slowest_heartbeat));
-  const Duration to_finish = kTimeoutsToFinish * unit_.value();
+  // The recovery phase waits for a leader, and then for the others.
+  const Duration to_finish =
+      std::min<Duration>(2 * scenario::least_timeout(unit_.value()), std::chrono::hours(1));
   const bool has_own_finish = part_of(grammar_.own, "scenario").find("finish") != nullptr;
   if (!has_own_finish && duration_from(text_at(part_of(root, "finish"), "timeout")) < to_finish)
     put(entry(root, "finish"), "timeout", duration_scalar(to_finish));

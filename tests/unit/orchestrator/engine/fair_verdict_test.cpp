@@ -125,7 +125,8 @@ TEST_F(FairVerdict, nobody_is_to_blame_for_a_demand_that_the_scenario_makes_impo
   const std::string patient = "cluster: {nodes: 3, election_timeout: {min: 20s, max: 30s}}\n";
   const std::string usual = "cluster: {nodes: 3}\n";
   for (const std::string& text :
-       {patient + "steps: [{sleep: 1s}]", patient + "steps: [{wait_for: {leader: stable}}]",
+       {patient + "steps: [{sleep: 1s}]\nfinish: {timeout: 10s}",
+        patient + "steps: [{wait_for: {leader: stable, timeout: 5s}}]",
         usual + "steps: [{sleep: 1s}]\nfinish: {timeout: 1ms}",
         usual + "steps: [{fault: kill, target: n1}, {agree: {nodes: 3}}]",
         usual + "steps: [{fault: kill, target: n1}, {transfer: n1}]",
