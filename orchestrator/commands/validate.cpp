@@ -15,7 +15,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/surprises.h"
-#include "orchestrator/search/grammar/generator.h"
+#include "orchestrator/search/campaign/soak_grammar.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/json.h"
 
@@ -67,7 +67,7 @@ Validated validated_combinations(const std::vector<std::filesystem::path>& paths
 Validated validated(const std::filesystem::path& file, const scenario::Overrides& overrides) {
   if (scenario::is_kind_file(file)) return validated_kind(file);
   if (scenario::is_grammar(file)) {
-    const auto mistake = search::mistake_in(scenario::parse_yaml_file(file), file);
+    const auto mistake = search::mistake_in_soak(file, overrides);
     return mistake ? Validated{.errors = {*mistake}} : Validated{"a grammar"};
   }
   if (const auto paths = scenario::scenario_files({file}); paths != std::vector{file})

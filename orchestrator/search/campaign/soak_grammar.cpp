@@ -86,6 +86,14 @@ void check_overrides(const Grammar& grammar, const Limits& limits) {
   }
 }
 
+// A seed draws one of them, so a soak would otherwise stop only when it gets to that one.
+void check_sizes(const Grammar& grammar, Limits limits) {
+  for (const unsigned nodes : std::vector(limits.nodes)) {
+    limits.nodes = {nodes};
+    generate(grammar, {1}, limits);
+  }
+}
+
 void check_upgrade(const Grammar& grammar, const Limits& limits) {
   if (limits.upgrade_from.empty()) return;
   const scenario::Scenario sample = generate(grammar, {1}, limits);
@@ -157,10 +165,29 @@ Grammar soak_grammar(const std::string& file, const Limits& limits,
   check_fault_words("--without", limits.without);
   grammar = with_overrides(std::move(grammar), overrides);
   check_overrides(grammar, limits);
+  check_sizes(grammar, limits);
   check_left_out_faults(grammar, limits);
   check_workloads(grammar, limits);
   check_upgrade(grammar, limits);
   return grammar;
+}
+
+std::optional<scenario::Error> mistake_in_soak(const std::string& file,
+                                               std::vector<std::string> overrides) {
+  if (overrides.empty()) return mistake_in(scenario::parse_yaml_file(file), file);
+  constexpr std::string_view kKind = "cluster.kind=";
+  Limits limits;
+  for (const std::string& one : overrides) {
+    if (one.starts_with(kKind))
+      limits.kind = scenario::parse_yaml(one.substr(kKind.size()), "--kind").root.text;
+  }
+  std::erase_if(overrides, [&](const std::string& one) { return one.starts_with(kKind); });
+  try {
+    generate(soak_grammar(file, limits, overrides), {1}, limits);
+    return std::nullopt;
+  } catch (const GrammarError& error) {
+    return scenario::Error{file, std::max(error.at(), {1, 1}), error.what()};
+  }
 }
 
 NamedFaults named_faults(const Grammar& grammar, const Limits& limits) {

@@ -14,6 +14,10 @@ namespace search {
 Grammar soak_grammar(const std::string& file, const Limits& limits,
                      const std::vector<std::string>& overrides = {});
 
+// What a soak of this file would refuse, with these values of --set and --kind.
+std::optional<scenario::Error> mistake_in_soak(const std::string& file,
+                                               std::vector<std::string> overrides);
+
 struct NamedFaults {
   std::vector<std::string> drawn{};
   std::vector<std::string> warnings{};  // one for each of the others

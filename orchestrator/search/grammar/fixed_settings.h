@@ -26,6 +26,8 @@ class FixedSettings {
 
   bool empty() const { return cluster_.children.empty() && grammar_.overridden.children.empty(); }
   bool has(std::string_view key) const { return cluster_.find(key) != nullptr; }  // in `cluster`
+  // Whether the user has chosen one size. Of several, only those that the kind can have are drawn.
+  bool has_size() const { return number_from(text_at(cluster_, "nodes")).has_value(); }
   // Whether the grammar cannot know how far clocks may drift.
   bool has_leases() const {
     return text_at(cluster_, "reads") == "lease" || has("max_clock_drift");

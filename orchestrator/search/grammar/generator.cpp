@@ -146,7 +146,7 @@ class Generator {
       drop(cluster, "voters");
       drop(cluster, "learners");
     }
-    if (limits_.nodes.empty() && !fixed_.has("nodes")) fit_size_to_kind(cluster);
+    if (limits_.nodes.empty() && !fixed_.has_size()) fit_size_to_kind(cluster);
     const std::uint64_t nodes = number_from(text_at(cluster, "nodes")).value_or(3);
     nodes_ = std::clamp<std::uint64_t>(nodes, 1, kMaxNodes);
     drawer_.set_nodes(nodes_);
@@ -377,7 +377,7 @@ class Generator {
       add(std::move(steps));
       return add(draw_steps(drawer, grammar_.between));
     }
-    if (limits_.faults.empty()) throw GrammarError({}, why_no_motif());
+    if (limits_.faults.empty()) throw NoMotifApplies(why_no_motif());
     has_own_motifs_ = false;
     if (named_.empty()) return;
     // The grammar's last steps may damage another node.
@@ -585,10 +585,19 @@ void check_grammar(Grammar grammar, unsigned times, const std::string& kind) {
   for (const Motif& motif : grammar.motifs) {
     single.motifs = {motif};
     single.motifs.front().only_for.clear();
-    for (unsigned i = 0; i < times; ++i)
-      generate(single, {++seed});
+    // An inherited motif is known to be valid, unless it gets the user's variables or rules.
+    const bool is_inherited = motif.steps.key_at.line == 0;
+    const bool may_be_changed = grammar.own.find("let") || grammar.own.find("rules");
+    if (is_inherited && !may_be_changed) continue;
+    try {
+      for (unsigned i = 0; i < times; ++i)
+        generate(single, {++seed});
+    } catch (const NoMotifApplies&) {
+      if (!is_inherited) throw;  // a soak goes without one that would change a fixed setting
+    }
   }
-  generate(grammar, {seed});
+  for (unsigned i = 0; i < times; ++i)
+    generate(grammar, {++seed});
 }
 
 std::optional<scenario::Error> mistake_in(const scenario::Document& grammar,

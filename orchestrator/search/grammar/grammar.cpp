@@ -189,6 +189,7 @@ const Grammar& built_in_grammar(std::string_view name) {
   const auto document = scenario::parse_yaml(built_in_grammar_text(name), std::string(name));
   Grammar& grammar = read.emplace(name, read_grammar(document)).first->second;
   grammar.is_built_in = true;
+  grammar.own = {};  // it may extend another, but the user has fixed nothing
   return grammar;
 }
 

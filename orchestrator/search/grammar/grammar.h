@@ -29,6 +29,12 @@ class GrammarError : public std::runtime_error {
   scenario::Position at_;
 };
 
+// The limits or the fixed settings rule out every motif.
+class NoMotifApplies : public GrammarError {
+ public:
+  explicit NoMotifApplies(const std::string& why) : GrammarError({}, why) {}
+};
+
 struct Motif {
   std::string name;
   std::uint64_t weight = 1;
