@@ -23,6 +23,7 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
+#include "orchestrator/scenario/kinds/unpromised.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
@@ -105,14 +106,6 @@ RunRecord::Proof proof_of(const FinishedRun& run) {
   return {check->message, run.reason.where, {}, clue->text};
 }
 
-bool is_promised(checks::Point point, const node::Promises& promises) {
-  using enum checks::Point;
-  if (point == read_deposed_leader || point == read_new_leader) return promises.fresh_reads;
-  const bool needs_disk =
-      point == sync_before_ack || point == restart_log || point == snapshot_restart;
-  return !needs_disk || promises.survives_power_loss;
-}
-
 // To reach a point shows that its rule held only if a violation would have failed the run.
 void sort_points(const checks::Result& result, const node::Promises& promises,
                  RunRecord::Figures& figures) {
@@ -124,8 +117,8 @@ void sort_points(const checks::Result& result, const node::Promises& promises,
   };
   for (const checks::RaftRule& rule : checks::raft_rules()) {
     for (const checks::Situation& one : rule.situations) {
-      const bool is_judged =
-          is_promised(one.point, promises) && std::ranges::none_of(rule.violated_by, is_waived);
+      const bool is_judged = scenario::is_promised(one.point, promises) &&
+                             std::ranges::none_of(rule.violated_by, is_waived);
       (is_judged ? figures.reached : figures.unjudged)[one.point] = result.points[one.point];
     }
   }

@@ -37,6 +37,8 @@ std::string steps_with_values_of_soak() {
 // Where nothing shows the leader, each node has its turn.
 std::string steps_of_failover(const scenario::NodeKind& kind) {
   const bool shows_leader = kind.has_wire() || has(kind, scenario::can::kLeader);
+  // A node that is cut off may accept a write, and lose it.
+  const char* at = kind.server().promises.survives_failover ? "" : ", at: {of: all, except: cut}";
   return fmt::format(R"(
 - put: {{key: k1, value: one, timeout: 1m}}
 - for_each: {}
@@ -45,9 +47,9 @@ std::string steps_of_failover(const scenario::NodeKind& kind) {
     - heal: all
     - {{fault: partition, isolate: cut}}
     - sleep: 2s
-    - put: {{key: k1, value: two, timeout: 1m}}
+    - put: {{key: k1, value: two, timeout: 1m{}}}
 - get: {{key: k1, value: two, timeout: 1m}})",
-                     shows_leader ? "leader" : "all");
+                     shows_leader ? "leader" : "all", at);
 }
 
 // The times suit any time scale.
@@ -172,12 +174,16 @@ scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
 }
 
 // A read that may be stale owes its value only in the end, and only while all nodes are connected.
-// A leader without an entry of its own term commits nothing before its next write.
-std::string with_patient_reads(const std::string& steps) {
+// A leader without an entry of its own term commits nothing before its next write. A write that a
+// failover may lose gets the time to reach the other nodes and their disks.
+std::string within_promises(const std::string& steps, const node::Promises& promises) {
   std::string patient;
   std::istringstream lines(steps);
   for (std::string line; std::getline(lines, line); patient += line + '\n') {
-    if (line.starts_with("- get: "))
+    const std::size_t indent = line.find_first_not_of(' ');
+    if (!promises.survives_failover && line.contains("- put: "))
+      line += fmt::format("\n{:{}}- sleep: 2s", "", indent);
+    if (!promises.fresh_reads && line.starts_with("- get: "))
       line = fmt::format(
           "- {{attempts: 20, steps: [heal: all, put: {{key: k9, value: nine, timeout: 1m}}, "
           "sleep: 500ms, {}]}}",
@@ -239,8 +245,7 @@ scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::N
   const std::string text = fmt::format(
       "version: 1\nname: verify\ntime_limit: 10m\nchecks: [no_crash]\nfinish: {{converge: false}}\n"
       "steps:\n{}\n",
-      kind.server().promises.fresh_reads ? verify_step.steps
-                                         : with_patient_reads(verify_step.steps));
+      within_promises(verify_step.steps, kind.server().promises));
   auto scenario = verify_step.runs_action
                       ? read_for(kind, text)
                       : std::get<scenario::Scenario>(scenario::read_without_kind(text, "verify"));

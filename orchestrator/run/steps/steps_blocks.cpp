@@ -10,6 +10,7 @@
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
+#include "orchestrator/scenario/kinds/unpromised.h"
 #include "raft/assert.h"
 
 namespace run {
@@ -136,10 +137,20 @@ class Turn final : public Chain {
            waited < time_to_elect(context.scenario().cluster);
   }
 
+  // No other seed would help, so a suite skips the scenario.
+  void excuse_by_promises(StepResult& unmet, const scenario::Scenario& scenario) const {
+    const std::string_view why = scenario::why_unpromised(scenario, step_, !unmet.needs_quorum);
+    if (why.empty() || unmet.is_undecided) return;
+    unmet.observed += fmt::format("; but the kind says that {}", why);
+    unmet.about = Expectation::About::scenario;
+    unmet.is_premise = unmet.is_unsupported = true;
+  }
+
   // Records a success. A failure becomes the outcome, because `attempts` may forgive it.
   bool conclude(StepResult result, RunContext& context) {
     if (result.step == nullptr) {
       result.step = &step_;
+      if (!result.met) excuse_by_promises(result, context.scenario());
       const bool late = !result.met && result.about == Expectation::About::time;
       // A stall at any time of a long step may have cost it its time limit.
       if (late) result.span = std::max(result.span, context.now() - *began_);

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/unpromised.h"
 #include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/language.h"
 
@@ -209,9 +210,10 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
     refuse_size(file, scenario, *kind, reading);
     refuse_workload(file, scenario, *kind, reading);
     for (const Need& need : unmet_needs(reading.needs, scenario, *kind))
-      reading.fail_for_kind(need.at, need.what, *kind, need.capability->lack, need.capability->key);
+      refuse_need(need, scenario, *kind, reading);
   }
   if (kinds == std::vector{&default_kind()}) return;
+  refuse_unpromised(file, scenario, reading);
   refuse_settings(file, scenario, reading);
   for (const NodeKind* kind : kinds) {
     if (kind->messages != kinds[0]->messages) {

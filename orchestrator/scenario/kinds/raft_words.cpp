@@ -13,6 +13,14 @@ bool holds_any_of(const Variant& value) {
   return (std::holds_alternative<Types>(value) || ...);
 }
 
+bool speaks_of_raft(const Step* step) {
+  return step->is_premise || controls_timers(*step) ||
+         holds_any_of<AgreeStep, StartStep>(step->action) ||
+         std::ranges::any_of(conditions_of(*step), asks_about_raft);
+}
+
+}  // namespace
+
 bool asks_about_raft(const Condition* condition) {
   if (const auto* leader = std::get_if<LeaderCondition>(condition))
     return leader->kind == LeaderCondition::Kind::two || leader->term;
@@ -22,14 +30,6 @@ bool asks_about_raft(const Condition* condition) {
                       StartedElectionCondition, TermAtMostCondition, RoleCondition, VoteCondition,
                       GaugeCondition, TermChangedCondition, CaughtUpCondition>(*condition);
 }
-
-bool speaks_of_raft(const Step* step) {
-  return step->is_premise || controls_timers(*step) ||
-         holds_any_of<AgreeStep, StartStep>(step->action) ||
-         std::ranges::any_of(conditions_of(*step), asks_about_raft);
-}
-
-}  // namespace
 
 bool has_timers_in_clock(const NodeKind& kind) {
   return (kind.has_wire() || has(kind, can::kLeader)) &&

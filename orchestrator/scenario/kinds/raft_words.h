@@ -7,6 +7,8 @@
 
 namespace scenario {
 
+// Whether the condition is such a word.
+bool asks_about_raft(const Condition* condition);
 // Whether the nodes are such servers, and the scenario has such a word.
 bool is_steered_by_wire(const Scenario& scenario);
 

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/kinds/unpromised.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/raft_words.h"
+
+namespace scenario {
+namespace {
+
+// A node that answers from its own copy never holds a read back.
+bool needs_fresh_reads(checks::Point point) {
+  return point == checks::Point::read_deposed_leader || point == checks::Point::read_new_leader;
+}
+
+// Whether such a step may have run before this one: it comes earlier in the file, or within the
+// same outermost step, which may be a loop.
+bool may_follow(const Scenario& scenario, const Step& step, bool (*is_such)(const Step*)) {
+  for (const Step& outermost : scenario.steps) {
+    if (&outermost == &step) return false;
+    const std::vector<Step>* inner = inner_steps(outermost);
+    const std::vector<const Step*> inside = inner ? all_steps(*inner) : std::vector<const Step*>{};
+    if (is_such(&outermost) || std::ranges::any_of(inside, is_such)) return true;
+    if (std::ranges::contains(inside, &step)) return false;
+  }
+  return false;
+}
+
+bool may_depose(const Step* step) {
+  const auto& action = step->action;
+  return std::holds_alternative<FaultStep>(action) || std::holds_alternative<ElectStep>(action) ||
+         std::holds_alternative<DisconnectStep>(action) ||
+         std::holds_alternative<TransferStep>(action) ||
+         std::holds_alternative<MembersStep>(action) || std::holds_alternative<RunStep>(action);
+}
+
+bool cuts_power(const Step* step) {
+  const auto* kill = fault_in<KillFault>(*step);
+  return kill != nullptr && kill->how.end == node::ProcessEnd::power_lost;
+}
+
+bool writes(const Step* step) {
+  const auto* operation = std::get_if<OperationStep>(&step->action);
+  return (operation != nullptr && operation->kind != node::OpKind::get) ||
+         std::holds_alternative<AgreeStep>(step->action) ||
+         std::holds_alternative<StartStep>(step->action);
+}
+
+// Some node must lead, and clients must be served, whatever the logs hold.
+bool depends_on_logs(const Condition* condition) {
+  if (const auto* leader = std::get_if<LeaderCondition>(condition))
+    return leader->kind == LeaderCondition::Kind::none || leader->is.has_value();
+  if (const auto* operation = std::get_if<OperationCondition>(condition))
+    return operation->value.has_value();
+  return asks_about_raft(condition) || std::holds_alternative<ValueCondition>(*condition) ||
+         std::holds_alternative<SnapshotCondition>(*condition) ||
+         std::holds_alternative<MessageCondition>(*condition);
+}
+
+bool expects_no_answer(const Condition* condition) {
+  const auto* operation = std::get_if<OperationCondition>(condition);
+  return operation != nullptr && (operation->is == OperationCondition::State::open ||
+                                  operation->is == OperationCondition::State::failed);
+}
+
+// Null unless each run gets to such an expectation.
+const Step* step_that_withholds_a_read(const Scenario& scenario) {
+  std::map<std::string, node::OpKind> latest;  // by client
+  for (const Step& step : scenario.steps) {
+    if (const auto* operation = std::get_if<OperationStep>(&step.action))
+      latest[operation->client] = operation->kind;
+    const auto* expect = std::get_if<ExpectStep>(&step.action);
+    const bool is_optional = step.chance || step.only_if || step.unless || step.if_supported;
+    if (expect == nullptr || is_optional || !expects_no_answer(&expect->condition)) continue;
+    const auto asked = latest.find(std::get<OperationCondition>(expect->condition).client);
+    if (asked != latest.end() && asked->second == node::OpKind::get) return &step;
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+bool is_promised(checks::Point point, const node::Promises& promises) {
+  using enum checks::Point;
+  if (needs_fresh_reads(point)) return promises.fresh_reads;
+  const bool needs_disk =
+      point == sync_before_ack || point == restart_log || point == snapshot_restart;
+  return !needs_disk || promises.survives_power_loss;
+}
+
+void refuse_unpromised(const YamlNode& file, const Scenario& scenario, Reading& reading) {
+  constexpr std::string_view kLack = "may serve stale reads";
+  const NodeKind& kind = kind_of(scenario.cluster.settings);
+  // Without `wire`, no point is demanded and no step is steered.
+  if (!kind.has_wire() || promises_of(scenario).fresh_reads) return;
+  if (const Step* step = step_that_withholds_a_read(scenario))
+    reading.fail_for_kind({step->line, 1}, "a read that must get no answer", kind, kLack);
+  const YamlNode* points = file.find("points");
+  if (points == nullptr) return;
+  for (const YamlNode& id : points->children) {
+    if (checks::find_point(id.text).transform(needs_fresh_reads).value_or(false))
+      reading.fail_for_kind(id.at, fmt::format("'{}'", id.text), kind, kLack);
+  }
+}
+
+std::string_view why_unpromised(const Scenario& scenario, const Step& step, bool is_answered) {
+  const node::Promises promises = promises_of(scenario);
+  const std::vector<const Condition*> conditions = conditions_of(step);
+  if (!promises.survives_failover && std::ranges::any_of(conditions, expects_no_answer))
+    return "it may answer a write before that is committed";
+
+  const auto* operation = std::get_if<OperationStep>(&step.action);
+  const bool expects_value =
+      operation != nullptr && (operation->kind == node::OpKind::cas ||
+                               (operation->kind == node::OpKind::get && is_answered));
+  const bool expects_state = std::ranges::any_of(conditions, depends_on_logs) ||
+                             std::holds_alternative<AgreeStep>(step.action);
+  const bool has_written = scenario.workload || may_follow(scenario, step, writes);
+  if (!has_written || (!expects_value && !expects_state)) return {};
+  if (!promises.survives_failover && may_follow(scenario, step, may_depose))
+    return "a failover may lose its writes";
+  if (!promises.survives_power_loss && may_follow(scenario, step, cuts_power))
+    return "a power loss may lose its writes";
+  return {};
+}
+
+}  // namespace scenario

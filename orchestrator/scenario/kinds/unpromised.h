@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the weaker promises of a kind rule out for a scenario. The reader, the steps and the summary
+// of a suite all ask here. Pure.
+#pragma once
+
+#include <string_view>
+
+#include "orchestrator/policy/points.h"
+#include "orchestrator/scenario/form.h"
+
+namespace scenario {
+
+// Whether a system with these promises must keep the rule whose situation this is.
+bool is_promised(checks::Point point, const node::Promises& promises);
+
+// Reports each point and step of the scenario that its kind, by what it declares, never gets to.
+void refuse_unpromised(const YamlNode& file, const Scenario& scenario, Reading& reading);
+
+// Why the kind need not meet the step's expectation; empty if it must. The checks still judge what
+// the clients saw, by the kind's weaker model. `is_answered`: the step's own request got a reply.
+//
+// Example: n1 acknowledges a write and is killed. The scenario expects n2 to deny its vote to n3,
+// which has missed that write. With `survives: []`, n2 may have missed it too.
+std::string_view why_unpromised(const Scenario& scenario, const Step& step, bool is_answered);
+
+}  // namespace scenario
