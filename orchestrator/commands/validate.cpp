@@ -86,15 +86,28 @@ Validated validated(const std::filesystem::path& file, const scenario::Overrides
           joined(engine::ignored_keys_of(*valid), scenario::surprises_in(file, overrides, *valid))};
 }
 
+void add_advice(proxy::JsonLine& json, const scenario::Advice& advice) {
+  if (advice.lines.empty()) return;
+  json.begin_array(advice.is_choice ? "add_one_of" : "add");
+  for (const scenario::KindLine& line : advice.lines) {
+    json.begin_object().field("key", line.path);
+    if (!line.is_open) json.field("value", line.value);
+    if (!line.replaces.empty()) json.field("replaces", line.replaces);
+    json.end_object();
+  }
+  json.end_array();
+}
+
 std::string validated_json(const std::string& file, const scenario::Errors& errors) {
   std::vector<std::string> each;
   for (const scenario::Error& error : errors) {
-    proxy::JsonLine(each.emplace_back())
-        .field("file", error.file)
+    proxy::JsonLine line(each.emplace_back());
+    line.field("file", error.file)
         .field("line", error.at.line)
         .field("column", error.at.column)
-        .field("message", error.message)
-        .end_line();
+        .field("message", error.message);
+    add_advice(line, error.advice);
+    line.end_line();
     each.back().pop_back();
   }
   std::string json;

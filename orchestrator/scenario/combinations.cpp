@@ -185,18 +185,21 @@ class NeedNumbers {
     scenario_value(scenario).read(expand(root, file, {}).root, reading);
     NeedSet needs;
     for (const Need& need : reading.needs)
-      if (!need.capability->key.empty()) needs.set(number_of(need.capability->key));
+      if (need.capability->remedy != nullptr) needs.set(number_of(need.capability->remedy));
     for (const std::string& word : scenario.needs)
       needs.set(number_of(word));
     return needs;
   }
 
  private:
-  std::size_t number_of(std::string_view key) {
-    return numbers_.try_emplace(std::string(key), numbers_.size()).first->second;
+  using Remedy = std::variant<decltype(Capability::remedy), std::string>;
+
+  std::size_t number_of(const Remedy& remedy) {
+    if (!std::ranges::contains(known_, remedy)) known_.push_back(remedy);
+    return static_cast<std::size_t>(std::ranges::find(known_, remedy) - known_.begin());
   }
 
-  std::map<std::string, std::size_t> numbers_;
+  std::vector<Remedy> known_;
 };
 
 }  // namespace

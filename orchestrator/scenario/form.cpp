@@ -316,13 +316,18 @@ void Reading::fail(Position at, std::string message) {
 }
 
 void Reading::fail_for_kind(Position at, std::string_view what, const NodeKind& kind,
-                            std::string_view lack, std::string_view key) {
-  if (!kind.speaks.is_binary()) key = {};
+                            std::string_view lack, Advice advice) {
+  if (!kind.speaks.is_binary()) advice = {};
   const std::string remedy =
-      key.empty() ? "" : fmt::format("; it takes {} in the kind's file", key);
+      advice.lines.empty() ? "" : fmt::format("; it takes {} in the kind's file", advice.text());
   fail(at, fmt::format("{} does not apply: the kind {} {}{}", what, kind.name, lack, remedy));
   errors.back().is_about_kind = true;
-  errors.back().key = key;
+  errors.back().advice = std::move(advice);
+}
+
+void Reading::fail_for_kind(Position at, std::string_view what, const NodeKind& kind,
+                            const Capability& lacked) {
+  fail_for_kind(at, what, kind, lacked.lack, lacked.remedy ? lacked.remedy(kind) : Advice{});
 }
 
 void Reading::refuse(const YamlNode& node, std::string_view expected, std::string_view hint) {

@@ -70,7 +70,10 @@ struct Reading {
   void fail(Position at, std::string message);
   // Reports "'append' does not apply: the kind etcd has no append".
   void fail_for_kind(Position at, std::string_view what, const NodeKind& kind,
-                     std::string_view lack, std::string_view key = {});
+                     std::string_view lack, Advice advice = {});
+  // The same with the lack and the advice of a capability.
+  void fail_for_kind(Position at, std::string_view what, const NodeKind& kind,
+                     const Capability& lacked);
   // Reports "expected a duration, found 'soon'", followed by the hint.
   void refuse(const YamlNode& node, std::string_view expected, std::string_view hint = {});
 };

@@ -12,6 +12,8 @@
 #include <tuple>
 #include <vector>
 
+#include "orchestrator/scenario/kinds/advice.h"
+
 namespace scenario {
 
 // 1-based; columns count characters, not bytes. 0:0 if the tree was not read from a file.
@@ -28,7 +30,7 @@ struct Error {
   Position at;
   std::string message;         // one line
   bool is_about_kind = false;  // the file is valid, but needs something that its kind lacks
-  std::string key{};           // of a server's file, which would provide that
+  Advice advice{};             // for a server's file, which would provide that
 
   std::string text() const;  // "scenarios/x.yaml:7:5: message"
   friend bool operator<(const Error& a, const Error& b) {

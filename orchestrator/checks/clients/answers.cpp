@@ -10,6 +10,7 @@
 #include "orchestrator/checks/liveness/obligations.h"
 #include "orchestrator/checks/servers/resignations.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/scenario/kinds/advice.h"
 #include "orchestrator/workloads/queue/resizes.h"
 #include "proxy/wire/seconds.h"
 
@@ -289,9 +290,9 @@ class AnswersCome final : public Check {
     if (!owed.is_promised) {
       doubt_ = fmt::format(
           "{}, although {} had been healthy and connected since {}. The kind does not say whether "
-          "they must serve: add `promises: {{available: majority}}`, or `all` if it needs every "
-          "node",
-          what, who, run().incidents().clock(owed.from));
+          "they must serve: add {}, or `all` if it needs every node",
+          what, who, run().incidents().clock(owed.from),
+          scenario::advice::majority_serves().text());
       return;
     }
     Violation violation{

@@ -98,15 +98,16 @@ std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path
 
 // A remedy for one error would mislead if another has none.
 std::string main_reason(const scenario::Errors& errors) {
-  const auto final = std::ranges::find_if(errors, [](const auto& one) { return one.key.empty(); });
+  const auto final =
+      std::ranges::find_if(errors, [](const auto& one) { return one.advice.lines.empty(); });
   return (final != errors.end() ? *final : errors.front()).message;
 }
 
 // Empty if one of the errors has no remedy.
 std::string keys_against(const scenario::Errors& errors) {
-  std::set<std::string_view> keys;
+  std::set<std::string> keys;
   for (const scenario::Error& error : errors)
-    keys.insert(error.key);
+    keys.insert(error.advice.text());
   return keys.contains("") ? "" : fmt::format("{}", fmt::join(keys, ", "));
 }
 

@@ -6,17 +6,19 @@
 #include <fmt/format.h>
 
 #include "node/client/reply_shapes.h"
+#include "orchestrator/scenario/kinds/advice.h"
 
 namespace engine {
 namespace {
 
-std::string_view client_advice_for(const VerifyStep& step, const WireSurvey* survey,
-                                   const FinishedRun& run) {
+std::string client_advice_for(const VerifyStep& step, const scenario::NodeKind& kind,
+                              const WireSurvey* survey, const FinishedRun& run) {
   const bool has_misread = run.exit_code == kFail && confirmed_write_of(survey);
   if (step.shows == kServes && has_misread)
     return "The server is at fault: reads do return its writes, but only after a while. It may "
            "reply before the write is committed and applied, or serve stale reads. If it does that "
-           "on purpose, say `promises: {stale: [read]}`.";
+           "on purpose, say " +
+           scenario::advice::stale_reads(kind).text() + '.';
   if (step.shows == kServes) return "Check `value` and `missing` under `read`.";
   if (step.word == "cas")
     return "squall also creates a key with `cas`, and `{from}` is then empty. If the server has "
@@ -25,9 +27,10 @@ std::string_view client_advice_for(const VerifyStep& step, const WireSurvey* sur
   if (step.word == "leader") return "Check `leader` under `status`.";
   if (step.word == "members") return "Check `join`, `add_member`, `remove_member` and `voters`.";
   if (step.word == "read")
-    return "If the server cannot store spaces or long values as they are, add `value_encoding: "
-           "hex`. If a read has returned the previous value, the server replies before the write "
-           "is committed.";
+    return fmt::format(
+        "If the server cannot store spaces or long values as they are, add {}. If a read has "
+        "returned the previous value, the server replies before the write is committed.",
+        scenario::advice::hex_values().text());
   if (step.needs == (kForms | kServes) && step.shows == 0 && step.word.empty() &&
       !step.needs_supervisor)
     return "The server is at fault, unless it has a fixed primary: the same requests succeeded "
@@ -61,15 +64,18 @@ std::string fault_of_server(const scenario::NodeKind& kind, const FinishedRun& r
 std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& scenario,
                        const FinishedRun& run, const Recorder& recorder, const WireSurvey* survey) {
   const scenario::NodeKind& kind = *scenario.cluster.settings.kind;
+  const std::string joining = scenario::advice::joining_starts().text();
   const bool may_have_come_early = !recorder.has_begun_steps() && run.reason.check == "no_crash" &&
                                    kind.server().spec.starts == node::Starts::together;
   if (may_have_come_early)
     return "A node has exited before the cluster formed. If it needs the first node to be there, "
-           "say `starts: joining`. Otherwise the server is at fault.";
+           "say " +
+           joining + ". Otherwise the server is at fault.";
   if (std::string fault = fault_of_server(kind, run); !fault.empty()) return fault;
   if (!recorder.were_all_ready(scenario.cluster.nodes))
     return "Check `command`, `setup` and `ready`, and that a `driver` answers `init`. If a node "
-           "exits because the first one is not there yet, say `starts: joining`.";
+           "exits because the first one is not there yet, say " +
+           joining + '.';
   if (!recorder.has_begun_steps()) {
     return "Do the nodes find each other at their addresses? Do `initiate`, `after_start` and "
            "`formed` succeed? Does the `client` or `driver` get a write through, and does a read "
@@ -82,14 +88,14 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
            "without a pause, or forward a request to itself?";
   if (run.reason.check == "faults_took_effect")
     return "The nodes sent each other nothing during the fault. Do they form one cluster?";
-  const std::string_view on_client =
-      kind.server().has_client ? client_advice_for(verify_step, survey, run) : "";
+  const std::string on_client =
+      kind.server().has_client ? client_advice_for(verify_step, kind, survey, run) : "";
   const bool may_be_stale = kind.server().has_client && kind.server().promises.fresh_reads &&
                             verify_step.shows != kServes && !verify_step.wipes_all &&
                             verify_step.steps.contains("- get: ");
-  return std::string(on_client.empty() ? verify_step.advice : on_client) +
-         (may_be_stale ? " If a node answers reads from its own copy, they can be stale: say "
-                         "`promises: {stale: [read]}`."
+  return (on_client.empty() ? std::string(verify_step.advice) : on_client) +
+         (may_be_stale ? " If a node answers reads from its own copy, they can be stale: say " +
+                             scenario::advice::stale_reads(kind).text() + '.'
                        : "");
 }
 

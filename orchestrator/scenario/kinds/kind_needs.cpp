@@ -16,9 +16,12 @@ namespace {
 using can::lists;
 
 // A scenario with points is about Raft, and any write will do.
+bool is_about_raft(const Scenario& scenario, const NodeKind& kind) {
+  return !scenario.points.empty() && kind.has_wire();
+}
+
 bool may_swap_for_points(const Scenario& scenario, const NodeKind& kind) {
-  return !scenario.points.empty() && kind.has_wire() && !has(kind, can::kAppend) &&
-         has(kind, can::kCas);
+  return is_about_raft(scenario, kind) && !has(kind, can::kAppend) && has(kind, can::kCas);
 }
 
 void replace_appends_by_swaps(WorkloadSpec& workload) {
@@ -59,6 +62,13 @@ std::vector<Need> unmet_needs(std::vector<Need> needs, const Scenario& scenario,
   return needs;
 }
 
+void refuse_need(const Need& need, const Scenario& scenario, const NodeKind& kind,
+                 Reading& reading) {
+  const bool would_swap = need.capability == &can::kAppendWorkload && is_about_raft(scenario, kind);
+  if (!would_swap) return reading.fail_for_kind(need.at, need.what, kind, *need.capability);
+  reading.fail_for_kind(need.at, need.what, kind, "has neither append nor cas", advice::cas(kind));
+}
+
 // The C header has no such call for a kind that answers clients itself.
 bool reports_acceptance(const NodeKind& kind) {
   return kind.has_store() || kind.has_wire() ||
@@ -71,7 +81,7 @@ bool is_no_server(const NodeKind& kind) {
 
 // The words of `needs`. Any other one is a setting that the kind must list.
 constexpr std::pair<std::string_view, Capability> kStatedNeeds[] = {
-    {"accepted", {reports_acceptance, "does not say when it accepts a command", can::kWireKey}},
+    {"accepted", {reports_acceptance, "does not say when it accepts a command", advice::wire}},
     {"speed",
      {[](can::Kind k) { return !lists(k.serves, "slowly"); },
       "may hold entries until its next heartbeat"}},
@@ -90,7 +100,7 @@ constexpr std::pair<std::string_view, Capability> kStatedNeeds[] = {
      {[](can::Kind k) { return !k.server().stops_removed; }, "has a removed node stopped at once"}},
     {"frequent_snapshots",
      {can::kSnapshotThreshold.is_met, "cannot lower its snapshot threshold",
-      "`settings: [snapshot_threshold]`"}},
+      advice::threshold_setting}},
     {"no_pre_vote", can::kNoPreVote},
     {"no_check_quorum", can::kNoCheckQuorum},
     {"pre_vote", can::kPreVote},
@@ -98,23 +108,23 @@ constexpr std::pair<std::string_view, Capability> kStatedNeeds[] = {
     {"snapshot_threshold", can::kSnapshots},
     {"noop_on_election",
      {[](can::Kind k) { return k.has_wire() || lists(k.settings, "noop_on_election"); },
-      "does not list it in its settings", can::kWireKey}}};
+      "does not list it in its settings", advice::wire}}};
 
 void refuse_stated_needs(const YamlNode& needs, const NodeKind& kind, bool needs_wire,
                          Reading& reading) {
   for (const YamlNode& need : needs.children) {
-    const auto refuse = [&](std::string_view lack, std::string_view key) {
-      reading.fail_for_kind(need.at, fmt::format("'needs: {}'", need.text), kind, lack, key);
-    };
+    const std::string what = fmt::format("'needs: {}'", need.text);
     const auto* known =
         std::ranges::find(kStatedNeeds, need.text, [](const auto& one) { return one.first; });
     if (known == std::end(kStatedNeeds)) {
-      if (!lists(kind.settings, need.text)) refuse("does not list it in its settings", {});
+      if (!lists(kind.settings, need.text))
+        reading.fail_for_kind(need.at, what, kind, "does not list it in its settings");
     } else if (need.text == "check_quorum" && needs_wire) {
-      refuse("does not report its leader, and a leader resigns without a message",
-             "`evidence: [leader]`");
+      reading.fail_for_kind(need.at, what, kind,
+                            "does not report its leader, and a leader resigns without a message",
+                            advice::leader(kind));
     } else if (!has(kind, known->second)) {
-      refuse(known->second.lack, known->second.key);
+      reading.fail_for_kind(need.at, what, kind, known->second);
     }
   }
 }
@@ -124,13 +134,12 @@ void refuse_workload(const YamlNode& file, const Scenario& scenario, const NodeK
   const YamlNode* workload = file.find("workload");
   if (workload == nullptr || !scenario.workload) return;
   if (!kind.takes_requests())
-    return reading.fail_for_kind(workload->key_at, "'workload'", kind, can::kRequests.lack,
-                                 can::kRequests.key);
+    return reading.fail_for_kind(workload->key_at, "'workload'", kind, can::kRequests);
   for (const char* key : {"at", "abandon", "remote_drivers"}) {
     const YamlNode* given = workload->find(key);
     if (given != nullptr && given->text != "false" && !kind.speaks.has_driver)
       reading.fail_for_kind(given->key_at, fmt::format("'{}'", key), kind,
-                            "is no server with a driver", "");
+                            "is no server with a driver");
   }
   if (scenario.workload->is_of_registers() && has(kind, can::kRead)) return;
   const std::string_view type = name_of(scenario.workload->type);
@@ -139,7 +148,7 @@ void refuse_workload(const YamlNode& file, const Scenario& scenario, const NodeK
   reading.fail_for_kind(
       given != nullptr ? given->key_at : workload->key_at, fmt::format("'type: {}'", type), kind,
       kind.speaks.has_driver ? "does not list it in its workloads" : "is no server with a driver",
-      kind.server().has_client ? "a `driver` with `workloads`" : "`workloads`");
+      scenario.workload->is_of_registers() ? Advice{} : advice::workload(kind, type));
 }
 
 // A scenario that can do without the wire still runs if that cannot be decoded.
@@ -164,7 +173,7 @@ void refuse_size(const YamlNode& file, const Scenario& scenario, const NodeKind&
   reading.fail_for_kind(
       cluster != nullptr ? cluster->key_at : file.at, fmt::format("'nodes: {}'", nodes), kind,
       fmt::format("has {} {} nodes", is_fixed ? "exactly" : "ports for only", size),
-      "`{peers:...}`, and no fixed size");
+      advice::any_size(kind));
 }
 
 void fit_workload(Scenario& scenario, const NodeKind& kind) {

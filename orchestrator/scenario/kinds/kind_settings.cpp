@@ -14,10 +14,13 @@ namespace {
 using can::lists;
 
 // Of a server's file, which would let a scenario have the setting.
-std::string_view key_for_setting(std::string_view setting) {
-  if (setting == "snapshot_threshold") return can::kSnapshots.key;
-  if (setting == "voters") return can::kMembers.key;
-  return lists({"election_timeout", "heartbeat_interval", "pre_vote"}, setting) ? "`settings`" : "";
+Advice advice_for_setting(const NodeKind& kind, std::string_view setting) {
+  if (setting == "snapshot_threshold")
+    return has(kind, can::kSnapshots) ? advice::threshold_setting(kind) : advice::snapshots(kind);
+  if (setting == "voters") return advice::members(kind);
+  const bool has_placeholder =
+      lists({"election_timeout", "heartbeat_interval", "pre_vote"}, setting);
+  return has_placeholder ? advice::settings(kind) : Advice{};
 }
 
 // A scenario with a fixed threshold writes more instead (`past_snapshot`). What it needs of the
@@ -91,7 +94,7 @@ void refuse_settings(const YamlNode& file, const Scenario& scenario, Reading& re
     for (const YamlNode& entry : settings.children) {
       if (!is_refused_setting(kind, entry)) continue;
       reading.fail_for_kind(entry.key_at, fmt::format("'{}'", entry.key), kind,
-                            "has no such setting", key_for_setting(entry.key));
+                            "has no such setting", advice_for_setting(kind, entry.key));
     }
   });
 }

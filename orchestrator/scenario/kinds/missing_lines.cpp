@@ -15,34 +15,34 @@ std::vector<MissingLine> missing_lines(const NodeKind& kind) {
   const bool is_shipped = !kind.source.starts_with('/');
   if (!kind.speaks.is_binary() || is_shipped || !has(kind, can::kRead)) return {};
   const ServerKind& server = kind.server();
-  const auto request = [&server](const std::string& name) {
-    return server.has_client ? fmt::format("client: {{{}: ...}}", name)
-                             : fmt::format("operations: [..., {}]", name);
-  };
+  const auto first_of = [&kind](auto remedy) { return remedy(kind).lines.front(); };
   std::vector<MissingLine> all;
   const auto add_if = [&all](bool is_missing, MissingLine line) {
     if (is_missing) all.push_back(std::move(line));
   };
-  add_if(!kind.has_wire(),
-         {wire, "wire: {port: N}", "if it runs Raft", "checks Raft's rules on its messages"});
+  add_if(!kind.has_wire(), {wire,
+                            {"wire", "{port: N}", /*is_open=*/true},
+                            "if it runs Raft",
+                            "checks Raft's rules on its messages"});
   add_if(!can::lists(server.tolerated_clocks, "rate") && !server.reads_by_lease,
-         {clocks, "promises: {clocks: [rate]}", "if it has no leases",
+         {clocks, advice::clock_rates(kind), "if it has no leases",
           "lets a scenario choose the leader"});
   add_if(kind.persists && !has(kind, can::kSnapshots),
-         {snapshots, "fixed: {snapshot_threshold: N}", "if it takes a snapshot every N entries",
+         {snapshots, first_of(advice::snapshots), "if it takes a snapshot every N entries",
           "runs the scenarios with snapshots"});
-  add_if(!has(kind, can::kCas), {cas, request("cas"), "if it has a compare-and-set",
+  add_if(!has(kind, can::kCas), {cas, first_of(advice::cas), "if it has a compare-and-set",
                                  "finds a reply that belongs to another command"});
-  add_if(!has(kind, can::kDelete),
-         {deletes, request("delete"), "if it has a delete", "finds deleted keys that return"});
-  add_if(!has(kind, can::kDeduplicates),
-         {sessions, "sessions: true", "if it executes the requests with one {id} only once",
-          "finds retries that take effect twice"});
+  add_if(!has(kind, can::kDelete), {deletes, first_of(advice::deletes), "if it has a delete",
+                                    "finds deleted keys that return"});
+  add_if(!has(kind, can::kDeduplicates), {sessions, first_of(advice::sessions),
+                                          "if it executes the requests with one {id} only once",
+                                          "finds retries that take effect twice"});
   add_if(server.promises.survives_power_loss && !server.survives_posix,
-         {posix, "promises: {disk_model: posix}", "if it syncs folders too",
+         {posix, advice::posix_disks(), "if it syncs folders too",
           "finds renames that a power loss undoes"});
   add_if(server.fixed.snapshot_threshold > 0,
-         {threshold, "settings: [snapshot_threshold]", "if its command takes {snapshot_threshold}",
+         {threshold, first_of(advice::threshold_setting),
+          "in place of the fixed one, if its command takes {snapshot_threshold}",
           "tries several thresholds, and takes less time"});
   return all;
 }
@@ -51,8 +51,8 @@ std::string text_of(const std::vector<MissingLine>& lines) {
   constexpr std::size_t kShown = 3;
   std::string text = lines.empty() ? "" : "With these lines the kind's file would find more:\n";
   for (std::size_t i = 0; i < std::min(lines.size(), kShown); ++i)
-    text +=
-        fmt::format("  {:<30}  {}\n      {}\n", lines[i].line, lines[i].gain, lines[i].condition);
+    text += fmt::format("  {:<30}  {}\n      {}\n", lines[i].line.yaml(), lines[i].gain,
+                        lines[i].condition);
   return text;
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "orchestrator/scenario/kinds/advice.h"
 #include "orchestrator/scenario/kinds/kind.h"
 
 namespace scenario {
@@ -22,7 +23,7 @@ struct MissingLine {
     threshold
   };
   About about{};
-  std::string line;
+  KindLine line;
   std::string condition;  // under which the line is true of a server: "if it has a delete"
   std::string gain;       // "finds deleted keys that return"
 };

@@ -18,37 +18,40 @@ inline constexpr std::string_view kUnseen =
 
 // Roles, terms and logs.
 inline constexpr Capability kShowsRoles{[](Kind k) { return reports_roles(k) || k.has_wire(); },
-                                        "reports no roles", "`wire`, or `evidence: [leader]`"};
+                                        "reports no roles", advice::roles};
 // Of the targets `leader`, `follower` and `followers`, which squall can guess to aim a fault.
 inline constexpr Capability kNamesByRole = kShowsRoles;
 inline constexpr Capability kShowsElections{
-    [](Kind k) { return !k.speaks.is_polled || k.has_wire(); }, kUnseen, kWireKey};
+    [](Kind k) { return !k.speaks.is_polled || k.has_wire(); }, kUnseen, advice::wire};
 inline constexpr Capability kShowsEntries{[](Kind k) { return has(k, kApplied) || k.has_wire(); },
-                                          kApplied.lack, kWireKey};
+                                          kApplied.lack, advice::wire};
 inline constexpr Capability kTakesEntries{
-    [](Kind k) { return has(k, kApplied) || k.takes_requests(); }, kRequests.lack, kClientKey};
+    [](Kind k) { return has(k, kApplied) || k.takes_requests(); }, kRequests.lack,
+    advice::requests};
 inline constexpr Capability kShowsLog{[](Kind k) { return k.has_store() || k.has_wire(); },
-                                      kKeepsLog, kWireKey};
+                                      kKeepsLog, advice::wire};
 inline constexpr Capability kSizes{
     [](Kind k) { return k.has_store() || lists(k.evidence, "sizes"); }, kKeepsLog};
 inline constexpr Capability kIndexes{
-    [](Kind k) { return lists(k.serves, "log_indexes") || k.has_wire(); }, kOwnIndexes, kWireKey};
+    [](Kind k) { return lists(k.serves, "log_indexes") || k.has_wire(); }, kOwnIndexes,
+    advice::wire};
 inline constexpr Capability kPredictableIndexes{[](Kind k) { return !k.has_wire(); }, kOwnIndexes};
 inline constexpr Capability kTermNumbers{
     [](Kind k) { return lists(k.serves, "terms") || k.has_wire(); },
-    "numbers its terms in its own way", kWireKey};
+    "numbers its terms in its own way", advice::wire};
 
 // Messages.
 inline constexpr Capability kLabels{
-    [](Kind k) { return lists(k.serves, "message_types") || k.has_wire(); }, kNoLabels, kWireKey};
+    [](Kind k) { return lists(k.serves, "message_types") || k.has_wire(); }, kNoLabels,
+    advice::wire};
 inline constexpr Capability kOwnLabels{[](Kind k) { return lists(k.serves, "message_types"); },
                                        kNoLabels};
 inline constexpr Capability kShowsReplies{
-    [](Kind k) { return !k.speaks.sends_packets || k.has_wire(); }, kUnseen, kWireKey};
+    [](Kind k) { return !k.speaks.sends_packets || k.has_wire(); }, kUnseen, advice::wire};
 inline constexpr Capability kSelectsEntries{[](Kind k) { return has(k, kCauses) || k.has_wire(); },
                                             kCauses.lack};
 inline constexpr Capability kSelectsPreVotes{
-    [](Kind k) { return has(k, kPreVote) || k.has_wire(); }, kPreVote.lack, kPreVote.key};
+    [](Kind k) { return has(k, kPreVote) || k.has_wire(); }, kPreVote.lack, kPreVote.remedy};
 inline constexpr Capability kSingleMessages{
     [](Kind k) { return !k.has_wire(); },
     "uses TCP, which cannot repeat or reorder one message. 'fault: hold' stalls the "
@@ -80,7 +83,7 @@ inline constexpr Capability kFailedCas{
     [](Kind k) { return k.speaks.has_texts || k.speaks.has_driver; },
     "speaks lin-kv, where a failed cas returns no value"};
 inline constexpr Capability kLearnerRequests{[](Kind k) { return !k.server().has_client; },
-                                             "has no request for learners", "a `driver`"};
+                                             "has no request for learners", advice::learners};
 
 // From 2025 on the lab's service has a conditional put in place of the append, and so have its
 // tests.
@@ -88,22 +91,22 @@ inline bool swaps_for_appends(Kind kind) {
   return kind.has_clerks() && !has(kind, kAppend) && has(kind, kCas);
 }
 inline constexpr Capability kAppendWorkload{
-    [](Kind k) { return has(k, kAppend) || swaps_for_appends(k); }, kAppend.lack, kAppend.key};
+    [](Kind k) { return has(k, kAppend) || swaps_for_appends(k); }, kAppend.lack, kAppend.remedy};
 
 inline constexpr Capability kWatchJumps{
     [](Kind k) { return lists(k.server().watches, "any_revision"); },
-    "does not list any_revision in its watches", "`watches`"};
+    "does not list any_revision in its watches", advice::watches};
 inline constexpr Capability kWatchProgress{
     [](Kind k) { return lists(k.server().watches, "progress"); },
-    "does not list progress in its watches", "`watches`"};
+    "does not list progress in its watches", advice::watches};
 inline constexpr Capability kWatchSlowReads{
     [](Kind k) { return lists(k.server().watches, "slow_reads"); },
-    "does not list slow_reads in its watches", "`watches`"};
+    "does not list slow_reads in its watches", advice::watches};
 
 template <std::size_t Action>
 inline constexpr Capability kAdministers{
     [](Kind k) { return lists(k.server().administration, workloads::kAdministration[Action]); },
-    "does not list it in its administration", "`administration`"};
+    "does not list it in its administration", advice::administration};
 // In the order of workloads::kAdministration.
 inline constexpr std::array<Capability, workloads::kAdministration.size()> kAdministration{
     kAdministers<0>, kAdministers<1>, kAdministers<2>, kAdministers<3>, kAdministers<4>};
@@ -120,17 +123,18 @@ inline constexpr Capability kRepeatsFirstStart{
 inline constexpr Capability kOwnAddresses{
     [](Kind k) { return !k.server().spec.layout.is_on_loopback; },
     "has all its nodes on the loopback address"};
-inline constexpr Capability kElects{[](Kind k) {
-                                      return (k.speaks.takes_time && lists(k.serves, "elect")) ||
-                                             has_timers_in_clock(k);
-                                    },
-                                    "may not vote while its timers are frozen", kClockKeys};
+inline constexpr Capability kElects{
+    [](Kind k) {
+      return (k.speaks.takes_time && lists(k.serves, "elect")) || has_timers_in_clock(k);
+    },
+    "may not vote while its timers are frozen", advice::steered_clocks};
 inline constexpr Capability kPersists{[](Kind k) { return k.persists; }, "persists nothing",
-                                      "`persists: true`"};
+                                      advice::persistence};
 inline constexpr Capability kOwnDisk{[](Kind k) { return k.program().has_disk; },
                                      "has no disk of its own"};
 inline constexpr Capability kFrozenTimers{
-    [](Kind k) { return k.speaks.takes_time || has_timers_in_clock(k); }, kOwnClock, kClockKeys};
+    [](Kind k) { return k.speaks.takes_time || has_timers_in_clock(k); }, kOwnClock,
+    advice::steered_clocks};
 inline constexpr Capability kWrongClock{
     [](Kind k) { return k.speaks.takes_time || is_scheduled(k); }, kOwnClock};
 inline constexpr Capability kCopiedMessages{

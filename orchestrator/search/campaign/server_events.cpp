@@ -19,7 +19,7 @@ std::string missing_for(ServerEvent event, const scenario::NodeKind& kind) {
     case ServerEvent::election:
       return kind.has_wire() || has(kind, can::kLeader)
                  ? ""
-                 : "not visible without `evidence: [leader]` or `wire`";
+                 : "not visible without " + scenario::advice::roles(kind).text();
     case ServerEvent::truncation:
       return kind.has_wire() ? "" : "not visible without `wire`";
     case ServerEvent::snapshot_installed:
@@ -27,9 +27,9 @@ std::string missing_for(ServerEvent event, const scenario::NodeKind& kind) {
       if (!kind.has_wire()) return "not visible without `wire`";
       return varies_snapshots ? "" : "`thresholds` can lower the number of retained entries";
     case ServerEvent::membership_change:
-      return has(kind, can::kMembers) ? "" : "needs `serves: [members]`";
+      return has(kind, can::kMembers) ? "" : "needs " + scenario::advice::members(kind).text();
     case ServerEvent::learner:
-      return has(kind, can::kLearners) ? "" : "needs `serves: [members, learners]`";
+      return has(kind, can::kLearners) ? "" : "needs " + scenario::advice::learners(kind).text();
     case ServerEvent::action:
       return kind.server().actions.empty() ? "needs `actions`" : "";
     case ServerEvent::lost_write:
