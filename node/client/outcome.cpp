@@ -49,7 +49,9 @@ class Classifier {
     if (says("mismatch", Meaning::unmatched)) return {Kind::mismatch};
     if (says("unchanged", Meaning::unmatched)) return {Kind::unchanged};
     if (has_succeeded()) return {Kind::ok};
-    const bool finds_nothing = request_ == "delete" && has_shape(request_, Meaning::unmatched);
+    const bool finds_nothing = request_ == "delete" &&
+                               asked_.described.find("missing") == nullptr &&
+                               has_shape(request_, Meaning::unmatched);
     return finds_nothing ? Outcome{Kind::missing} : unclear();
   }
 
@@ -76,9 +78,10 @@ class Classifier {
     // If a follower's refusal looks the same, the shape does not show that a key is missing.
     const bool is_like_refusal =
         has_shape("write", Meaning::refuted) && !has_shape("write", Meaning::done);
-    if (says("missing", Meaning::missing) ||
-        (has_shape("read", Meaning::missing) && !is_like_refusal))
-      return {Kind::missing};
+    const bool is_missing = asked_.described.find("missing") != nullptr
+                                ? says("missing", Meaning::missing)
+                                : has_shape("read", Meaning::missing) && !is_like_refusal;
+    if (is_missing) return {Kind::missing};
     if (!has_succeeded()) return unclear();
 
     const ReplyShapes::Sample* confirmed = shapes_.first("read", Meaning::done);
