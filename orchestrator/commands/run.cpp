@@ -150,6 +150,27 @@ int write_junit(const fs::path& file, const engine::SuiteResult& result,
   return written || result.exit_code != engine::kPass ? result.exit_code : engine::kHarnessError;
 }
 
+// Returns the exit code of the command.
+int write_markdown(const engine::SuiteSummary& summary, const engine::RunOptions& options,
+                   report::ConsoleLog& console) {
+  if (options.markdown.empty()) return summary.exit_code;
+  engine::make_folder_among_runs(options.markdown, options.out);
+  const squall::Result<void> written = engine::write_output(
+      options.markdown, engine::for_sharing(engine::summary_markdown(summary)));
+  if (!written) console.warn("--markdown: " + written.error());
+  return written || summary.exit_code != engine::kPass ? summary.exit_code : engine::kHarnessError;
+}
+
+// For a command that ends before its scenarios run. Returns the exit code.
+int report_early_end(const engine::SuiteResult& result, std::size_t not_run,
+                     const std::vector<engine::SkippedScenario>& skipped,
+                     const engine::RunOptions& options, report::ConsoleLog& console) {
+  engine::SuiteSummary summary(result.runs, skipped, result.exit_code);
+  summary.not_run = not_run;
+  write_markdown(summary, options, console);
+  return write_junit(options.junit, result, skipped, console);
+}
+
 // More would bury the result under their lines.
 constexpr std::size_t kMaxListed = 20;
 
@@ -222,13 +243,7 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
     console.prose(report::indented(note, 0));
   if (options.keep != engine::Keep::never)
     write_page(summary, files, is_suite, began, options, console);
-  if (!options.markdown.empty()) {
-    engine::make_folder_among_runs(options.markdown, options.out);
-    const squall::Result<void> written = engine::write_output(
-        options.markdown, engine::for_sharing(engine::summary_markdown(summary)));
-    if (!written) console.warn("--markdown: " + written.error());
-    if (!written && result.exit_code == engine::kPass) result.exit_code = engine::kHarnessError;
-  }
+  result.exit_code = write_markdown(summary, options, console);
   return write_junit(options.junit, result, skipped, console,
                      is_suite ? engine::summary_text(summary, false) : "");
 }
@@ -285,13 +300,14 @@ int run(engine::RunOptions options) {
   options.is_brief = engine::has_other_kind(options) && chosen > kMaxListed &&
                      scenario::kind_of(files->front().scenario.cluster.settings).speaks.is_binary();
   std::vector<std::string> notes;
-  if (const int exit_code = fit_to_time_scales(*files, options, console, notes)) return exit_code;
+  if (const int exit_code = fit_to_time_scales(*files, options, console, notes))
+    return report_early_end({{}, exit_code}, chosen, skipped, options, console);
   warn_of_surprises(*files, console);
   if (const search::Baseline baseline = try_tests(*files, options, console);
       baseline.exit_code != engine::kPass) {
     engine::SuiteResult stopped{{}, baseline.exit_code};
     if (baseline.exit_code < engine::kSignalled) stopped.runs.push_back(baseline.record);
-    return write_junit(options.junit, stopped, skipped, console);
+    return report_early_end(stopped, chosen, skipped, options, console);
   }
   const engine::SuiteResult result =
       engine::run_rounds(*files, skipped.size(), options, style, console);

@@ -22,6 +22,7 @@ Case case_of(const RunRecord& run) {
   Case one{run.path, run.title(), run.topic, SuiteSummary::kPassed, run.documented, run.folder};
   one.seconds = run.figures.wall_seconds;
   one.run_again = run.run_again;
+  one.varied = run.varied;
   one.named = run.figures.named;
   one.reached = run.figures.reached;
   if (run.passed()) return one;

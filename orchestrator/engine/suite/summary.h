@@ -39,6 +39,7 @@ struct SuiteSummary {
     std::string run_again{};
     checks::PointCounts named{};  // as in the figures of that run
     checks::PointCounts reached{};
+    std::vector<std::string> varied{};  // the settings of its variant in a comparison
   };
   struct RuleRow {
     const checks::RaftRule* rule = nullptr;

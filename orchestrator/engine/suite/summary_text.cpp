@@ -13,14 +13,19 @@
 namespace engine {
 namespace {
 
+// The later paragraphs of a message draw a counterexample, which needs its own lines.
 std::string on_one_line(std::string text) {
+  text.erase(std::min(text.find("\n\n"), text.size()));
   std::ranges::replace(text, '\n', ' ');
   return text;
 }
 
+// Only the first paragraph is cut: a part of a counterexample would be none.
 std::string first_lines(const std::string& message, std::size_t most) {
   constexpr std::size_t kWidth = report::kPageWidth - 2;
   std::vector<std::string> lines = report::wrapped_lines(message, kWidth);
+  if (lines.size() > most)
+    lines = report::wrapped_lines(message.substr(0, message.find("\n\n")), kWidth);
   if (lines.size() > most) {
     lines[most - 1] = report::shortened(lines[most - 1] + ' ' + lines[most], kWidth);
     lines.resize(most);
@@ -29,6 +34,28 @@ std::string first_lines(const std::string& message, std::size_t most) {
   for (const std::string& line : lines)
     text += "  " + line + '\n';
   return text;
+}
+
+// Its path, with its variant if it has one.
+std::string label_of(const SuiteSummary::Case& one) {
+  return one.varied.empty() ? one.path
+                            : fmt::format("{}, {}", one.path, fmt::join(one.varied, ", "));
+}
+
+std::string comparison_in_markdown(const Comparison& comparison) {
+  std::string text;
+  for (const std::vector<std::string>& row : comparison.rows) {
+    const bool is_heading = text.empty();
+    text += is_heading ? "\n|" : "|";
+    for (const std::string& cell : row)
+      text += fmt::format(" {} |", markup_escaped(cell));
+    text += '\n';
+    if (is_heading)
+      text +=
+          fmt::format("|---|{}\n", fmt::join(std::vector<std::string>(row.size() - 1, "--:|"), ""));
+  }
+  if (comparison.notes.empty()) return text;
+  return text + '\n' + markup_escaped(fmt::format("{}", fmt::join(comparison.notes, " "))) + '\n';
 }
 
 // The id stands for the rule's statement, which leaves the room to what happened.
@@ -87,7 +114,7 @@ std::string reasons_for(const SuiteSummary& summary, SuiteSummary::Outcome outco
   std::size_t count = 0;
   for (const SuiteSummary::Case& one : summary.cases) {
     if (one.outcome != outcome || ++count > kShown) continue;
-    text += fmt::format("{}  {}\n", word, report::printable(one.path));
+    text += fmt::format("{}  {}\n", word, report::printable(label_of(one)));
     text += first_lines(one.reason, 3);
   }
   return count > kShown ? text + fmt::format("and {} more that are {}\n", count - kShown, word)
@@ -211,6 +238,7 @@ std::string summary_markdown(const SuiteSummary& summary) {
   out += causes_in_markdown(summary.causes);
   if (!summary.run_failures.empty())
     out += "\n<pre>" + markup_escaped(summary.run_failures) + "</pre>\n";
+  out += comparison_in_markdown(summary.comparison);
   if (!summary.rules.empty()) out += "\n| rule | source | result |\n|---|---|---|\n";
   for (const SuiteSummary::RuleRow& row : summary.rules)
     out += fmt::format("| {} | {} | {} |\n", row.rule->title, row.rule->source, row.status());
@@ -222,7 +250,7 @@ std::string summary_markdown(const SuiteSummary& summary) {
     out += "\n| scenario | outcome | reason |\n|---|---|---|\n";
   for (const SuiteSummary::Case& one : summary.cases) {
     if (one.outcome == SuiteSummary::kPassed) continue;
-    out += fmt::format("| {} | {} | {} |\n", markup_escaped(one.path),
+    out += fmt::format("| {} | {} | {} |\n", markup_escaped(label_of(one)),
                        SuiteSummary::kOutcomeNames.at(one.outcome),
                        markup_escaped(on_one_line(one.reason)));
   }
