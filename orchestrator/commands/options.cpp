@@ -28,12 +28,12 @@ const std::map<std::string, engine::Keep> kKeep = {{"always", engine::Keep::alwa
                                                    {"never", engine::Keep::never}};
 
 // Durations are spelled as in scenarios: "250ms".
-scenario::Duration duration_from(const std::string& option, const std::string& text) {
+scenario::Duration duration_from(const std::string& option, const std::string& text,
+                                 scenario::Duration least, scenario::Duration most) {
   // The hint for scenarios is in milliseconds, but these options take seconds or more.
   if (!text.empty() && text.find_first_not_of("0123456789.") == std::string::npos)
     throw CLI::ValidationError(option, fmt::format("a duration needs a unit: {}s", text));
-  const squall::Result<scenario::Duration> duration =
-      scenario::parse_duration(text, std::chrono::milliseconds(1), std::chrono::hours(240));
+  const squall::Result<scenario::Duration> duration = scenario::parse_duration(text, least, most);
   if (!duration) throw CLI::ValidationError(option, duration.error());
   return *duration;
 }
@@ -99,10 +99,13 @@ CLI::Validator any_count() {
 }
 
 void add_duration(CLI::App& app, const std::string& option,
-                  std::optional<scenario::Duration>& duration, const std::string& help) {
+                  std::optional<scenario::Duration>& duration, const std::string& help,
+                  scenario::Duration least, scenario::Duration most) {
   app.add_option_function<std::string>(
          option,
-         [&duration, option](const std::string& text) { duration = duration_from(option, text); },
+         [=, &duration](const std::string& text) {
+           duration = duration_from(option, text, least, most);
+         },
          help)
       ->type_name("DURATION");
 }
@@ -190,7 +193,8 @@ void add_tests(CLI::App& command, scenario::TestOptions& tests) {
       ->type_name("LIST")
       ->needs(test);
   add_duration(command, "--test-timeout", tests.timeout,
-               "wait this long for a test after the last fault (default: 2m)");
+               "wait this long for a test after the last fault (default: 2m)",
+               std::chrono::milliseconds(1), scenario::kLongestTestTimeout);
   command.get_option("--test-timeout")->needs(test);
 }
 

@@ -28,7 +28,9 @@ CLI::Validator or_shipped();
 void add_log_level(CLI::App& app);
 void add_no_color(CLI::App& app, bool& no_color);
 void add_duration(CLI::App& app, const std::string& option,
-                  std::optional<scenario::Duration>& duration, const std::string& help);
+                  std::optional<scenario::Duration>& duration, const std::string& help,
+                  scenario::Duration least = std::chrono::milliseconds(1),
+                  scenario::Duration most = std::chrono::hours(240));
 // --set and --kind. With `compares` they take several values, see engine/suite/variants.h.
 void add_set(CLI::App& command, std::vector<std::string>& overrides, bool compares = false);
 void add_simulate_and_output(CLI::App& app, engine::RunOptions& options);

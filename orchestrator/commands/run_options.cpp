@@ -57,7 +57,8 @@ Command declare_run(CLI::App& run) {
       ->type_name("N");
   run.add_flag("--until-fail", options->until_fail, "repeat until a run does not pass");
   run.add_flag("--fail-fast", options->fail_fast, "start no more runs after the first failure");
-  add_duration(run, "--time-limit", options->time_limit, "override the scenario's time limit");
+  add_duration(run, "--time-limit", options->time_limit, "override the scenario's time limit",
+               scenario::kShortestTimeLimit, scenario::kLongestTimeLimit);
   add_set(run, options->overrides, /*compares=*/true);
   auto tests = std::make_shared<scenario::TestOptions>();
   add_tests(run, *tests);

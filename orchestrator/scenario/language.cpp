@@ -289,8 +289,8 @@ Value scenario_value(Scenario& s) {
     f.optional("promises",
                as_criterion(maybe<Scenario::HeldTo>(
                    s.promises, [](Scenario::HeldTo& held) { return enumerator(held, kHeldTo); })));
-    // Steps that take a whole day need some more time for the finish.
-    f.optional("time_limit", as_criterion(duration(s.time_limit, seconds(1), hours(25))));
+    f.optional("time_limit",
+               as_criterion(duration(s.time_limit, kShortestTimeLimit, kLongestTimeLimit)));
     f.check(total_sleep(s.steps) < s.time_limit, {"time_limit", "steps"},
             fmt::format("the steps sleep for {} in all, longer than the time_limit of {}",
                         duration_text(total_sleep(s.steps)), duration_text(s.time_limit)));

@@ -365,6 +365,10 @@ bool runs_while_starting(const Step& step);
 // The steps sleep at least so long in all, so the run lasts longer.
 Duration total_sleep(const std::vector<Step>& steps);
 
+// Steps that take a whole day need some more time for the finish.
+inline constexpr Duration kShortestTimeLimit = std::chrono::seconds(1);
+inline constexpr Duration kLongestTimeLimit = std::chrono::hours(25);
+
 struct Finish {
   // After the last step: stop the workload, heal all faults, restart all nodes, commit a probe, and
   // wait until all members have applied it with equal digests.

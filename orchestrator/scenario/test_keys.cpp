@@ -250,7 +250,7 @@ Value aliases_value(std::map<std::string, std::string>& field) {
 
 // The time scale of a kind says nothing about the length of a test.
 Value test_timeout_value(Duration& field) {
-  Value value = duration(field, std::chrono::milliseconds(1), std::chrono::hours(24));
+  Value value = duration(field, std::chrono::milliseconds(1), kLongestTestTimeout);
   value.read = [read = value.read](const YamlNode& node, Reading& reading) {
     const unsigned scale = std::exchange(reading.time_scale, 1);
     read(node, reading);

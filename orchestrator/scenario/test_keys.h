@@ -12,6 +12,8 @@
 
 namespace scenario {
 
+inline constexpr Duration kLongestTestTimeout = std::chrono::hours(24);
+
 void tests_field(Form& f, Scenario& scenario);
 
 struct TestOptions {
