@@ -120,7 +120,8 @@ std::string contradiction_in_steps(const scenario::Scenario& scenario,
   }
   if (!event) return {};
   for (const scenario::Step& step : scenario.steps) {
-    if (taken[&step] == 0 && (step.chance || step.only_if || step.unless)) continue;
+    const bool is_optional = step.chance || step.only_if || step.unless || step.if_supported;
+    if (taken[&step] == 0 && is_optional) continue;
     if (taken[&step] != 1)
       return fmt::format("scenario.yaml:{}: the run took this step {} times", step.line,
                          taken[&step]);
