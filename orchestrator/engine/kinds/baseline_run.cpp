@@ -324,8 +324,10 @@ BaselineRun run_past_snapshot(scenario::NodeKind kind, unsigned nodes, unsigned 
                               bool simulate, bool after_failover) {
   RAFT_ASSERT(can_provoke_snapshot(kind));
   const unsigned threshold = threshold_in_survey(kind);
+  constexpr std::chrono::minutes kLongestWait{1};  // within the time limit of a survey
   const auto to_catch_up = std::chrono::ceil<std::chrono::milliseconds>(
-      std::chrono::seconds(1) + kind.server().promises.recovers_within / time_scale);
+      std::chrono::seconds(1) +
+      std::min<raft::Duration>(kind.server().promises.recovers_within / time_scale, kLongestWait));
   const std::string steps =
       std::string(kQuietWrites) +
       fmt::format(fmt::runtime(kPastSnapshot),
