@@ -116,8 +116,11 @@ class Classifier {
     const bool may_be_missing =
         is_read && asked_.described.find("missing") == nullptr && reply_.says_not_found();
     const bool may_be_done = ok_ == nullptr ? reply_.is_good : is_read && has_succeeded();
-    const bool is_in_doubt =
-        (may_be_missing || may_be_done) && !has_shape(request_, Meaning::refuted);
+    // The survey got this reply for a key that nobody wrote, whatever the kind states.
+    const bool was_seen_missing = is_read && asked_.described.find("missing") != nullptr &&
+                                  has_shape("read", Meaning::missing);
+    const bool is_in_doubt = was_seen_missing || ((may_be_missing || may_be_done) &&
+                                                  !has_shape(request_, Meaning::refuted));
     return {Kind::unclear, {}, described(is_in_doubt ? Doubt::may_be_success : Doubt::none)};
   }
 
