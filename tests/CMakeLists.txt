@@ -91,6 +91,7 @@ if(NOT SQUALL_SANITIZE)
   add_subdirectory(sanitizers)
   add_subdirectory(servers)
   add_subdirectory(tiers)
+  add_subdirectory(uses)
 endif()
 
 hand_tests_to_ctest()

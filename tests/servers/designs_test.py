@@ -1,14 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """A correct Raft passes, whatever its design, and a bug in the same situation still fails.
-designs/draw.py --setup shows any of these runs."""
+designs/simulate.py shows any of these runs."""
 import json
 import re
 import shutil
-import subprocess
 import sys
 import unittest
 
-from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, UNKNOWN, Case, needs_namespaces
 
 sys.path.insert(0, str(ROOT / "tests/servers/designs"))
 import setups  # noqa: E402
@@ -61,20 +60,6 @@ class Designs(Case):
     def tells_apart(self, setup, bug, rule, scenario):
         self.passes(setup, scenario, judged=rule if "." in rule else None)
         self.breaks(rule, f"{setup} BUG={bug}", scenario)
-
-
-class Draws(Designs):
-    def draw(self, *words):
-        done = subprocess.run([setups.HERE / "draw.py", "--squall", SQUALL, *words], text=True,
-                              cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        self.assertEqual(done.returncode, 0, done.stdout)
-        self.assertRegex(done.stdout, r"(?m)^[1-9]\d* pass")
-
-    def test_a_sample_of_the_guide(self):
-        self.draw("--draws", "9", "--per-setup", "3", "--seed", "1", "guide")
-
-    def test_a_sample_of_the_suite(self):
-        self.draw("--draws", "32", "--seed", "2")
 
 
 class Transports(Designs):

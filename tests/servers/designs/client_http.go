@@ -59,6 +59,8 @@ func (n *Node) serveHTTPClients(l net.Listener) {
 		switch result := n.onClient(Request{Command: c}, 2*electionMin); {
 		case c.Op == "status":
 			sendJSON(w, http.StatusOK, object{"leader": result.Leader})
+		case c.Op == "get" && noLeaderStyle == "one_error" && result.Status != "ok":
+			sendJSON(w, http.StatusInternalServerError, object{"error": "failed"})
 		case c.Op == "get" && valueStyle == "counted" && result != refused && result.Status != "moved":
 			n.sendCounted(w, result)
 		case result.Status == "ok" && c.Op == "get":

@@ -37,7 +37,7 @@ KIND_HABITS = {"no_status": 0.4, "no_cas": 0.3, "no_refused": 0.5, "states_missi
                "deletes": 0.5, "sessions": 0.3}
 PEERS = ["lines", "length_prefix", "gob_stream", "one_shot", "http", "http_query", "gob", "jsonrpc"]
 REPLY_STYLES = {"LATE": ["504", "202", "uncommitted", "text", "copies", "xml"],
-                "NO_LEADER": ["503", "404"],
+                "NO_LEADER": ["503", "404", "one_error"],
                 "VALUE": ["field", "string", "text", "keyed", "counted"]}
 ADDRESSES = ["", "", "", "loopback", "loopback,from_zero", "names", "names,from_zero"]
 # A chroot gives a node no host names.
@@ -173,6 +173,9 @@ def kind(setup: str) -> dict[str, Any]:
     for request in ("status", "cas"):
         if f"no_{request}" in kind_habits:
             del client[request]
+    if words.get("NO_LEADER") == "one_error":
+        # No reply says that a key is missing, and the usual one keeps squall from learning any.
+        client["read"]["missing"] = {"$status": 404}
     if "states_missing" in kind_habits and words.get("NO_LEADER") == "404":
         # The status alone would be a false statement.
         client["read"]["missing"] = {"error": "no such key"}

@@ -75,7 +75,7 @@ var (
 // How it answers clients in HTTP. client_http.go has the replies.
 var (
 	lateStyle     = oneOf("LATE", "504", "202", "uncommitted", "text", "copies", "xml")
-	noLeaderStyle = oneOf("NO_LEADER", "503", "404")
+	noLeaderStyle = oneOf("NO_LEADER", "503", "404", "one_error")
 	valueStyle    = oneOf("VALUE", "field", "string", "text", "keyed", "counted")
 )
 

@@ -1,0 +1,45 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The combinations that `validate` cannot see, and that the command line refuses before any run."""
+import fnmatch
+from collections.abc import Callable
+from typing import NamedTuple
+
+
+class Refusal(NamedTuple):
+    patterns: tuple  # an option of the use must match each
+    reason: str
+    applies: Callable = lambda use: True
+    is_certain: bool = True  # False: it depends on the kind and the grammar, so it is drawn
+
+    def covers(self, use):
+        return all(fnmatch.filter(use.options, one) for one in self.patterns) and self.applies(use)
+
+
+PACE = ("--length", "--fault-interval", "--max-down", "--down-for")
+BEYOND = "240h"
+REFUSALS = [
+    Refusal((), "a duration is beyond its flag's range",
+            lambda use: BEYOND in (use.options.get("--time-limit"),
+                                   use.options.get("--test-timeout")), False),
+    Refusal(("--keep-going", "--until-fail"), "one stops at a failure, and the other does not"),
+    Refusal(("--guided", "--vary"), "both choose what is mutated"),
+    *(Refusal(("--upgrade-from", flag), "an upgrade has its own length and pace") for flag in PACE),
+    Refusal(("--nodes", "scenario cluster.nodes"), "both give the size",
+            lambda use: "grammar" not in use.options),
+    Refusal(("--without", "fault *"), "it names a fault that --faults names", lambda use: any(
+        f"fault {name}" in use.options for name in use.options["--without"].split(","))),
+    Refusal(("--nodes",), "the kind has another size",
+            lambda use: "fixed.nodes" in use.options or "SETUP" in use.system.words, False),
+    Refusal(("--down-for",), "no fault of --faults ends a node",
+            lambda use: any(name.startswith("fault ") for name in use.options), False),
+    Refusal(("fault *",), "the kind, the grammar or the pace rules out all of --faults",
+            lambda use: use.command == "soak" and "fault pause" not in use.options, False),
+]
+
+
+def may_be_refused(use):
+    return any(one.covers(use) for one in REFUSALS)
+
+
+def must_be_refused(use):
+    return any(one.is_certain and one.covers(use) for one in REFUSALS)
