@@ -210,6 +210,15 @@ class EarlyReplies(Uses):
             "promises.survives": ["failover"]}, self.SCENARIOS[:1]).run()
         self.assertIn("expectations.unmet", done.failures()[0]["rules"])
 
+    def test_they_excuse_no_limit_on_time(self):
+        session = self.session("designs weaker=early_reply", "verify", 1)
+        (session.folder / "s.yaml").write_text(json.dumps({"version": 1, "name": "s", "steps": [
+            {"put": {"key": "x"}}, {"fault": "pause", "target": "follower", "duration": "50ms"},
+            {"sleep": "100ms"},
+            {"expect": {"elapsed": {"at_most": "1ms"}}, "unless": {"leader": "none"}}]}))
+        self.assertEqual(session.call("run", "--simulate", "--kind", "kind.yaml", "s.yaml").code,
+                         FAIL)
+
     def test_they_excuse_no_other_bug(self):
         done = self.session("designs weaker=early_reply BUG=ignores_logs", "suite", 1,
                             shipped=("guide/longer_log_is_not_newer",)).run()

@@ -68,6 +68,14 @@ bool expects_no_answer(const Condition* condition) {
                                   operation->is == OperationCondition::State::failed);
 }
 
+// The others only decide whether the step is taken.
+std::vector<const Condition*> demanded_by(const Step& step) {
+  std::vector<const Condition*> all = conditions_of(step);
+  if (step.only_if) std::erase(all, &*step.only_if);
+  if (step.unless) std::erase(all, &*step.unless);
+  return all;
+}
+
 // Null unless each run gets to such an expectation.
 const Step* step_that_withholds_a_read(const Scenario& scenario) {
   std::map<std::string, node::OpKind> latest;  // by client
@@ -110,7 +118,7 @@ void refuse_unpromised(const YamlNode& file, const Scenario& scenario, Reading& 
 
 std::string_view why_unpromised(const Scenario& scenario, const Step& step, bool is_answered) {
   const node::Promises promises = promises_of(scenario);
-  const std::vector<const Condition*> conditions = conditions_of(step);
+  const std::vector<const Condition*> conditions = demanded_by(step);
   if (!promises.survives_failover && std::ranges::any_of(conditions, expects_no_answer))
     return "it may answer a write before that is committed";
 
