@@ -24,6 +24,9 @@ case $1 in
       -E '\.(lab|blackbox)/|surroundings|Play'
     ;;
   asan_on_processes)
+    # With this check, a node takes longer than an election timeout to parse a value of 1 MB. The
+    # simulated runs keep it.
+    export ASAN_OPTIONS="${ASAN_OPTIONS:+$ASAN_OPTIONS:}detect_stack_use_after_return=0"
     build squall
     tests -R '^(scenario\.processes\.(sample|short)|soak\.processes)'
     ;;
