@@ -618,7 +618,8 @@ void Interpreter::check_readiness() const {
 void Interpreter::conclude(const StepResult& outcome) {
   const bool is_missed_premise = record_outcome(outcome, context_);
   // A cluster that has lost a write, or is stuck, misses premises too. Only the finish tells.
-  if (is_missed_premise && phase_ == Phase::stepping && !open_ && !outcome.is_unsupported) {
+  const bool may_be_a_symptom = !outcome.is_unsupported || outcome.is_unpromised;
+  if (is_missed_premise && phase_ == Phase::stepping && !open_ && may_be_a_symptom) {
     finishes_at_once_ = has_missed_premise_ = true;
   } else if (!outcome.met) {
     end(RunEnded::Reason::expectation_failed);

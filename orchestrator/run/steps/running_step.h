@@ -26,6 +26,7 @@ struct StepResult {
   const scenario::Step* step = nullptr;  // the innermost one, once a failure has left it
   std::string identity{};                // as in Expectation
   bool is_unsupported = false;  // the nodes have answered that they cannot do what the step asks
+  bool is_unpromised = false;   // unsupported because of the kind's promises
   bool is_premise = false;
   bool is_undecided = false;                   // as in Expectation
   std::vector<std::uint32_t> history_lines{};  // likewise

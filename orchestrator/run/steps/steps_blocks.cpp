@@ -22,6 +22,20 @@ bool has_failed(const Ended& outcome) {
   return outcome && !outcome->met;
 }
 
+// False only if the nodes have shown that one leader has led throughout, and none has ended.
+bool may_have_failed_over(const RunContext& context) {
+  const ClusterView& view = context.view();
+  const scenario::NodeKind& kind = scenario::kind_of(context.scenario().cluster.settings);
+  const bool sees_every_failover =
+      !view.groups().has_several() && kind.server().spec.processes.size() == 1;
+  const bool has_one_leader =
+      view.leaders().size() == 1 && view.leaders().contains(view.term()) && view.leader();
+  const bool has_no_end = std::ranges::all_of(view.all(), [&view](raft::NodeId node) {
+    return view.is_running(node) && view.at(node).incarnation == 1;
+  });
+  return !(sees_every_failover && has_one_leader && has_no_end);
+}
+
 // Runs one step after another. next() chooses each from the outcome of the one before.
 class Chain : public RunningStep {
  public:
@@ -138,19 +152,22 @@ class Turn final : public Chain {
   }
 
   // No other seed would help, so a suite skips the scenario.
-  void excuse_by_promises(StepResult& unmet, const scenario::Scenario& scenario) const {
-    const std::string_view why = scenario::why_unpromised(scenario, step_, !unmet.needs_quorum);
+  void excuse_by_promises(StepResult& unmet, const RunContext& context) const {
+    const std::string_view why =
+        scenario::why_unpromised(context.scenario(), step_,
+                                 {.is_answered = !unmet.needs_quorum,
+                                  .may_have_failed_over = may_have_failed_over(context)});
     if (why.empty() || unmet.is_undecided) return;
     unmet.observed += fmt::format("; but the kind says that {}", why);
     unmet.about = Expectation::About::scenario;
-    unmet.is_premise = unmet.is_unsupported = true;
+    unmet.is_premise = unmet.is_unsupported = unmet.is_unpromised = true;
   }
 
   // Records a success. A failure becomes the outcome, because `attempts` may forgive it.
   bool conclude(StepResult result, RunContext& context) {
     if (result.step == nullptr) {
       result.step = &step_;
-      if (!result.met) excuse_by_promises(result, context.scenario());
+      if (!result.met) excuse_by_promises(result, context);
       const bool late = !result.met && result.about == Expectation::About::time;
       // A stall at any time of a long step may have cost it its time limit.
       if (late) result.span = std::max(result.span, context.now() - *began_);

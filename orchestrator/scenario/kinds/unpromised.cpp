@@ -31,7 +31,7 @@ bool may_follow(const Scenario& scenario, const Step& step, bool (*is_such)(cons
   return false;
 }
 
-bool may_depose(const Step* step) {
+bool may_separate(const Step* step) {
   const auto& action = step->action;
   return std::holds_alternative<FaultStep>(action) || std::holds_alternative<ElectStep>(action) ||
          std::holds_alternative<DisconnectStep>(action) ||
@@ -55,17 +55,25 @@ bool writes(const Step* step) {
 bool depends_on_logs(const Condition* condition) {
   if (const auto* leader = std::get_if<LeaderCondition>(condition))
     return leader->kind == LeaderCondition::Kind::none || leader->is.has_value();
-  if (const auto* operation = std::get_if<OperationCondition>(condition))
-    return operation->value.has_value();
   return asks_about_raft(condition) || std::holds_alternative<ValueCondition>(*condition) ||
          std::holds_alternative<SnapshotCondition>(*condition) ||
          std::holds_alternative<MessageCondition>(*condition);
+}
+
+bool expects_a_result(const Condition* condition) {
+  const auto* operation = std::get_if<OperationCondition>(condition);
+  return operation != nullptr && operation->value.has_value();
 }
 
 bool expects_no_answer(const Condition* condition) {
   const auto* operation = std::get_if<OperationCondition>(condition);
   return operation != nullptr && (operation->is == OperationCondition::State::open ||
                                   operation->is == OperationCondition::State::failed);
+}
+
+bool limits_answers(const Condition* condition) {
+  const auto* acknowledged = std::get_if<AcknowledgedCondition>(condition);
+  return expects_no_answer(condition) || (acknowledged != nullptr && acknowledged->at_most);
 }
 
 // The others only decide whether the step is taken.
@@ -116,22 +124,25 @@ void refuse_unpromised(const YamlNode& file, const Scenario& scenario, Reading& 
   }
 }
 
-std::string_view why_unpromised(const Scenario& scenario, const Step& step, bool is_answered) {
+std::string_view why_unpromised(const Scenario& scenario, const Step& step, UnmetStep unmet) {
   const node::Promises promises = promises_of(scenario);
   const std::vector<const Condition*> conditions = demanded_by(step);
-  if (!promises.survives_failover && std::ranges::any_of(conditions, expects_no_answer))
+  if (!promises.survives_failover && std::ranges::any_of(conditions, limits_answers))
     return "it may answer a write before that is committed";
 
   const auto* operation = std::get_if<OperationStep>(&step.action);
-  const bool expects_value =
+  const bool reads_state =
       operation != nullptr && (operation->kind == node::OpKind::cas ||
-                               (operation->kind == node::OpKind::get && is_answered));
-  const bool expects_state = std::ranges::any_of(conditions, depends_on_logs) ||
-                             std::holds_alternative<AgreeStep>(step.action);
+                               (operation->kind == node::OpKind::get && unmet.is_answered));
+  const bool is_about_clients = reads_state || std::holds_alternative<AgreeStep>(step.action) ||
+                                std::ranges::any_of(conditions, expects_a_result);
+  const bool is_about_nodes = std::ranges::any_of(conditions, depends_on_logs);
   const bool has_written = scenario.workload || may_follow(scenario, step, writes);
-  if (!has_written || (!expects_value && !expects_state)) return {};
-  if (!promises.survives_failover && may_follow(scenario, step, may_depose))
-    return "a failover may lose its writes";
+  if (!has_written || (!is_about_clients && !is_about_nodes)) return {};
+  if (!promises.survives_failover && may_follow(scenario, step, may_separate)) {
+    if (unmet.may_have_failed_over) return "a failover may lose its writes";
+    if (is_about_nodes) return "it may answer a write before the other nodes have it";
+  }
   if (!promises.survives_power_loss && may_follow(scenario, step, cuts_power))
     return "a power loss may lose its writes";
   return {};

@@ -17,11 +17,17 @@ bool is_promised(checks::Point point, const node::Promises& promises);
 // Reports each point and step of the scenario that its kind, by what it declares, never gets to.
 void refuse_unpromised(const YamlNode& file, const Scenario& scenario, Reading& reading);
 
+struct UnmetStep {
+  bool is_answered = false;           // its own request got a reply
+  bool may_have_failed_over = false;  // since the first step
+};
+
 // Why the kind need not meet the step's expectation; empty if it must. The checks still judge what
-// the clients saw, by the kind's weaker model. `is_answered`: the step's own request got a reply.
+// the clients saw, by the kind's weaker model.
 //
-// Example: n1 acknowledges a write and is killed. The scenario expects n2 to deny its vote to n3,
-// which has missed that write. With `survives: []`, n2 may have missed it too.
-std::string_view why_unpromised(const Scenario& scenario, const Step& step, bool is_answered);
+// Example: n1 acknowledges a write and is cut off. The scenario expects n2 to deny its vote to n3,
+// which has missed that write. With `survives: []`, n2 may have missed it too. But as long as n1
+// leads, a client must still read that write.
+std::string_view why_unpromised(const Scenario& scenario, const Step& step, UnmetStep unmet);
 
 }  // namespace scenario
