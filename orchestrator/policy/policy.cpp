@@ -57,6 +57,30 @@ std::optional<Excuse> stall_for(const Violation& violation, const replay::Latene
   return Excuse{.id = "stall", .doubt = "The machine stalled: " + stall};
 }
 
+// A leader never sends again what a follower has acknowledged, so a permitted loss can stop Raft:
+//
+//   n2 acknowledges entry 6, loses it with its power, and rejects every later append   unknown
+//   the same, but the kind promises to survive a power loss                            fails
+std::optional<Excuse> forgotten_entries_for(const Violation& violation, const replay::Replay& run) {
+  const Rule& rule = *violation.broken.rule;
+  const bool is_of_time = violation.late || rule.rule_class == Rule::timing;
+  const bool is_of_process = rule.permits(by::kSlowNode | by::kDiskFault);
+  if (run.incidents().promises().survives_power_loss || !rule.permits(by::kWipe) || !is_of_time ||
+      is_of_process)
+    return std::nullopt;
+  for (const Incidents::Outage& outage : run.incidents().outages()) {
+    if (!outage.has_lost_data || outage.restarted_at > violation.seen ||
+        !run.wire().milestones().has_acknowledged(outage.node, raft::Time{}, outage.to))
+      continue;
+    const std::string name = node::node_name(outage.node);
+    return Excuse{"power_loss", "the power loss of " + name, outage.where,
+                  fmt::format("The kind allows that {} loses entries that it has acknowledged, and "
+                              "Raft promises no progress then",
+                              name)};
+  }
+  return std::nullopt;
+}
+
 // The cluster may have served, in words that squall does not know.
 std::optional<Excuse> unclear_reply_for(const Violation& violation, const replay::Replay& run) {
   const Rule& rule = *violation.broken.rule;
@@ -273,6 +297,7 @@ std::optional<Excuse> Policy::excuse_for(const Violation& violation) const {
   if (auto excuse = stall_for(violation, run_.lateness())) return excuse;
   if (auto excuse = unclear_reply_for(violation, run_)) return excuse;
   if (auto excuse = lost_storage(violation)) return excuse;
+  if (auto excuse = forgotten_entries_for(violation, run_)) return excuse;
   if (auto excuse = harness_problem(violation)) return excuse;
   if (!run_.incidents().promises().writes_once &&
       violation.broken.rule->permits(by::kUnseenWrite)) {
