@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/scenario/kinds/advice.h"
 #include "raft/assert.h"
 
 namespace checks::from_wire {
@@ -108,10 +109,9 @@ void WireCheck::report_if_decided(Violation violation) {
   if (!question_.empty()) return;
   question_ = fmt::format(
       "{} The server seems to do that in every run, yet no experiment has shown any harm, so "
-      "squall "
-      "may have misread its messages. Do they mean that? If not, correct the `mapping` or the "
-      "`decoder`. If they do and it is safe, say `departs_from: [{}]` under `wire`.",
-      violation.account, rule.id);
+      "squall may have misread its messages. Do they mean that? If not, correct the `mapping` or "
+      "the `decoder`. If they do and it is safe, say {}.",
+      violation.account, scenario::advice::departure(promises.departs_from, rule.id).text());
 }
 
 bool WireCheck::is_undecided(const Rule& rule) const {
@@ -224,9 +224,9 @@ void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std:
     question_ = fmt::format(
         "{} {} at {}, when nothing that it had written since the request seemed durable. No power "
         "loss could test that on this kind. Does it sync after the write, and sync the folder "
-        "after a rename? If it recovers such data in another way, say `departs_from: [{}]` under "
-        "`wire`.",
-        node::node_name(step.event.node), deed, clock(step.event.at), rule.id);
+        "after a rename? If it recovers such data in another way, say {}.",
+        node::node_name(step.event.node), deed, clock(step.event.at),
+        scenario::advice::departure(run().incidents().promises().departs_from, rule.id).text());
     return;
   }
   if (learned.is_synced_by(step)) {

@@ -10,6 +10,7 @@
 
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/scenario/kinds/advice.h"
 #include "orchestrator/scenario/start_date.h"
 #include "proxy/wire/strings.h"
 
@@ -45,8 +46,9 @@ std::string certificate_hint(const scenario::Scenario& scenario,
       if (!complains_about_certificate(line)) continue;
       return fmt::format(
           "{} complains about a certificate, and the simulated clocks start at {}. If it is not "
-          "valid then, add `start_date: now` or another date to the kind or the scenario.",
-          node::node_name(node), scenario::date_text(scenario::wall_origin_of(scenario)));
+          "valid then, add {} or another date to the kind or the scenario.",
+          node::node_name(node), scenario::date_text(scenario::wall_origin_of(scenario)),
+          scenario::advice::todays_date().text());
     }
   }
   return {};

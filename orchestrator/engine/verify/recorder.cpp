@@ -78,7 +78,7 @@ std::string Recorder::quotes(std::size_t indent) const {
   return text;
 }
 
-std::string Recorder::advice_on_shared_files() const {
+std::string Recorder::advice_on_shared_files(const scenario::NodeKind& kind) const {
   if (shared_.empty() && !linked_.empty()) {
     return fmt::format(
         "The nodes write {} on this machine. It is not private, since it lies with the kind or "
@@ -94,8 +94,8 @@ std::string Recorder::advice_on_shared_files() const {
   }
   return fmt::format(
       "The nodes write {}. They share that with each other and with this machine, and no disk "
-      "fault reaches it. Give the server a path in {{state}}, or add `private_dirs: [{}]`.",
-      fmt::join(files, " and "), fmt::join(folders, ", "));
+      "fault reaches it. Give the server a path in {{state}}, or add {}.",
+      fmt::join(files, " and "), scenario::advice::private_dirs(kind, folders).text());
 }
 
 }  // namespace engine

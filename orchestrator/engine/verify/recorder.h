@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "orchestrator/evidence/events.h"
+#include "orchestrator/scenario/kinds/advice.h"
 
 namespace engine {
 
@@ -28,7 +29,7 @@ class Recorder final : public evidence::Observer {
   bool were_all_ready(unsigned nodes) const { return ready_ >= nodes; }
   std::string quotes(std::size_t indent) const;
   // Empty if all writes stayed within the nodes' folders.
-  std::string advice_on_shared_files() const;
+  std::string advice_on_shared_files(const scenario::NodeKind& kind) const;
 
  private:
   void on_write_outside(const std::filesystem::path& file);

@@ -212,7 +212,7 @@ class Verification {
     const bool is_ok =
         run.exit_code == kPass || (run.exit_code == kUnknown && recorder.hides_writes());
     announce(is_ok ? "ok" : "FAILED", verify_step.title);
-    if (const std::string advice = recorder.advice_on_shared_files();
+    if (const std::string advice = recorder.advice_on_shared_files(kind_);
         !advice.empty() && !std::exchange(has_named_shared_files_, true))
       print_detail(page_, advice);
     if (!busy_thread.empty()) print_detail(page_, busy_thread);

@@ -20,9 +20,14 @@ Advice just(KindLine line) {
   return {.lines = {std::move(line)}};
 }
 
-KindLine list_with(std::string path, NodeKind::Words words, std::string_view word) {
-  if (!std::ranges::contains(words, word)) words.emplace_back(word);
+KindLine list_with_all(std::string path, NodeKind::Words words, const NodeKind::Words& further) {
+  for (const std::string& word : further)
+    if (!std::ranges::contains(words, word)) words.push_back(word);
   return {std::move(path), fmt::format("[{}]", fmt::join(words, ", "))};
+}
+
+KindLine list_with(std::string path, NodeKind::Words words, std::string_view word) {
+  return list_with_all(std::move(path), std::move(words), {std::string(word)});
 }
 
 bool has_own_driver(const NodeKind& kind) {
@@ -39,10 +44,7 @@ Advice operation(const NodeKind& kind, const std::string& name) {
 // The driver sends these requests to the leader.
 Advice served_by_driver(const NodeKind& kind, const NodeKind::Words& words) {
   if (!has_own_driver(kind)) return advice::driver(kind);
-  NodeKind::Words serves = kind.serves;
-  for (const std::string& word : words)
-    if (!std::ranges::contains(serves, word)) serves.push_back(word);
-  Advice all = just(list_with("serves", serves, words.front()));
+  Advice all = just(list_with_all("serves", kind.serves, words));
   if (!has(kind, can::kLeader)) all.lines.append_range(advice::leader(kind).lines);
   return all;
 }
@@ -204,6 +206,18 @@ KindLine joining_starts() {
 
 KindLine hex_values() {
   return {"client.value_encoding", "hex"};
+}
+
+KindLine todays_date() {
+  return {"start_date", "now"};
+}
+
+KindLine private_dirs(const NodeKind& kind, const std::vector<std::string>& further) {
+  return list_with_all("private_dirs", kind.server().spec.private_dirs, further);
+}
+
+KindLine departure(const std::vector<std::string>& stated, std::string_view rule) {
+  return list_with("wire.departs_from", stated, rule);
 }
 
 }  // namespace advice

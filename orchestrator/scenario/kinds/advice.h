@@ -62,6 +62,9 @@ KindLine majority_serves();
 KindLine posix_disks();
 KindLine joining_starts();
 KindLine hex_values();
+KindLine todays_date();
+KindLine private_dirs(const NodeKind& kind, const std::vector<std::string>& further);
+KindLine departure(const std::vector<std::string>& stated, std::string_view rule);
 
 }  // namespace advice
 }  // namespace scenario
