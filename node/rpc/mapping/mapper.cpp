@@ -203,7 +203,9 @@ void Mapper::read(const Call& call, decoders::Decoded& out) {
 std::optional<WireMessage> Mapper::read_reply(const CallRule& rule, const Call& call) const {
   using enum WireType;
   RAFT_ASSERT(is_reply(rule.type));
-  const ReplyOutcome outcome = outcome_of(rule, call, spec_.confirmed);
+  const CallRule* asked = call.request ? rule_for(*call.request) : nullptr;
+  const std::int64_t asked_in = asked != nullptr ? asked->term.number(call.request->body) : 0;
+  const ReplyOutcome outcome = outcome_of(rule, call, asked_in, spec_.confirmed);
   if (outcome == ReplyOutcome::nothing) return std::nullopt;
   WireMessage reply{rule.type, at_least_zero(rule.term.number(call.body))};
   if (outcome == ReplyOutcome::unclear) reply.question = question_on_reply(rule, call);
@@ -213,7 +215,6 @@ std::optional<WireMessage> Mapper::read_reply(const CallRule& rule, const Call& 
     reply.log_index = at_least_zero(rule.log_index.number(call.body));
   if (rule.pre_vote.holds(call.body)) reply.type = pre_vote_reply;
 
-  const CallRule* asked = call.request ? rule_for(*call.request) : nullptr;
   const bool is_request = asked != nullptr && !is_reply(asked->type) && asked->type != timeout_now;
   const auto request = is_request ? read_request(*asked, call.request->body) : std::nullopt;
   // It says more than the order of the requests does, if a request may go unanswered.

@@ -42,7 +42,8 @@ const Tree* candidate_in(const Tree& request) {
 }
 
 // Nothing unless the reply names the node that has the vote, in place of a flag.
-std::optional<ReplyOutcome> outcome_by_name(const CallRule& rule, const Call& reply) {
+std::optional<ReplyOutcome> outcome_by_name(const CallRule& rule, const Call& reply,
+                                            std::int64_t asked_in) {
   const bool is_vote =
       rule.type == WireType::request_vote_reply || rule.type == WireType::pre_vote_reply;
   if (!is_vote || rule.success.compared_with || !names_the_chosen(rule.success.path))
@@ -52,15 +53,13 @@ std::optional<ReplyOutcome> outcome_by_name(const CallRule& rule, const Call& re
                            (chosen == nullptr || chosen->kind != Tree::Kind::text);
   if (may_be_flag || (chosen != nullptr && chosen->kind == Tree::Kind::flag)) return std::nullopt;
   const Tree* candidate = reply.request ? candidate_in(reply.request->body) : nullptr;
+  const std::int64_t answered_in = rule.term.number(reply.body);
+  if (asked_in == 0) return ReplyOutcome::unclear;
   // A reply with a later term speaks of another election.
-  if (reply.request &&
-      rule.term.raw(reply.body) > stated_term(reply.request->body).value_or(INT64_MAX))
-    return ReplyOutcome::no;
+  if (answered_in > asked_in) return ReplyOutcome::no;
   // So does one with an earlier term: a sticky voter has ignored the request.
   const bool is_real_vote = rule.type == WireType::request_vote_reply && !rule.pre_vote.is_mapped();
-  if (is_real_vote && reply.request && rule.term.raw(reply.body) > 0 &&
-      rule.term.raw(reply.body) < stated_term(reply.request->body).value_or(0))
-    return ReplyOutcome::no;
+  if (is_real_vote && answered_in > 0 && answered_in < asked_in) return ReplyOutcome::no;
   if (candidate == nullptr) return ReplyOutcome::unclear;
   const bool is_omitted_zero = chosen == nullptr && candidate->is_zero();
   if (is_omitted_zero) return ReplyOutcome::unclear;
@@ -79,12 +78,12 @@ std::set<std::string> remarks_in(const Tree& body) {
   return paths;
 }
 
-ReplyOutcome outcome_of(const CallRule& rule, const Call& reply,
+ReplyOutcome outcome_of(const CallRule& rule, const Call& reply, std::int64_t asked_in,
                         const ConfirmedReplies& confirmed) {
   RAFT_ASSERT(is_reply(rule.type) && reply.body.kind != Tree::Kind::null);
   const Selector& success = rule.success;
   const Tree& body = reply.body;
-  if (const auto by_name = reply.is_error ? std::nullopt : outcome_by_name(rule, reply))
+  if (const auto by_name = reply.is_error ? std::nullopt : outcome_by_name(rule, reply, asked_in))
     return *by_name;
   if (success.is_mapped() && states_yes(success, body))
     return reply.is_error ? ReplyOutcome::unclear : ReplyOutcome::yes;

@@ -22,8 +22,10 @@ namespace node::rpc {
 
 enum class ReplyOutcome : std::uint8_t { yes, no, unclear, nothing };
 
+// `asked_in` is the term of its request, or 0 if that is not known.
 // Precondition: the rule is that of a reply, and the call has a body.
-ReplyOutcome outcome_of(const CallRule& rule, const Call& reply, const ConfirmedReplies& confirmed);
+ReplyOutcome outcome_of(const CallRule& rule, const Call& reply, std::int64_t asked_in,
+                        const ConfirmedReplies& confirmed);
 
 // The paths of the flags and texts that are set. These can qualify an outcome, unlike a number.
 std::set<std::string> remarks_in(const Tree& body);

@@ -162,6 +162,17 @@ TEST(Mapping, a_reply_that_names_a_candidate_is_a_vote_only_for_that) {
   EXPECT_THAT(messages_of_n1(spec, quiet_traffic(dialect)).at(1), HasSubstr("denied"));
 }
 
+TEST(Mapping, a_candidate_named_in_a_later_term_has_no_vote_whatever_the_term_is_called) {
+  Dialect dialect{.vote = R"({"type":"vote","term":T,"from":"a","lastLogIndex":I,"lastLogTerm":L})",
+                  .granted = R"({"term":T,"voted_for":"a"})"};
+  RpcSpec spec = survey({}, quiet_traffic(dialect)).spec;
+  spec.mapping["request_vote"]["term"] = "f3";
+  dialect.vote = R"({"type":"vote","f3":T,"from":"a","lastLogIndex":I,"lastLogTerm":L})";
+  EXPECT_THAT(messages_of_n1(spec, quiet_traffic(dialect)).at(1), HasSubstr("granted"));
+  dialect.granted = R"({"term":9,"voted_for":"a"})";
+  EXPECT_THAT(messages_of_n1(spec, quiet_traffic(dialect)).at(1), HasSubstr("denied"));
+}
+
 TEST(Mapping, a_reply_acknowledges_the_entries_of_its_request) {
   const std::vector<std::string> messages = guessed_messages({});
   ASSERT_EQ(messages.size(), 12U);
