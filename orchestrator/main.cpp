@@ -144,6 +144,21 @@ std::vector<std::string> take_words_for_node(int& argc, char** argv) {
   return {std::min(dashes + 1, end), end};
 }
 
+// After `--initial=`, CLI11 would take the next argument as the value.
+std::vector<std::string> with_empty_values(const CLI::App& app, std::vector<std::string> words) {
+  const auto named = app.get_subcommands(
+      [&words](const CLI::App* command) { return command->get_name() == words.front(); });
+  for (auto word = words.begin(); !named.empty() && word != words.end() && *word != "--"; ++word) {
+    if (!word->starts_with("--") || !word->ends_with('=')) continue;
+    const CLI::Option* option =
+        named.front()->get_option_no_throw(word->substr(0, word->size() - 1));
+    if (option == nullptr || option->get_items_expected_min() == 0) continue;
+    word->pop_back();
+    word = words.emplace(word + 1);
+  }
+  return words;
+}
+
 int parse_and_run(int argc, char** argv) {
   const std::vector<std::string> after_dashes = take_words_for_node(argc, argv);
   CLI::App app(
@@ -171,8 +186,10 @@ int parse_and_run(int argc, char** argv) {
   if (is_unknown_command(app, argv[1])) return engine::kUsage;
   if (executes_kinds({argv + 1, argv + argc})) scenario::build_kinds_with(engine::run_kind_build);
   try {
-    refuse_missing_values(app, {argv + 1, argv + argc});
-    app.parse(argc, argv);
+    std::vector<std::string> words = with_empty_values(app, {argv + 1, argv + argc});
+    refuse_missing_values(app, words);
+    std::ranges::reverse(words);
+    app.parse(words);
   } catch (const CLI::Success& success) {
     return app.exit(success);
   } catch (const CLI::ParseError& error) {
