@@ -8,6 +8,7 @@
 #include "orchestrator/scenario/expand.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
+#include "orchestrator/search/grammar/refusals.h"
 
 namespace search {
 namespace {
@@ -79,10 +80,19 @@ bool is_about_override(const scenario::Error& error) {
   return error.at.line == kLineOfOverrides;
 }
 
+scenario::Errors conflicts_in(const Tree& root) {
+  scenario::Errors errors = errors_in_settings(root);
+  std::erase_if(errors,
+                [](const auto& one) { return one.is_about_kind && !is_about_override(one); });
+  return errors;
+}
+
 FixedSettings::FixedSettings(const Grammar& grammar, const std::string& kind) : grammar_(grammar) {
   lay_over(cluster_, part_of(part_of(grammar.own, "scenario"), "cluster"));
   lay_over(cluster_, part_of(grammar.overridden, "cluster"));
   drop(cluster_, "kind");
+  lay_over(workload_, part_of(part_of(grammar.own, "scenario"), "workload"));
+  lay_over(workload_, part_of(grammar.overridden, "workload"));
   shortest_ = timeout_in(cluster_, "min");
   longest_ = timeout_in(cluster_, "max");
   heartbeat_ = duration_from(text_at(cluster_, "heartbeat_interval"));
@@ -132,6 +142,18 @@ void FixedSettings::fit_timers(Tree& root) const {
     put(entry(root, "finish"), "timeout", duration_scalar(to_finish));
   // The user's times are real ones.
   put(root, "scaled_by", scalar("1"));
+}
+
+bool FixedSettings::drop_conflicting_key(Tree& root) const {
+  for (const Tree& drawn : part_of(root, "workload").children) {
+    if (workload_.find(drawn.key) != nullptr) continue;
+    Tree without = root;
+    drop(entry(without, "workload"), drawn.key);
+    if (!conflicts_in(without).empty()) continue;
+    root = std::move(without);
+    return true;
+  }
+  return false;
 }
 
 bool FixedSettings::is_changed_by(const Tree& steps) const {

@@ -18,6 +18,8 @@ Grammar with_overrides(Grammar grammar, const std::vector<std::string>& override
 std::vector<std::string> stated_paths(const Grammar& grammar);
 // Whether the reader's error is about a value of --set.
 bool is_about_override(const scenario::Error& error);
+// The errors in a drawn scenario's settings. A kind goes without the drawn ones that it lacks.
+scenario::Errors conflicts_in(const Tree& root);
 
 class FixedSettings {
  public:
@@ -26,6 +28,7 @@ class FixedSettings {
 
   bool empty() const { return cluster_.children.empty() && grammar_.overridden.children.empty(); }
   bool has(std::string_view key) const { return cluster_.find(key) != nullptr; }  // in `cluster`
+  bool has_workload() const { return !workload_.children.empty(); }
   // Whether the user has chosen one size. Of several, only those that the kind can have are drawn.
   bool has_size() const { return number_from(text_at(cluster_, "nodes")).has_value(); }
   // Whether the grammar cannot know how far clocks may drift.
@@ -37,6 +40,8 @@ class FixedSettings {
 
   // Changes the drawn keys of a scenario.
   void fit(Tree& root) const;
+  // Leaves a drawn key of the workload to its default, if that ends all conflicts.
+  bool drop_conflicting_key(Tree& root) const;
   // Whether a step that the user has not written changes a fixed setting.
   bool is_changed_by(const Tree& steps) const;
 
@@ -45,6 +50,7 @@ class FixedSettings {
 
   const Grammar& grammar_;
   Tree cluster_{.kind = Tree::Kind::map};
+  Tree workload_{.kind = Tree::Kind::map};
   std::optional<Duration> shortest_;  // election timeout
   std::optional<Duration> longest_;
   std::optional<Duration> heartbeat_;

@@ -514,17 +514,16 @@ class Generator {
 
 // Draws the settings again while they contradict those that the user has fixed.
 Tree draw_around_fixed(const Grammar& grammar, const Lineage& lineage, const Limits& limits) {
-  const bool has_fixed = !FixedSettings(grammar, limits.kind).empty();
+  const FixedSettings fixed(grammar, limits.kind);
   Plan plan = plan_of(grammar, lineage);
   for (unsigned attempt = 1;; ++attempt, plan.frame = raft::mix(plan.frame + 1)) {
     Tree root = Generator(grammar, limits, plan).draw(lineage.back());
-    if (!has_fixed) return root;
-    scenario::Errors errors = errors_in_settings(root);
-    // The kind goes without the drawn settings that it lacks.
-    std::erase_if(errors,
-                  [](const auto& one) { return one.is_about_kind && !is_about_override(one); });
+    if (fixed.empty() && !fixed.has_workload()) return root;
+    const scenario::Errors errors = conflicts_in(root);
     if (errors.empty()) return root;
     if (attempt < kSettingsAttempts) continue;
+    if (fixed.drop_conflicting_key(root)) return root;
+    if (attempt < 2 * kSettingsAttempts) continue;
     if (grammar.overridden.children.empty()) return root;  // generate() names the line
     const auto own = std::ranges::find_if(errors, is_about_override);
     throw GrammarError({}, "--set: " + (own != errors.end() ? *own : errors.front()).message);
