@@ -147,15 +147,20 @@ std::vector<std::size_t> sentence_ends(std::string_view message) {
 }
 
 // A message begins with its rule and ends with the node's deed, so a long one loses the sentences
-// in between. The first and the last one may take `spare` lines more.
+// in between. The first and the last one may take `spare` lines more. Later paragraphs draw a
+// counterexample, and a part of that would be none.
 std::string abridged(const std::string& message, std::size_t most, std::size_t spare) {
+  const std::string first_paragraph = message.substr(0, message.find("\n\n"));
   std::string text = indented(message, kNameColumn);
-  const std::vector<std::size_t> ends = sentence_ends(message);
+  const std::vector<std::size_t> ends = sentence_ends(first_paragraph);
   for (std::size_t i = 1; i + 1 < ends.size() && lines_in(text) > most; ++i) {
     if (message.size() - ends[i] > most * kPageWidth && i + 2 < ends.size()) continue;
     text = indented(message.substr(0, ends[0]) + " [...]" + message.substr(ends[i]), kNameColumn);
   }
-  return capped(text, most + spare);
+  if (lines_in(text) <= most + spare || first_paragraph == message)
+    return capped(text, most + spare);
+  return abridged(first_paragraph, most, spare) +
+         indented("'squall check' prints the rest.", kNameColumn);
 }
 
 // The first line of the message if it is short, or else its first sentence.
