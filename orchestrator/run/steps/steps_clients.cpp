@@ -288,6 +288,10 @@ class RunningReadAll final : public RunningStep {
 Running begin(const scenario::OperationStep& step, int number, RunContext& context) {
   if (!step.at) return std::make_unique<RunningOperation>(step, Nodes{}, context);
   return begin_with_nodes(*step.at, number, [&step](const Nodes& nodes, RunContext& then) {
+    if (nodes.empty() && step.may_fail) {
+      return ended_with(StepResult{true, fmt::format("'{}' may match no node", describe(*step.at)),
+                                   "it matches none"});
+    }
     if (nodes.empty()) return without_receiver(*step.at);
     return Running(std::make_unique<RunningOperation>(step, nodes, then));
   });
