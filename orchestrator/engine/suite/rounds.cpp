@@ -213,7 +213,7 @@ class Rounds {
     const ScenarioFile& file = files_[task % files_.size()];
     const std::uint64_t round = task / files_.size();
     const std::uint64_t first = options_.seed.value_or(file.scenario.seed);
-    if (round > std::numeric_limits<std::uint64_t>::max() - first) return std::nullopt;
+    // The last seed is followed by 0.
     if (round >= options_.repeat && !options_.until_fail) return std::nullopt;
     return RunRecord{.path = file.path,
                      .scenario = file.scenario.name,
