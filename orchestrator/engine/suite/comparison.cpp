@@ -79,7 +79,8 @@ std::string heading_of_labels(const std::vector<Repetitions>& all) {
 }
 
 bool has_runs_cut_short(const Repetitions& one) {
-  return std::max(one.elections.size(), one.median_latency.size()) < one.runs;
+  const std::size_t passed = one.runs - one.failed_seeds.size();  // even if it has no figure
+  return std::max({one.elections.size(), one.median_latency.size(), passed}) < one.runs;
 }
 
 bool fails_without_randomness(const Repetitions& one) {
