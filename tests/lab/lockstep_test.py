@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Programs in virtual time, in any language."""
-from kit import FAIL, HARNESS_ERROR, HERE as KINDS, PASS, ROOT, Case
+from kit import FAIL, HARNESS_ERROR, HERE as KINDS, PASS, ROOT, USAGE, Case
 
 RAFT = KINDS / "raft.yaml"
 
@@ -42,5 +42,5 @@ class Lockstep(Case):
                     says="init_ok has not come")
 
     def test_disk_faults_need_processes(self):
-        self.squall(HARNESS_ERROR, "run", "--simulate", "--kind", RAFT,
+        self.squall(USAGE, "run", "--simulate", "--kind", RAFT,
                     ROOT / "scenarios/disk/power_loss.yaml", says="only on processes")

@@ -67,11 +67,17 @@ std::string why_not_here(const scenario::Scenario& scenario, bool simulate) {
     if (why.empty()) why = why_no_private_dirs(*kind);
     if (why.empty()) why = why_no_host_names(*kind);
     if (why.empty() && simulate && scenario::is_scheduled(*kind)) why = why_not_scheduled(scenario);
-    if (why.empty() && simulate && scenario::disk_needs_of(scenario).changes)
-      why = why_no_disk_faults(*kind, true);
   }
+  if (why.empty() && simulate) why = why_only_on_processes(scenario);
   const std::string lacks = node::explain_lacks(lacks_for(scenario, simulate));
   return why.empty() || lacks.empty() ? why + lacks : why + ". Also, " + lacks;
+}
+
+std::string why_only_on_processes(const scenario::Scenario& scenario) {
+  if (!scenario::disk_needs_of(scenario).changes) return {};
+  for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
+    if (std::string why = why_no_disk_faults(*kind, true); !why.empty()) return why;
+  return {};
 }
 
 std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate) {

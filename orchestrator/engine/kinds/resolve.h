@@ -34,6 +34,8 @@ ResolvedScenario resolve_kinds(scenario::Scenario scenario, bool simulate, KindS
 std::string why_not_here(const scenario::Scenario& scenario, bool simulate);
 // Whether a seed is sure to give the same run again. A program or server may not keep to that.
 bool reproduces(const scenario::Scenario& scenario, bool simulate);
+// Why no machine can simulate the scenario with its kinds; empty if one can.
+std::string why_only_on_processes(const scenario::Scenario& scenario);
 // Why disk faults cannot reach this kind on this machine, or in the simulator; empty if they can.
 std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate);
 // Why clock faults and steering cannot reach this kind on this machine; empty if they can.

@@ -111,36 +111,46 @@ std::string keys_against(const scenario::Errors& errors) {
   return keys.contains("") ? "" : fmt::format("{}", fmt::join(keys, ", "));
 }
 
+// Combinations and variants share most of their text, and so its mistakes.
+void add_once(std::string& errors, const scenario::Errors& found) {
+  for (const scenario::Error& error : found) {
+    const std::string line = report::printable(error.text()) + '\n';
+    if (!errors.contains(line)) errors += line;
+  }
+}
+
 // Adds the mistakes to `errors`.
 std::vector<ScenarioFile> read_variant(const std::vector<fs::path>& paths, const Variant& variant,
                                        const RunOptions& options,
                                        std::vector<SkippedScenario>& skipped, std::string& errors) {
   std::vector<ScenarioFile> files;
+  scenario::Errors of_unsuited;  // a mistake in --set suits no scenario
+  bool suits_one = false;
   for (const fs::path& path : paths) {
     scenario::ReadResult read = scenario::read_scenario(path, variant.overrides);
     if (const auto* found = std::get_if<scenario::Errors>(&read)) {
-      // --kind on many files runs those that apply.
-      if (paths.size() > 1 && scenario::is_about_kinds(*found)) {
-        const scenario::ReadResult plain = scenario::read_for_listing(path);
-        if (const auto* valid = std::get_if<scenario::Scenario>(&plain)) {
-          if (is_wanted(*valid, path.string(), options))
-            skipped.push_back({path.string(), valid->name, main_reason(*found),
-                               topic_of(valid->tags), keys_against(*found)});
-          continue;
-        }
-      }
-      // Combinations and variants share most of their text, and so its mistakes.
-      for (const scenario::Error& error : *found) {
-        const std::string line = report::printable(error.text()) + '\n';
-        if (!errors.contains(line)) errors += line;
+      // --kind and --set on many files run those that apply. A user's own file must suit --set.
+      const bool is_about_kinds = scenario::is_about_kinds(*found);
+      const scenario::ReadResult plain = paths.size() > 1 ? scenario::read_for_listing(path) : read;
+      const auto* valid = std::get_if<scenario::Scenario>(&plain);
+      if (valid != nullptr && !is_about_kinds) of_unsuited.append_range(*found);
+      if (valid != nullptr && !is_wanted(*valid, path.string(), options)) continue;
+      if (valid != nullptr && (is_about_kinds || scenario::is_shipped(path))) {
+        skipped.push_back({path.string(), valid->name, main_reason(*found), topic_of(valid->tags),
+                           is_about_kinds ? keys_against(*found) : "options that suit them",
+                           variant.varied});
+      } else {
+        add_once(errors, *found);
       }
       continue;
     }
+    suits_one = true;
     auto& scenario = std::get<scenario::Scenario>(read);
     const std::string name = path.string();
     if (!is_wanted(scenario, name, options)) continue;
     const auto skip = [&](const std::string& why, const char* remedy) {
-      skipped.push_back({name, scenario.name, why, topic_of(scenario.tags), remedy});
+      skipped.push_back(
+          {name, scenario.name, why, topic_of(scenario.tags), remedy, variant.varied});
     };
     if (is_for_replaced_server(scenario, path, options)) {
       skip("it is written for one server; name the file or its folder to run it", "");
@@ -152,6 +162,9 @@ std::vector<ScenarioFile> read_variant(const std::vector<fs::path>& paths, const
       skip(why, is_known_bug ? "`--tag known_bug`" : "a program or a feature on this machine");
       continue;
     }
+    if (const std::string why = options.simulate ? why_only_on_processes(scenario) : "";
+        !why.empty())
+      errors += report::printable(fmt::format("{}: {}", name, why)) + '\n';
     if (options.log_network) scenario.log_network = *options.log_network;
     if (options.time_limit) scenario.time_limit = *options.time_limit;
     if (const auto sleep = scenario::total_sleep(scenario.steps); sleep >= scenario.time_limit) {
@@ -162,6 +175,7 @@ std::vector<ScenarioFile> read_variant(const std::vector<fs::path>& paths, const
     }
     files.push_back({name, std::move(scenario), variant});
   }
+  if (!suits_one) add_once(errors, of_unsuited);
   return files;
 }
 

@@ -152,6 +152,10 @@ std::string distinct_name(const RunRecord& run, const RunRecords& runs) {
 
 }  // namespace
 
+std::string SkippedScenario::title() const {
+  return RunRecord{.path = path, .scenario = scenario, .varied = varied}.title();
+}
+
 std::string RunRecord::title() const {
   std::string text = scenario;
   for (const std::string& setting : varied)
@@ -286,7 +290,7 @@ std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>
       all.push_back(junit_case(run, test));
   }
   for (const SkippedScenario& one : skipped)
-    all.push_back({one.path, one.scenario, 0, "skipped", one.reason, one.reason});
+    all.push_back({one.path, one.title(), 0, "skipped", one.reason, one.reason});
   std::string cases;
   double seconds = 0;
   for (const JunitCase& one : all) {

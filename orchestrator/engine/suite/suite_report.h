@@ -89,6 +89,9 @@ struct SkippedScenario {
   std::string reason;
   std::string topic{};
   std::string keys{};  // of the kind's file, that would let it run; empty if none would
+  std::vector<std::string> varied{};
+
+  std::string title() const;  // of the scenario and the variant
 };
 
 // The folder that all the files share, with its last slash; "" if there is none. Without it a path

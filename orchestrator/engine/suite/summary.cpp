@@ -46,9 +46,11 @@ std::vector<Case> cases_of(const RunRecords& runs, const std::vector<SkippedScen
     Case& worst = by_path.try_emplace({run.path, one.name}, one).first->second;
     if (one.outcome < worst.outcome) worst = one;
   }
-  for (const SkippedScenario& one : skipped)
-    by_path[{one.path, one.scenario}] = {one.path, one.scenario, one.topic, SuiteSummary::kSkipped,
-                                         one.reason};
+  for (const SkippedScenario& one : skipped) {
+    Case left_out{one.path, one.title(), one.topic, SuiteSummary::kSkipped, one.reason};
+    left_out.varied = one.varied;
+    by_path[{one.path, one.title()}] = std::move(left_out);
+  }
   std::vector<Case> cases;
   cases.reserve(by_path.size());
   for (auto& [path, one] : by_path)

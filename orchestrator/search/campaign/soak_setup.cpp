@@ -41,6 +41,13 @@ void drop_clock_faults_if_needed(SoakOptions& options, report::ConsoleLog& conso
   console.warn("This soak draws no clock faults: " + why);
 }
 
+// With `--disk-faults yes`, any later seed may draw one.
+std::string why_not_simulated(const SoakOptions& options, const scenario::Scenario& sample) {
+  return options.disk_faults == true
+             ? engine::why_no_disk_faults(scenario::kind_of(sample.cluster.settings), true)
+             : engine::why_only_on_processes(sample);
+}
+
 }  // namespace
 
 void drop_impossible_faults(SoakOptions& options, report::ConsoleLog& console) {
@@ -53,6 +60,12 @@ Calibration fit_to_kinds(SoakOptions& options, const scenario::Scenario& sample,
   for (const scenario::Error& warning : engine::ignored_keys_of(sample))
     console.warn(warning.text());
   Calibration measured;
+  if (const std::string why = options.simulate ? why_not_simulated(options, sample) : "";
+      !why.empty()) {
+    console.warn(why);
+    measured.exit_code = engine::kUsage;
+    return measured;
+  }
   if (const auto surveyed = options.surveys->complete(sample, options.simulate); !surveyed) {
     const int interrupted = options.surveys->interrupted_with();
     if (interrupted == 0) console.warn(surveyed.error());
