@@ -16,6 +16,7 @@ import textwrap
 sys.dont_write_bytecode = True
 import systems  # noqa: E402
 from drawing import applicable, draw_use  # noqa: E402
+from pairs import Pairs  # noqa: E402
 from relations import judge  # noqa: E402
 from use import Use  # noqa: E402
 
@@ -73,6 +74,12 @@ class Campaign:
             self.try_use(one, folder)
         shutil.rmtree(folder)
 
+    def try_pairs(self, seed):
+        pairs = Pairs(seed)
+        pairs.meet_all(self.try_use, self.folder / "pairs")
+        self.counts.update({"pairs ran": pairs.met, "pairs were refused": len(pairs.refused)})
+        return pairs
+
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
@@ -81,12 +88,15 @@ def main():
     parser.add_argument("--jobs", type=int, default=1)
     parser.add_argument("--system", choices=systems.FAMILIES, help="draw only this one")
     parser.add_argument("--no-shrink", action="store_true")
+    parser.add_argument("--pairs", action="store_true", help="draw until all options have met")
     parser.add_argument("--use", help="judge this use, as a violation prints it, in runs/use")
     given = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder:
         campaign = Campaign(folder, shrinks=not given.no_shrink and not given.use)
         if given.use:
             campaign.try_use(Use.from_text(given.use), pathlib.Path("runs/use").absolute())
+        elif given.pairs:
+            campaign.try_pairs(given.seed)
         else:
             labels = [f"{given.seed}-{number}" for number in range(given.draws)]
             with concurrent.futures.ThreadPoolExecutor(given.jobs) as pool:

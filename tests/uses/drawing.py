@@ -13,8 +13,8 @@ from use import Use
 COMMANDS = {"raft": {"run": 4, "soak": 6, "idle": 2, "suite": 1, "sweep": 1},
             "library": {"run": 2, "soak": 2, "suite": 1, "verify": 1},
             "program": {"run": 2, "soak": 1, "suite": 1},
-            "designs": {"run": 6, "suite": 8, "soak": 4, "idle": 1, "verify": 1},
-            "toy": {"run": 2, "soak": 2, "idle": 1}}
+            "designs": {"run": 6, "suite": 8, "soak": 2, "idle": 1, "verify": 1},
+            "toy": {"run": 3, "soak": 1, "idle": 1}}
 
 
 @functools.cache

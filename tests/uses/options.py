@@ -80,15 +80,16 @@ NOT_DRAWN = {
     **dict.fromkeys(["clerks", "argument"], "only the kinds of the labs have it"),
 }
 
-REACHES_A_NODE = "bash -c ': </dev/tcp/n1/7001 || : </dev/tcp/n1/7101'"
+REACHES_A_NODE = "bash -c '{ : </dev/tcp/n1/7001 || : </dev/tcp/n1/7101; } && sleep 3'"
 # The flags of the commands that run something. Any other switch is drawn as it is.
 FLAGS = {
     "--log-level": (NONE, always("debug", "off")),
     "--filter": (ANY, lambda use: [] if use.shipped else ["mine"]),
     "--tag": (ANY, where(lambda use: use.shipped, "election,replication,reads,crash,blackbox")),
     "--seed": (ANY, always(0, 2 ** 64 - 9)),
-    "--seeds": (UNRELATED, lambda use: [1, 3]),
+    "--seeds": (UNRELATED, always(2, 1)),
     "--repeat": (UNRELATED, always(1, 2)),
+    "--resume": (UNRELATED, always(None)),
     "--until-fail": (ANY, lambda use: [None] * (use.command == "soak")),
     "--time-limit": (ANY, lambda use: ["25h" if use.command == "idle" else "10m", BEYOND]),
     "--jobs": (NONE, always(2, 256)),
@@ -133,7 +134,7 @@ IMPLIED_FLAGS = {"--help", "--simulate", "--kind", "--verify", "--json", "--juni
 
 # The commands that read a result, and the values of their flags.
 LATER_FLAGS = {
-    "logs": {"--node": ["n1", "n1.1"], "--event": ["fault"], "--just": ["leader,fault"],
+    "logs": {"--node": ["n1", "n1.1"], "--event": ["step"], "--just": ["leader,fault"],
              "--ignore": ["client"], "--term": [1], "--client": ["c1"], "--grep": ["lead|kill"],
              "--level": ["debug", "error"], "--field": ["role=leader"], "--from": ["0", "20ms"],
              "--to": ["1h"], "--around": ["0.01"], "--context": [0, 3], "--tail": [1],
@@ -147,6 +148,7 @@ LATER_FLAGS = {
     "merge": {"--coverage": ["merged.json"], "--known": ["liveness.unavailable"],
               "--known-panic": ["out of range"], "--known-file": ["known.txt"]},
     "confirm": {"--failed": ["5/5"], "--binary": ["older"]},
+    "shrink": {"--jobs": [2], "--confirm": [0], "--out": ["shrunk"], "--keep": ["always", "never"]},
     "explain": {},
 }
 
@@ -167,6 +169,8 @@ def write_flag(flags, project, flag, value):
         project.files[value] = pathlib.Path(project.system.kind()["command"][0]).read_bytes() + b"1"
     if flag in ("--alias", "--test-timeout"):
         flags.setdefault("--test", REACHES_A_NODE)
+    if flag == "--ignore-case":
+        flags.setdefault("--grep", "LEAD")
 
 
 def flag_options():
@@ -190,7 +194,8 @@ def flag_options():
             yield f"{command} {flag}", Option(
                 where(functools.partial(reads, command), *known.get(flag, [None])),
                 lambda project, value, command=command, flag=flag: write_flag(
-                    project.later.setdefault(command, {}), project, flag, value), NONE)
+                    project.later.setdefault(command, {}), project, flag, value),
+                UNRELATED if command == "merge" else NONE)  # it adds a seed
 
 
 def from_table(applies):
@@ -416,6 +421,7 @@ WORKING_VALUES = {
     "cluster.nodes": [3, 1, 2, 4, 5],
     "cluster.election_timeout": [{"min": f"{least}ms", "max": f"{2 * least}ms"}
                                  for least in (60, 1000, 5000)],
+    "cluster.snapshot_threshold": [20, 0, 1],
     "cluster.heartbeat_interval": ["10ms", "40ms"],
     "workload.clients": [1, 30], "workload.rate": [0.5, 200], "workload.keys": [1, 100],
     "workload.value_size": [0, 3000],
@@ -448,12 +454,18 @@ def is_short(fault):
     return not any(fault.get(key, "").endswith("h") for key in ("restart_after", "interval"))
 
 
+def is_survived(fault):
+    """No server here finds a peer at another address."""
+    return fault.get("address", "same") == "same"
+
+
 def fault_options():
     def values(steps, use):
         """A soak takes only the name."""
         if use.command not in ("run", "soak") or use.system.has_scenario:
             return ()
-        return steps[:1] if use.command == "soak" else list(filter(is_short, steps))
+        return steps[:1] if use.command == "soak" else [
+            step for step in steps if is_short(step) and is_survived(step)]
 
     for name, steps in tables.faults().items():
         yield f"fault {name}", Option(functools.partial(values, steps),

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The combinations that `validate` cannot see, and that the command line refuses before any run."""
 import fnmatch
+import itertools
 from collections.abc import Callable
 from typing import NamedTuple
 
@@ -16,12 +17,23 @@ class Refusal(NamedTuple):
 
 
 PACE = ("--length", "--fault-interval", "--max-down", "--down-for")
+DISK_FAULTS = [f"fault {name}" for name in ("power_loss", "slow_disk", "disk_error", "disk_full",
+                                            "corrupt_file")]
 BEYOND = "240h"
 REFUSALS = [
     Refusal((), "a duration is beyond its flag's range",
             lambda use: BEYOND in (use.options.get("--time-limit"),
                                    use.options.get("--test-timeout")), False),
     Refusal(("--keep-going", "--until-fail"), "one stops at a failure, and the other does not"),
+    Refusal(("--resume", "--seeds"), "the cluster of one long run has stopped",
+            lambda use: use.options["--seeds"] == 1, False),
+    *(Refusal((f"logs {one}", f"logs {other}"), "both choose what `logs` prints")
+      for one, other in [*itertools.product(("--columns", "--follow", "--tail"),
+                                            ("--why", "--format")), ("--around", "--tail")]),
+    *(Refusal((name,), "the simulator has no disk for a program in lockstep",
+              lambda use, name=name: use.system.family == "program" and (
+                  use.command != "soak" or not name.startswith("fault ")))
+      for name in ("scenario log_disk", "--disk-faults", *DISK_FAULTS)),
     Refusal(("--guided", "--vary"), "both choose what is mutated"),
     *(Refusal(("--upgrade-from", flag), "an upgrade has its own length and pace") for flag in PACE),
     Refusal(("--nodes", "scenario cluster.nodes"), "both give the size",

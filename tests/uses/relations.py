@@ -68,13 +68,16 @@ def unseen_files(session, text):
 def refusal_by_validate(session, errors):
     text = "".join("{file}:{line}:{column}: {message}\n".format(**error) for error in errors)
     yield from unseen_files(session, text)
-    if all(error["line"] <= 1 for error in errors) and not may_be_refused(session.use):
+    if not session.use.options:
+        yield Violation("validate refuses a use without options", text)
+    elif all(error["line"] <= 1 for error in errors):
         yield Violation("validate refuses without a place", text)
     yield from bad_advice(session, text)
 
 
 def is_question(done):
-    return done.is_refused() and "Answer under `wire`" in " ".join(done.console.split())
+    text = " ".join(done.console.split())
+    return done.is_refused() and ("Answer under `wire`" in text or "Say in the kind file" in text)
 
 
 def late_refusal(session, done):
@@ -122,7 +125,8 @@ def on_the_console_alone(session, done):
 
 
 def with_longer_times(session, done):
-    if session.use.system.family == "raft" and session.use.command in ("run", "idle"):
+    has_truth = "fault wipe" not in session.use.options  # Raft promises nothing after one
+    if has_truth and not session.use.system.is_server and session.use.command in ("run", "idle"):
         factor = 3 * session.use.options.get("scenario time_scale", 1)
         slower = session.use.changed(options=session.use.options | {"scenario time_scale": factor})
         other = Session(slower, session.folder / "slower").run()
@@ -156,6 +160,15 @@ def printed_commands(session, done):
 
 
 CHANGES = [in_another_folder, without_neutral_options, on_the_console_alone, with_longer_times]
+
+
+def changes_for(use):
+    return CHANGES[use.seed % (2 * len(CHANGES)):][:1]
+
+
+def run_once(use):
+    """The same with a seed that gets none of the changes."""
+    return run_once(use.changed(seed=use.seed + 1)) if changes_for(use) else use
 
 
 # 4. The outputs of one command agree.
@@ -225,24 +238,32 @@ def later_commands(session, done):
     for command, flags in later.items():
         subject = {"merge": [session.out()], "explain": [], "confirm": [
             "--simulate", "mine.yaml", *session.project.kind_words()]}.get(command)
-        if subject is None and not kept:
+        if (subject is None and not kept) or (command == "shrink" and not done.failures()):
             continue
-        ending = ["--", "true"] * (command == "debug" and "--stacks" not in flags)
+        ending = {"debug": ["--", "true"] * ("--stacks" not in flags),
+                  "shrink": ["--simulate", "--shrink-for=300ms"]}.get(command, [])
         read = session.call(command, *([kept[0]["folder"]] if subject is None else subject),
                             *words_of(flags), *ending)
         is_accusation = read.code == FAIL and not done.failures() and command != "check-history"
         if read.code not in (*VERDICTS, USAGE) or is_accusation:
             yield Violation(f"{command} exits with {read.code}", tail(read))
+        elif command == "shrink" and kept[0].get("verdict") == "fail" and read.code != FAIL:
+            yield Violation("shrink loses the failure", tail(read))
 
 
 # 5. Advice works.
+
+# The keys that squall names without those above them.
+ABOVE = {"mapping": "wire", "messages": "wire", "ok": "client", "refused": "client"}
+
 
 def advice_in(text, system):
     """The changes of the kind that a user can copy as they are. Lines that `and` joins are one."""
     words = " ".join(text.split()).replace(
         "snapshot_threshold: N", f"snapshot_threshold: {system.words.get('SNAPSHOT', 50)}")
     for advice in re.findall(r"`[^`]*`(?: (?:and|in place of) `[^`]*`)*", words):
-        lines = re.findall(r"`([^`]*)`", advice)
+        lines = [f"{ABOVE[key]}: {{{line}}}" if (key := line.partition(": ")[0]) in ABOVE
+                 and key != line else line for line in re.findall(r"`([^`]*)`", advice)]
         is_open = re.search(r"\.\.\.|\b[A-Z]+\b| in place of ", advice)
         if not is_open and all(line.partition(": ")[0] in tables.kind_keys() and ": " in line
                                for line in lines):
@@ -257,11 +278,28 @@ def merge(tree, change):
             tree[key] = value
 
 
+def with_changes(session, changes):
+    advised = Session(session.use, session.folder / "advised")
+    for change in changes:
+        merge(advised.project.kind, change)
+    advised.project.write(advised.folder)
+    return advised
+
+
+def wrong_answers(session, done):
+    """The answer that a question proposes ends that question, and gets nobody accused."""
+    if is_question(done) and (answers := list(advice_in(done.console, session.use.system))):
+        answered = with_changes(session, answers)
+        again = answered.run()
+        yield from accusations(answered, again)
+        for answer in advice_in(again.console, session.use.system) if is_question(again) else ():
+            if answer in answers:
+                yield Violation("a question returns", tail(again))
+
+
 def bad_advice(session, text):
     for change in advice_in(text, session.use.system) if session.use.system.is_server else ():
-        advised = Session(session.use, session.folder / "advised")
-        merge(advised.project.kind, change)
-        advised.project.write(advised.folder)
+        advised = with_changes(session, [change])
         if (checked := advised.call("validate", "kind.yaml")).code != PASS:
             yield Violation(f"advice does not validate: {json.dumps(change)}", tail(checked))
             continue
@@ -282,10 +320,10 @@ def judge(use, folder):
     if errors := session.validate():
         return Judged(list(refusal_by_validate(session, errors)), False)
     done = session.run()
-    found = [*late_refusal(session, done), *bad_advice(session, done.console)]
+    found = [*late_refusal(session, done), *bad_advice(session, done.console),
+             *wrong_answers(session, done)]
     if done.code in VERDICTS:
-        change = CHANGES[use.seed % (2 * len(CHANGES)):][:1]
         for relation in (accusations, missed_bug, disagreements, partial_drawings, later_commands,
-                         with_all_promises, printed_commands, *change):
+                         with_all_promises, printed_commands, *changes_for(use)):
             found += relation(session, done)
     return Judged(found, not done.is_refused())

@@ -30,6 +30,8 @@ class Done(NamedTuple):
 
     def verdicts(self):
         """What must stay if nothing that matters has changed. A soak may cut its last seeds off."""
+        if self.failures() and "--fail-fast" in self.words:  # of several jobs, any may come first
+            return self.code, []
         runs = self.failures()[:1] if self.events("soaked") and self.failures() else self.runs()
         return self.code, sorted((run.get("scenario", ""), str(run.get("variant")), run["seed"],
                                   run.get("verdict", ""), run.get("rule", "")) for run in runs)

@@ -96,6 +96,8 @@ class System:
         kind["promises"] |= weakness.promises
         if self.has("WIRE", "off"):
             del kind["wire"]
+        elif self.has("WIRE", "unmapped"):  # its author waits for squall's questions
+            kind["wire"].pop("mapping", None)
         return kind
 
     def toy(self):
@@ -204,6 +206,8 @@ def draw_designs(dice):
         setup.words["KIND"] = "no_client"
     elif dice.random() < 0.1:
         setup.words["WIRE"] = "off"
+    elif dice.random() < 0.3:
+        setup.words["WIRE"] = "unmapped"
     words = (f"{name}={value}" for name, value in setup.words.items() if value)
     return " ".join(["designs", *words])
 
@@ -222,7 +226,7 @@ def draw_store(dice):
 
 
 # How often each is drawn. The slow ones are rare.
-FAMILIES = {"raft": 50, "library": 8, "program": 5, "designs": 30, "toy": 6, "store": 1}
+FAMILIES = {"raft": 50, "library": 10, "program": 8, "designs": 27, "toy": 4, "store": 1}
 
 
 def draw(dice: random.Random, family=None):

@@ -76,10 +76,11 @@ class Project:
         write = [{"put": {"key": "x", "value": "7"}}] * serves
         read = [{"get": {"key": "x", "value": "7"}}] * serves
         if self.system.family == "program":  # it has no sessions
-            write, read = [{"agree": {}}], [{"agree": {}}]
+            write = read = [{"agree": {"nodes": 1}}]
         if self.use.command == "sweep":
             return write
-        steps = [{"wait_for": {"leader": "stable", "as": "first"}}, *write]
+        has_roles = not (self.system.has("WIRE", "off") and self.system.has("KIND", "no_status"))
+        steps = [{"wait_for": {"leader": "stable", "as": "first"}}] * has_roles + write
         for number, fault in enumerate(self.faults, 1):
             steps += [{**fault, "may_not_match": True}, {"sleep": "200ms"}]
             if number % 2 == 0 or number == len(self.faults):
@@ -118,7 +119,8 @@ class Project:
         flags.setdefault("--jobs", 1)
         if command == "soak":
             words += ["grammar.yaml"] * (self.grammar is not None)
-            flags.setdefault("--seeds", 1 if self.system.is_server else 2)
+            needs_campaign = "merge" in self.later or "--resume" in flags  # one seed leaves none
+            flags.setdefault("--seeds", 3 if self.system.family == "raft" else 1 + needs_campaign)
             flags.setdefault("--seed", self.use.seed)
             if self.system.is_server and not any("workload.rate" in one for one in self.settings):
                 flags.setdefault("--rate", 20)

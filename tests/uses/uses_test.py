@@ -16,8 +16,8 @@ from kit import Case, needs_namespaces
 from options import FLAGS, IMPLIED_FLAGS, KEYS, NOT_DRAWN, options, project_of
 from refusals import REFUSALS
 from relations import Violation, judge, merge
-from results import FAIL, PASS, UNKNOWN, Session
-from use import Use
+from results import FAIL, PASS, UNKNOWN, USAGE, Session, call
+from use import Use, words_of
 
 # How the keys below these are named in tables.kind_keys().
 ITEMS = {"processes": "process", "actions": "action", "recoveries": "recovery"}
@@ -106,6 +106,11 @@ class Draws(Uses):
     def test_many(self):
         self.draw(seed=2, count=60)
 
+    def test_every_pair_of_options_meets(self):
+        pairs = self.campaign.try_pairs(seed=1)
+        self.has_no_violation()
+        self.assertGreater(pairs.met, 50 * len(pairs.refused))
+
 
 class Relations(Uses):
     """They must be able to fail."""
@@ -129,9 +134,13 @@ class Relations(Uses):
         use = Use("designs", "soak", 1)
         values = applicable(use)
         for refusal in REFUSALS:
-            if refusal.is_certain and set(refusal.patterns) <= values.keys():
+            if refusal.is_certain and len(refusal.patterns) == 2 and {*refusal.patterns} <= {*values}:
                 both = {name: values[name][0] for name in refusal.patterns}
-                self.assertTrue(self.session("designs", "soak", 1, both).run().is_refused(), both)
+                session = self.session("designs", "soak", 1, both)
+                flags = session.project.later.get("logs")
+                done = session.call("logs", *words_of(flags)) if flags else session.run()
+                self.assertTrue(done.is_refused(), both)
+                self.assertTrue(not flags or all(flag in done.console for flag in flags), both)
 
 
 class Found(Uses):
@@ -162,11 +171,29 @@ class Found(Uses):
         self.holds("raft", "soak", 4, {"grammar": "brutal", "--seeds": 1,
                                        "scenario cluster.max_append_entries": 8})
 
+    def test_a_grammar_draws_nothing_against_the_users_workload(self):
+        for chosen in ({"private_keys": True, "clients": 30}, {"give_up_after": "100ms",
+                                                               "request_timeout": "50ms"},
+                       {"reads_from": "any"}):
+            session = self.session("raft", "soak", 1, {"grammar": "default"})
+            session.project.grammar["scenario"] = {"workload": chosen}
+            session.project.write(session.folder)
+            self.assertEqual(session.validate(), [], chosen)
+
     def test_a_duration_beyond_its_range_is_refused_at_once(self):
         for flag in "--time-limit", "--test-timeout":
             done = self.session("designs", "run", 1, {flag: "240h"}).run()
             self.assertTrue(done.is_refused())
             self.assertIn(flag, done.console)
+
+    def test_a_disk_that_the_simulator_lacks_is_refused_at_once(self):
+        logged = {"scenario log_disk": True}
+        for command, chosen in ("run", logged), ("soak", logged), ("soak", {"--disk-faults": "yes"}):
+            self.assertTrue(self.session("program", command, 1, chosen).run().is_refused())
+
+    def test_an_empty_value_takes_no_other_argument(self):
+        done = call(self.folder, ["run", "--simulate", "--json", "--filter=", "guide/walkthrough"])
+        self.assertEqual([run["scenario"] for run in done.runs()], ["walkthrough"])
 
     def test_the_reports_name_a_variant(self):
         self.holds("designs bug=early_reply", "run", 4, {"comparison": "deliver_stale=false,true"})
@@ -188,6 +215,44 @@ class Found(Uses):
     def test_a_summary_draws_a_counterexample_whole(self):
         self.holds("toy bug=cas_never_compares", "suite", 4)
 
+    def test_a_run_draws_a_long_counterexample_whole_or_not_at_all(self):
+        self.holds("toy bug=cas_repeated", "run", 781284)
+
+    def test_a_suite_skips_the_scenarios_that_a_setting_does_not_suit(self):
+        def run(*words):
+            return call(self.folder, ["run", "--simulate", "--json", "situations/third_candidate",
+                                      "guide/walkthrough", *words])
+
+        done = run("--set=cluster.nodes=3")
+        self.assertEqual((done.code, len(done.runs())), (PASS, 1))
+        self.assertEqual(done.events("summary")[0]["skipped"], 1)
+        self.assertEqual(run("--set=cluster.nodes=3", "--filter=walkthrough").code, PASS)
+        self.assertEqual(run("--set=cluster.nodez=3").code, USAGE)
+
+    def test_all_reports_count_a_skipped_scenario_for_each_variant(self):
+        session = self.session("designs", "suite", 1, {"comparison": "deliver_stale=false,true"},
+                               ("guide/walkthrough", "lab/initial_election"))
+        self.assertEqual(session.run().events("summary")[0]["skipped"], 2)
+        self.assertEqual(session.text_of("summary.md").count("| skipped | "), 2)
+        self.assertEqual(session.text_of("junit.xml").count("<skipped"), 2)
+
+    def test_repeat_goes_on_after_the_last_seed(self):
+        done = self.session("raft", "run", 1, {"--seed": 2 ** 64 - 1, "--repeat": 2}).run()
+        self.assertEqual([run["seed"] for run in done.runs()], [2 ** 64 - 1, 0])
+
+    def test_an_operation_that_may_fail_needs_no_receiver(self):
+        for may_fail, code in ("true", PASS), ("false", UNKNOWN):
+            self.write("s.yaml", "version: 1\nname: s\ncluster: {nodes: 1}\nsteps: [put: {key: x, "
+                                 f"at: {{of: all, except: leader}}, may_fail: {may_fail}}}]")
+            self.squall(code, "run", "--simulate", "s.yaml")
+
+    def test_a_permitted_loss_may_stop_a_raft(self):
+        stalls = ("blackbox/power_loss_at_the_reply", "lab/initial_election")
+        self.assertFalse(self.session("designs weaker=no_sync", "suite", 78, shipped=stalls)
+                         .run().failures())
+        self.assertTrue(self.session("designs BUG=no_sync", "suite", 78, shipped=stalls)
+                        .run().failures())
+
     def test_stale_reads_rule_out_the_scenarios_of_leases(self):
         session = self.session("designs", "suite", 1, {"promises.stale": ["read"]},
                                ("production/lease_from_a_late_answer",))
@@ -202,6 +267,9 @@ class EarlyReplies(Uses):
         self.assertIn(done.code, (PASS, UNKNOWN))
         self.assertTrue(done.runs()[0]["skipped"])
 
+    def test_a_minority_may_acknowledge_them(self):
+        self.holds("designs weaker=early_reply", "suite", 77, shipped=("network/swizzle",))
+
     def test_verify_demands_no_more(self):
         self.assertEqual(self.session("designs weaker=early_reply", "verify", 1).run().code, PASS)
 
@@ -210,14 +278,19 @@ class EarlyReplies(Uses):
             "promises.survives": ["failover"]}, self.SCENARIOS[:1]).run()
         self.assertIn("expectations.unmet", done.failures()[0]["rules"])
 
-    def test_they_excuse_no_limit_on_time(self):
-        session = self.session("designs weaker=early_reply", "verify", 1)
+    def after_a_pause(self, step):
+        session = self.session("designs", "verify", 1, {"promises.survives": []})
         (session.folder / "s.yaml").write_text(json.dumps({"version": 1, "name": "s", "steps": [
-            {"put": {"key": "x"}}, {"fault": "pause", "target": "follower", "duration": "50ms"},
-            {"sleep": "100ms"},
-            {"expect": {"elapsed": {"at_most": "1ms"}}, "unless": {"leader": "none"}}]}))
-        self.assertEqual(session.call("run", "--simulate", "--kind", "kind.yaml", "s.yaml").code,
-                         FAIL)
+            {"put": {"key": "x", "value": "7"}},
+            {"fault": "pause", "target": "follower", "duration": "50ms"}, {"sleep": "100ms"}, step]}))
+        return session.call("run", "--simulate", "--kind", "kind.yaml", "s.yaml").code
+
+    def test_they_excuse_no_limit_on_time(self):
+        self.assertEqual(self.after_a_pause(
+            {"expect": {"elapsed": {"at_most": "1ms"}}, "unless": {"leader": "none"}}), FAIL)
+
+    def test_they_excuse_no_value_without_a_failover(self):
+        self.assertEqual(self.after_a_pause({"get": {"key": "x", "value": "8"}}), FAIL)
 
     def test_they_excuse_no_other_bug(self):
         done = self.session("designs weaker=early_reply BUG=ignores_logs", "suite", 1,
