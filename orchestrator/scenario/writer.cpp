@@ -58,7 +58,11 @@ std::string in_double_quotes(std::string_view text) {
 }
 
 std::string scalar_text(const YamlNode& node, bool in_flow) {
-  return node.quoted && !is_plain(node.text, in_flow) ? in_double_quotes(node.text) : node.text;
+  // A text that was read from a line of its own, such as `value: a,b`, had no need of quotes there.
+  const bool ends_in_flow = in_flow && node.text.find_first_of(",[]{}?") != std::string::npos &&
+                            std::isalnum(static_cast<unsigned char>(node.text.front())) != 0;
+  const bool needs_quotes = ends_in_flow || (node.quoted && !is_plain(node.text, in_flow));
+  return needs_quotes ? in_double_quotes(node.text) : node.text;
 }
 
 // A list of maps, such as `steps`, is never written on one line.
