@@ -16,7 +16,10 @@ namespace {
 
 using std::chrono::seconds;
 
-constexpr seconds kMaxTimedWait{4'000'000'000};  // its nanoseconds leave room for a sum
+constexpr seconds kMaxTimedWait{4'500'000'000};  // its nanoseconds leave room for a sum
+static_assert(std::chrono::sys_seconds(kMaxTimedWait) >
+                  std::chrono::sys_days(std::chrono::year(2110) / 1 / 1),
+              "an absolute deadline after the last `start_date` must not be cut");
 constexpr std::uint64_t kMaxPolledFds = 1 << 20;
 
 // Sets the deadline from the caller's timespec or timeval. Returns false if that is not valid.
