@@ -75,6 +75,7 @@ class DiskFaultsTookEffect final : public Check {
   struct Impact {
     raft::Time at{};
     std::optional<evidence::DiskEvent> miss{};
+    bool has_lost = false;  // some bytes, which need not have been those of the data
   };
   // A power_loss or corrupt_file: its targets, each with the index of its Impact.
   using Strike = std::map<raft::NodeId, std::size_t>;
@@ -93,6 +94,8 @@ class DiskFaultsTookEffect final : public Check {
     const DiskEffect effect = disk.report.effect;
     if (node::is_miss(effect) && !impacts_[disk.node].empty())
       impacts_[disk.node].back().miss = disk;
+    if (effect == DiskEffect::lost && !impacts_[disk.node].empty())
+      impacts_[disk.node].back().has_lost = true;
     const bool hides = effect == DiskEffect::unseen || effect == DiskEffect::undamaged;
     if (hides && !disk.may_not_match && missed_.empty()) missed_ = disk.sentence();
     const auto latest = std::find_if(lasting_.rbegin(), lasting_.rend(), [&](const Lasting& one) {
@@ -114,7 +117,7 @@ class DiskFaultsTookEffect final : public Check {
     const evidence::DiskEvent* first = nullptr;
     for (const auto& [node, index] : strike) {
       RAFT_ASSERT(index < impacts_.at(node).size());
-      const auto& [at, miss] = impacts_.at(node)[index];
+      const auto& [at, miss, has_lost] = impacts_.at(node)[index];
       if (!miss || miss->report.effect == DiskEffect::unseen) return nullptr;
       const bool has_had_time = first_write_ <= at - time_to_replicate();
       const bool must_have_data =
@@ -148,8 +151,11 @@ class DiskFaultsTookEffect final : public Check {
     FaultCounts effects;
     for (const auto& [strike, name] : std::views::zip(strikes_, names_of_strikes_)) {
       const evidence::DiskEvent* miss = miss_of(strike);
-      if (miss == nullptr && !strike.empty()) ++effects[name];
-      effective += miss == nullptr ? 1 : 0;
+      const bool has_met = miss == nullptr || std::ranges::any_of(strike, [this](const auto& one) {
+                             return impacts_.at(one.first)[one.second].has_lost;
+                           });
+      if (has_met && !strike.empty()) ++effects[name];
+      effective += has_met ? 1 : 0;
       if (miss == nullptr || miss->may_not_match || !missed_.empty()) continue;
       missed_ = miss->sentence() + " (is the node's data outside its state folder?)";
     }

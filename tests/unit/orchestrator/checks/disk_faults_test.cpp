@@ -51,6 +51,18 @@ TEST_F(DiskFaults, a_power_loss_needs_one_target_that_has_written) {
   EXPECT_EQ(after_power_loss({"unwritten"}), Verdict::unknown);
 }
 
+TEST_F(DiskFaults, a_power_loss_that_has_removed_bytes_counts_as_an_effect) {
+  run_.history("invoke c1/1 put k1", R"("value":"a")");
+  run_.history("ok c1/1 put k1", R"("value":"","log_index":2,"term":1,"node":"n1")");
+  for (std::size_t node = 1; node <= 3; ++node) {
+    run_.fault("node_killed", fmt::format(R"("node":"n{}","inc":1,"how":"power_lost")", node));
+    if (node == 1) report(node, "lost");
+    report(node, node == 1 ? "unsynced" : "unwritten");
+  }
+  run_.fault("fault_started", R"("id":"p","fault":"power_loss","targets":["n1","n2","n3"])");
+  EXPECT_TRUE(run_.judge().operations.effects.contains("power_loss"));
+}
+
 TEST_F(DiskFaults, idle_nodes_matter_if_they_must_hold_an_acknowledged_write) {
   EXPECT_EQ(after_power_loss({"idle", "idle", "idle"}), Verdict::pass);
   run_.history("invoke c1/1 put k1", R"("value":"a")");
