@@ -125,7 +125,8 @@ Advice sessions(const NodeKind& kind) {
 Advice members(const NodeKind& kind) {
   if (!kind.takes_requests()) return requests(kind);
   if (has_own_driver(kind)) return served_by_driver(kind, {"members"});
-  return just(open_line("client.add_member"));
+  return {.lines = {open_line("client.add_member"), open_line("client.remove_member"),
+                    open_line("client.status", "{voters: ...}")}};
 }
 
 Advice learners(const NodeKind& kind) {

@@ -119,8 +119,10 @@ void evidence_fields(Form& f, NodeKind& k) {
     server.tells_leader = std::ranges::count(k.evidence, "leader") > 0;
     server.tells_terms = std::ranges::count(k.evidence, "terms") > 0;
     f.check(server.tells_leader || !server.tells_terms, {"evidence"}, "'terms' needs 'leader'");
-    f.check(server.tells_leader || k.serves.empty() || k.serves == NodeKind::Words{"few_voters"},
-            {"serves"},
+    // A `client` that changes members has an error of its own if it lacks `status`.
+    const bool needs_leader = !k.serves.empty() && k.serves != NodeKind::Words{"few_voters"} &&
+                              !std::ranges::contains(k.server().client_requests, "add_member");
+    f.check(server.tells_leader || !needs_leader, {"serves"},
             "changes of members and transfers go to the leader: add 'evidence: [leader]'");
     return;
   }
