@@ -76,7 +76,7 @@ std::vector<VerifyStep> steps_with_driver(const scenario::NodeKind& kind) {
        "Check the request `delete`."},
       {"all drivers name the same leader", "leader", "- wait_for: {leader: stable, timeout: 1m}",
        "status_ok must name the leader as n1, n2, ...", kForms | kServes, kNamesLeader},
-      {"the other nodes serve while the leader is cut off", "", steps_of_failover(kind),
+      {"the cluster serves while the leader is cut off", "", steps_of_failover(kind),
        "A system with a fixed primary cannot pass this step. If yours fails over, do the logs show "
        "a new leader? If they do, a driver may block forever, or talk to the server of another "
        "node."},
