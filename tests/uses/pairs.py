@@ -10,6 +10,8 @@ from options import options
 from relations import run_once
 
 BARE_USES = 200
+SHORTENING = ("--length", "--rate")
+FOR_ANY_KIND = ("lab/initial_election",)
 
 
 def class_of(use):
@@ -23,11 +25,15 @@ def takes_most_options(system):
     return system.is_correct and not system.has_scenario and not lacks_something
 
 
+def as_carrier(use):
+    return run_once(use.changed(shipped=FOR_ANY_KIND + use.shipped[:1] if use.shipped else ()))
+
+
 class Pairs:
     def __init__(self, seed):
         self.dice = random.Random(seed)
         bare = (draw_bare(self.dice) for _ in range(BARE_USES))
-        self.offers = [(run_once(use), class_of(use), applicable(use)) for use in bare
+        self.offers = [(as_carrier(use), class_of(use), applicable(use)) for use in bare
                        if takes_most_options(use.system)]
         self.settled = {name: {name} for name in options()}
         self.met, self.refused = 0, []
@@ -56,7 +62,7 @@ class Pairs:
         partners = self.partners(values)
         names = sorted(partners, key=lambda name: (-len(partners[name]), self.dice.random()))
         pair = (names[0], self.dice.choice(sorted(partners[names[0]])))
-        wanted = {name: values[name][0] for name in (*pair, *names)}
+        wanted = {name: values[name][0] for name in (*pair, *names, *SHORTENING) if name in values}
         if any(self.drop_if_refused_alone(use, name, wanted[name], folder) for name in pair):
             return
         first, _ = with_accepted(use, {name: wanted[name] for name in pair}, folder)

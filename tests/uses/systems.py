@@ -191,16 +191,17 @@ def store_scenario(bug, has_driver, dice):
 
 
 # These switches would hide a bug, or need other promises.
-HIDING = {"DESIGN": {"no_disk", "mmap", "dsync"}, "SETUP": {"local_reads"}}
+HIDING = {"no_disk", "mmap", "dsync"}
 
 
 def draw_designs(dice):
     truth = dice.choice(["", "", "", "weaker", "weaker", "bug"])
     setup = System("designs " + setups.draw(dice))
+    # Local reads are a weakness, and no switch of a correct system.
+    for variable, left_out in {"SETUP": {"local_reads"}, "DESIGN": HIDING if truth else ()}.items():
+        switches = setup.words.get(variable, "").split(",")
+        setup.words[variable] = ",".join(one for one in switches if one not in left_out)
     if truth:
-        for variable, hiding in HIDING.items():
-            switches = setup.words.get(variable, "").split(",")
-            setup.words[variable] = ",".join(one for one in switches if one not in hiding)
         setup.words[truth] = dice.choice(list(DESIGN_BUGS if truth == "bug" else WEAKNESSES))
     elif dice.random() < 0.15:
         setup.words["KIND"] = "no_client"

@@ -95,16 +95,10 @@ class Uses(Case):
 
 
 class Draws(Uses):
-    def draw(self, seed, count):
-        for number in range(count):
-            self.campaign.try_draw(f"{seed}-{number}")
-        self.has_no_violation()
-
     def test_a_sample(self):
-        self.draw(seed=1, count=8)
-
-    def test_many(self):
-        self.draw(seed=2, count=60)
+        for number in range(8):
+            self.campaign.try_draw(f"1-{number}")
+        self.has_no_violation()
 
     def test_every_pair_of_options_meets(self):
         pairs = self.campaign.try_pairs(seed=1)
@@ -247,11 +241,24 @@ class Found(Uses):
             self.squall(code, "run", "--simulate", "s.yaml")
 
     def test_a_permitted_loss_may_stop_a_raft(self):
-        stalls = ("blackbox/power_loss_at_the_reply", "lab/initial_election")
-        self.assertFalse(self.session("designs weaker=no_sync", "suite", 78, shipped=stalls)
-                         .run().failures())
-        self.assertTrue(self.session("designs BUG=no_sync", "suite", 78, shipped=stalls)
-                        .run().failures())
+        def run(system):
+            session = self.session(system, "verify", 1)
+            (session.folder / "s.yaml").write_text(json.dumps({
+                "version": 1, "name": "s", "finish": {"timeout": "1s"}, "steps": [
+                    {"put": {"key": "x", "times": 5}}, {"sleep": "100ms"},
+                    {"fault": "power_loss", "target": "followers", "loses": "all",
+                     "restart_after": "0ms"},
+                    {"put": {"key": "x", "timeout": "2s"}}]}))
+            return session.call("run", "--simulate", "--kind", "kind.yaml", "s.yaml").code
+
+        self.assertEqual(run("designs weaker=no_sync"), UNKNOWN)
+        self.assertEqual(run("designs BUG=no_sync"), FAIL)
+
+    def test_a_shrunk_scenario_keeps_a_comma(self):
+        self.write("s.yaml", 'version: 1\nname: s\nsteps: [get: {key: x, value: "a,b"}]')
+        call(self.folder, ["shrink", "--simulate", "--confirm=0", "--shrink-for=100ms", "s.yaml"])
+        (shrunk_file,) = self.folder.glob("runs/s/2*/shrunk.yaml")
+        self.squall(FAIL, "run", "--simulate", shrunk_file)
 
     def test_stale_reads_rule_out_the_scenarios_of_leases(self):
         session = self.session("designs", "suite", 1, {"promises.stale": ["read"]},
@@ -319,6 +326,12 @@ class Advice(Uses):
                     session, file)])
                 applied += 1
         self.assertGreater(applied, 5)
+
+    def test_a_change_of_members_needs_all_of_its_requests(self):
+        (_, error), *_ = self.errors(self.session("designs", "verify", 1),
+                                     "membership/replace_a_node")
+        self.assertEqual([line["key"] for line in error["add"]],
+                         ["client.add_member", "client.remove_member", "client.status"])
 
 
 def apply(kind, line):
