@@ -35,6 +35,7 @@ struct NodeView {
   std::map<std::string, std::string> values;  // by key, as last reported
 
   std::optional<raft::Time> snapshot_chunk_at;  // when a server last reported that one arrived
+  std::optional<raft::Time> slow_answer_at;     // to its leader, while its timers were frozen
 };
 
 bool contains(const std::vector<raft::NodeId>& nodes, raft::NodeId node);
@@ -59,6 +60,7 @@ class ClusterView {
   void set_disk_halted(raft::NodeId node, bool halted) { of(node).disk_halted = halted; }
   void on_disk_error(raft::NodeId node) { of(node).met_disk_error = true; }
   void on_snapshot_chunk(raft::NodeId node, raft::Time now) { of(node).snapshot_chunk_at = now; }
+  void on_slow_answer(raft::NodeId node, raft::Time now) { of(node).slow_answer_at = now; }
   // Returns true if the status reports the first leader of a term.
   bool on_status(const node::Status& status);
   // The part of on_status() that concerns the members.

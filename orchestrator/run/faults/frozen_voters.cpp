@@ -7,6 +7,8 @@
 namespace run {
 namespace {
 
+constexpr std::chrono::milliseconds kSlowAnswer{100};
+
 // A scenario cannot give an id with a dot.
 std::string thaw_of(raft::NodeId node) {
   return "freeze.thaw." + node::node_name(node);
@@ -45,6 +47,12 @@ void FrozenVoters::on_message(raft::NodeId node, const node::WireSeen& seen, Run
       context.faults().heal(mute_of(node));
     }
     voter = {.heard_at = context.now()};
+  } else if (seen.is_sent &&
+             (message.type == append_entries_reply || message.type == heartbeat_reply)) {
+    const bool is_slow = seen.term == status.term && voter.heard_at != raft::Time{} &&
+                         context.now() - voter.heard_at >= kSlowAnswer;
+    if (is_slow && context.faults().freezes(node) && !context.faults().slow_disk_of(node).active)
+      context.view().on_slow_answer(node, context.now());
   } else if (seen.is_sent && (is_request || (is_answer && seen.success))) {
     voter.may_hold_lease = false;
     voter.requests = 0;

@@ -3,6 +3,8 @@
 // only slows the clock down. So the requests of a frozen follower that hears no leader are lost.
 // And the slow clock prolongs the lease during which a server ignores candidates: once it has
 // ignored one, its clock runs at the usual rate until it takes up a request or times out.
+// The slow clock also delays an answer that waits for a timer, perhaps beyond the leader's
+// patience.
 #pragma once
 
 #include <map>

@@ -151,6 +151,12 @@ class Turn final : public Chain {
            waited < time_to_elect(context.scenario().cluster);
   }
 
+  bool has_slowed_a_follower(const RunContext& context) const {
+    return std::ranges::any_of(context.view().all(), [&](raft::NodeId node) {
+      return context.view().at(node).slow_answer_at >= *began_;
+    });
+  }
+
   // No other seed would help, so a suite skips the scenario.
   void excuse_by_promises(StepResult& unmet, const RunContext& context) const {
     const std::string_view why =
@@ -176,6 +182,9 @@ class Turn final : public Chain {
         result.about = Expectation::About::scenario;
       } else if (late && result.needs_quorum && election_takes_longer(context)) {
         result.observed += "; the step waited for less than two election timeouts";
+        result.about = Expectation::About::scenario;
+      } else if (late && result.needs_quorum && has_slowed_a_follower(context)) {
+        result.observed += "; the slow clock that freezes a follower's timers delayed its answers";
         result.about = Expectation::About::scenario;
       }
     }
