@@ -11,6 +11,7 @@
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/run/steps/describe.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/writer.h"
 
@@ -125,7 +126,10 @@ std::string contradiction_in_steps(const scenario::Scenario& scenario,
     if (taken[&step] != 1)
       return fmt::format("scenario.yaml:{}: the run took this step {} times", step.line,
                          taken[&step]);
-    if (must_have_outcome(step) && !judged.contains(&step)) {
+    // Faults with other ids take the place of such a kill.
+    const bool stands_by = scenario::fault_in<scenario::KillFault>(step) != nullptr &&
+                           scenario::stands_by_for_kills(scenario);
+    if (must_have_outcome(step) && !stands_by && !judged.contains(&step)) {
       return fmt::format("scenario.yaml:{}: faults.jsonl lacks the effect of this step", step.line);
     }
   }
