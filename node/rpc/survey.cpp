@@ -19,7 +19,8 @@ using Words = std::vector<std::string>;
 
 constexpr std::string_view kOfferOfDecoder =
     "Any other layout, such as that of bincode or pickle, needs a program that prints each message "
-    "as JSON: `wire: {port: 7000, decoder: [\"{here}/decode.py\"]}`. docs/wire.md has an example.";
+    "as JSON. Then all of `wire` is `{port: ..., decoder: [\"{here}/decode.py\"]}`. docs/wire.md "
+    "has an example.";
 
 // The framing that names itself in a client's first bytes; empty for the others.
 std::string framing_by_greeting(std::string_view bytes) {

@@ -11,6 +11,7 @@
 
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
+#include "orchestrator/scenario/kinds/advice.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
@@ -253,12 +254,13 @@ class RunningFormation final : public RunningStep {
         context.view().leaders().size() > std::max<std::size_t>(leaders_when_written_, 1);
     if (has_changed_leader) context.formed.serving.resize(1);
     const std::string took = measured_text(context.now() - started_);
-    std::string observed = is_presumed
-                               ? fmt::format(
-                                     "{} serves, and after {} the others refuse still; `evidence: "
-                                     "[leader]` would save this wait",
-                                     describe(nodes), took)
-                               : fmt::format("{} served after {}", describe(nodes), took);
+    const scenario::NodeKind& kind = scenario::kind_of(context.scenario().cluster.settings);
+    std::string observed =
+        is_presumed
+            ? fmt::format(
+                  "{} serves, and after {} the others refuse still; {} would save this wait",
+                  describe(nodes), took, scenario::advice::leader(kind).text())
+            : fmt::format("{} served after {}", describe(nodes), took);
     outcome = StepResult{true, text, std::move(observed), Expectation::About::scenario};
     outcome->span = own_wait;
   }
