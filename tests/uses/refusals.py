@@ -40,6 +40,8 @@ REFUSALS = [
             lambda use: "grammar" not in use.options),
     Refusal(("--without", "fault *"), "it names a fault that --faults names", lambda use: any(
         f"fault {name}" in use.options for name in use.options["--without"].split(","))),
+    Refusal(("ignores", "scenario cluster.*"), "the kind ignores a key of a soak's --set",
+            lambda use: use.command == "soak", False),
     Refusal(("--nodes",), "the kind has another size",
             lambda use: "fixed.nodes" in use.options or "SETUP" in use.system.words, False),
     Refusal(("--down-for",), "no fault of --faults ends a node",

@@ -214,7 +214,7 @@ def partial_drawings(session, done):
 
     whole = [drawn(check["message"]) for run in done.failures() if run["folder"] for check in
              json.loads(session.text_of(f"{run['folder']}/result.json") or "{}").get("checks", [])]
-    for paragraph in re.split(r"\n\n|\n(?=\S)", done.console) if any(whole) else ():
+    for paragraph in re.split(r"\n(?=\S)", done.console) if any(whole) else ():
         if drawn(paragraph) and not any(set(one) <= set(drawn(paragraph)) for one in whole if one):
             yield Violation("a counterexample is drawn in part", paragraph)
 

@@ -81,10 +81,11 @@ class Project:
             return write
         has_roles = not (self.system.has("WIRE", "off") and self.system.has("KIND", "no_status"))
         steps = [{"wait_for": {"leader": "stable", "as": "first"}}] * has_roles + write
+        faulty, healthy = ("200ms", "500ms") if len(self.faults) <= 8 else ("50ms", "100ms")
         for number, fault in enumerate(self.faults, 1):
-            steps += [{**fault, "may_not_match": True}, {"sleep": "200ms"}]
+            steps += [{**fault, "may_not_match": True}, {"sleep": faulty}]
             if number % 2 == 0 or number == len(self.faults):
-                steps += [{"heal": "all"}, {"restart": "all"}, {"sleep": "500ms"}]
+                steps += [{"heal": "all"}, {"restart": "all"}, {"sleep": healthy}]
         return steps + read
 
     def write(self, folder):

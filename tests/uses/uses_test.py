@@ -260,6 +260,21 @@ class Found(Uses):
         (shrunk_file,) = self.folder.glob("runs/s/2*/shrunk.yaml")
         self.squall(FAIL, "run", "--simulate", shrunk_file)
 
+    def test_check_agrees_after_a_kill_of_a_server_without_a_disk(self):
+        self.holds("designs DESIGN=no_disk", "suite", 4, {"--keep": "always"},
+                   ("guide/late_duplicate_of_an_append", "membership/replace_a_node"))
+
+    def test_the_slow_clock_of_elect_gets_no_server_accused(self):
+        system = ("designs PEERS=http CLIENT=http SNAPSHOT=50 LATE=xml NO_LEADER=503 VALUE=counted "
+                  "DESIGN=no_noop,heartbeat_rpc,exit_on_error,save_commit,commit_in_vote,"
+                  "recovers_temp,backoff,lazy_sync KIND=no_status,no_cas,deletes weaker=local_reads "
+                  "HABIT=reject,maps,json_errors,short_deadline,odd_names,names_vote")
+        self.holds(system, "run", 1017281, {"fixed.election_tick": "1ms", "settings": True},
+                   ("guide/shorter_log_of_the_same_term",))
+
+    def test_a_client_without_status_gets_advice_that_suits_it(self):
+        self.holds("designs KIND=no_status WIRE=off", "run", 4)
+
     def test_stale_reads_rule_out_the_scenarios_of_leases(self):
         session = self.session("designs", "suite", 1, {"promises.stale": ["read"]},
                                ("production/lease_from_a_late_answer",))
