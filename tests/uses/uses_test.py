@@ -128,7 +128,8 @@ class Relations(Uses):
         use = Use("designs", "soak", 1)
         values = applicable(use)
         for refusal in REFUSALS:
-            if refusal.is_certain and len(refusal.patterns) == 2 and {*refusal.patterns} <= {*values}:
+            is_pair = len(values.keys() & refusal.patterns) == 2
+            if refusal.is_certain and is_pair:
                 both = {name: values[name][0] for name in refusal.patterns}
                 session = self.session("designs", "soak", 1, both)
                 flags = session.project.later.get("logs")
@@ -182,7 +183,8 @@ class Found(Uses):
 
     def test_a_disk_that_the_simulator_lacks_is_refused_at_once(self):
         logged = {"scenario log_disk": True}
-        for command, chosen in ("run", logged), ("soak", logged), ("soak", {"--disk-faults": "yes"}):
+        drawn = {"--disk-faults": "yes"}
+        for command, chosen in ("run", logged), ("soak", logged), ("soak", drawn):
             self.assertTrue(self.session("program", command, 1, chosen).run().is_refused())
 
     def test_an_empty_value_takes_no_other_argument(self):
@@ -230,10 +232,6 @@ class Found(Uses):
         self.assertEqual(session.text_of("summary.md").count("| skipped | "), 2)
         self.assertEqual(session.text_of("junit.xml").count("<skipped"), 2)
 
-    def test_repeat_goes_on_after_the_last_seed(self):
-        done = self.session("raft", "run", 1, {"--seed": 2 ** 64 - 1, "--repeat": 2}).run()
-        self.assertEqual([run["seed"] for run in done.runs()], [2 ** 64 - 1, 0])
-
     def test_an_operation_that_may_fail_needs_no_receiver(self):
         for may_fail, code in ("true", PASS), ("false", UNKNOWN):
             self.write("s.yaml", "version: 1\nname: s\ncluster: {nodes: 1}\nsteps: [put: {key: x, "
@@ -267,8 +265,8 @@ class Found(Uses):
     def test_the_slow_clock_of_elect_gets_no_server_accused(self):
         system = ("designs PEERS=http CLIENT=http SNAPSHOT=50 LATE=xml NO_LEADER=503 VALUE=counted "
                   "DESIGN=no_noop,heartbeat_rpc,exit_on_error,save_commit,commit_in_vote,"
-                  "recovers_temp,backoff,lazy_sync KIND=no_status,no_cas,deletes weaker=local_reads "
-                  "HABIT=reject,maps,json_errors,short_deadline,odd_names,names_vote")
+                  "recovers_temp,backoff,lazy_sync KIND=no_status,no_cas,deletes HABIT=reject,maps,"
+                  "json_errors,short_deadline,odd_names,names_vote weaker=local_reads")
         self.holds(system, "run", 1017281, {"fixed.election_tick": "1ms", "settings": True},
                    ("guide/shorter_log_of_the_same_term",))
 
@@ -304,7 +302,8 @@ class EarlyReplies(Uses):
         session = self.session("designs", "verify", 1, {"promises.survives": []})
         (session.folder / "s.yaml").write_text(json.dumps({"version": 1, "name": "s", "steps": [
             {"put": {"key": "x", "value": "7"}},
-            {"fault": "pause", "target": "follower", "duration": "50ms"}, {"sleep": "100ms"}, step]}))
+            {"fault": "pause", "target": "follower", "duration": "50ms"}, {"sleep": "100ms"},
+            step]}))
         return session.call("run", "--simulate", "--kind", "kind.yaml", "s.yaml").code
 
     def test_they_excuse_no_limit_on_time(self):

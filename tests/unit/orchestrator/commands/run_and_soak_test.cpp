@@ -235,12 +235,12 @@ TEST_F(RunAndSoakTest, json_ends_with_the_result) {
   EXPECT_THAT(last, HasSubstr(R"("verdict":"pass")"));
 }
 
-TEST_F(RunAndSoakTest, repeat_ends_at_the_largest_seed) {
+TEST_F(RunAndSoakTest, repeat_goes_on_after_the_largest_seed) {
   engine::RunOptions repeated = options({write("a.yaml", kGood)});
   repeated.repeat = 3;
   repeated.seed = 18'446'744'073'709'551'614U;
   EXPECT_EQ(go(repeated), 0);
-  EXPECT_THAT(prose_, HasSubstr("2 of 2 passed"));
+  EXPECT_THAT(prose_, HasSubstr("3 of 3 passed"));
 }
 
 TEST(ShellQuoted, quotes_words_with_spaces_or_quotes_only) {
