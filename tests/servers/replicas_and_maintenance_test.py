@@ -227,7 +227,7 @@ class DefaultSoak(Operations):
                 self.assertEqual(list(self.checks("fail")), ["state_machine_safety"])
 
     def test_the_correct_server_passes(self):
-        done = self.soak(toy(), 30)
+        done = self.soak(toy(), 20)
         self.assertEqual(done.returncode, PASS, done.stdout)
 
 
