@@ -317,7 +317,7 @@ sys.exit("{self.CAUSE}")
         kind = self.server(command=[*PYTHON, "{here}/server.py", "{peers:{address}}"],
                            operations=["read", "put", "cas"])
         said = self.squall(FAIL, "kinds", "--verify", kind)
-        self.assertRegex(said, "ok step 2.* FAILED step 3: cas .* ok step 4: the other nodes.* "
+        self.assertRegex(said, "ok step 2.* FAILED step 3: cas .* ok step 4: the cluster.* "
                                f"FAILED step 5: all nodes restart.*{self.CAUSE}.* "
                                r"skip step 7: the data is gone [a-z ]* It depends on step 5\. "
                                "ok step 8: long values[a-z ]* "
