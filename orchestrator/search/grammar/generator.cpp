@@ -543,6 +543,9 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
   const bool adapts = entry(root, "cluster").find("kind") || is_changed || has_fixed;
   const std::vector<std::string> stated = stated_paths(grammar);
   scenario::ReadResult read = scenario::read_scenario_tree(root, grammar.name, stated);
+  // An error in an inherited key, which has no line, may only follow from one of the user's.
+  if (auto* errors = std::get_if<scenario::Errors>(&read))
+    std::ranges::stable_partition(*errors, [](const auto& one) { return one.at.line > 0; });
   // A misspelt key must not vanish with the steps that the grammar's own kind lacks.
   if (const auto* errors = std::get_if<scenario::Errors>(&read); errors && adapts && !is_changed) {
     for (const scenario::Error& error : *errors) {
