@@ -34,6 +34,9 @@ REFUSALS = [
               lambda use, name=name: use.system.family == "program" and (
                   use.command != "soak" or not name.startswith("fault ")))
       for name in ("scenario log_disk", "--disk-faults", *DISK_FAULTS)),
+    Refusal(("scenario workload.rate", "scenario workload.value_size"), "no disk holds the logs",
+            lambda use: use.options["scenario workload.rate"] * use.options[
+                "scenario workload.value_size"] > 10 ** 9),
     Refusal(("--guided", "--vary"), "both choose what is mutated"),
     *(Refusal(("--upgrade-from", flag), "an upgrade has its own length and pace") for flag in PACE),
     Refusal(("--nodes", "scenario cluster.nodes"), "both give the size",

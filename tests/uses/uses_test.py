@@ -16,7 +16,7 @@ from kit import Case, needs_namespaces
 from options import FLAGS, IMPLIED_FLAGS, KEYS, NOT_DRAWN, options, project_of
 from refusals import REFUSALS
 from relations import Violation, judge, merge
-from results import FAIL, PASS, UNKNOWN, USAGE, Session, call
+from results import FAIL, NO_MATCH, PASS, UNKNOWN, USAGE, Session, call
 from use import Use, words_of
 
 # How the keys below these are named in tables.kind_keys().
@@ -128,7 +128,7 @@ class Relations(Uses):
         use = Use("designs", "soak", 1)
         values = applicable(use)
         for refusal in REFUSALS:
-            is_pair = len(values.keys() & refusal.patterns) == 2
+            is_pair = sum("--" in name for name in values.keys() & refusal.patterns) == 2
             if refusal.is_certain and is_pair:
                 both = {name: values[name][0] for name in refusal.patterns}
                 session = self.session("designs", "soak", 1, both)
@@ -174,6 +174,9 @@ class Found(Uses):
             session.project.grammar["scenario"] = {"workload": chosen}
             session.project.write(session.folder)
             self.assertEqual(session.validate(), [], chosen)
+        session.project.grammar["scenario"] = {"workload": {"private_keys": True, "clients": "x"}}
+        session.project.write(session.folder)
+        self.assertGreater(session.validate()[0]["line"], 1)
 
     def test_a_duration_beyond_its_range_is_refused_at_once(self):
         for flag in "--time-limit", "--test-timeout":
@@ -224,6 +227,8 @@ class Found(Uses):
         self.assertEqual(done.events("summary")[0]["skipped"], 1)
         self.assertEqual(run("--set=cluster.nodes=3", "--filter=walkthrough").code, PASS)
         self.assertEqual(run("--set=cluster.nodez=3").code, USAGE)
+        self.assertEqual(self.session("designs", "suite", 1, {"--alias": "db=n2"}, (
+            "membership/remove_the_leader", "disk/full_segment")).run().code, NO_MATCH)
 
     def test_all_reports_count_a_skipped_scenario_for_each_variant(self):
         session = self.session("designs", "suite", 1, {"comparison": "deliver_stale=false,true"},

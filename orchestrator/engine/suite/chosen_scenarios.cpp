@@ -131,6 +131,7 @@ std::vector<ScenarioFile> read_variant(const std::vector<fs::path>& paths, const
     if (const auto* found = std::get_if<scenario::Errors>(&read)) {
       // --kind and --set on many files run those that apply. A user's own file must suit --set.
       const bool is_about_kinds = scenario::is_about_kinds(*found);
+      suits_one = suits_one || is_about_kinds;
       const scenario::ReadResult plain = paths.size() > 1 ? scenario::read_for_listing(path) : read;
       const auto* valid = std::get_if<scenario::Scenario>(&plain);
       if (valid != nullptr && !is_about_kinds) of_unsuited.append_range(*found);
