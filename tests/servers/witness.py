@@ -21,6 +21,7 @@ PEERS.pop(NAME, None)
 READY, DATAGRAMS, READ, UNREAD = range(7000, 7004)
 PERIOD, TICKS_UNTIL_READY = 0.01, 40
 DURABLE = b"durable " * 64
+greeted_ports = set()
 
 
 def report(what, **fields):
@@ -91,13 +92,15 @@ def exchange_datagrams():
     numbers = itertools.count()
 
     def send():
-        sent = {"number": next(numbers), "date": time.time()}
+        sent = {"number": next(numbers), "date": time.time(),
+                "is_greeted": greeted_ports == {READ, UNREAD}}
         for address in PEERS.values():
             result_of(lambda: own.sendto(json.dumps(sent).encode(), (address, DATAGRAMS)))
 
     def receive():
         got = json.loads(own.recv(1000))
-        report("datagram", number=got["number"], late=time.time() - got["date"])
+        report("datagram", number=got["number"], late=time.time() - got["date"],
+               is_greeted=got["is_greeted"])
 
     again_and_again(send)
     again_and_again(receive, 0)
@@ -110,6 +113,7 @@ def accept(port, reads):
     def take():
         kept.append(listener.accept()[0])
         result_of(lambda: kept[-1].recv(100, 0 if reads else socket.MSG_PEEK))
+        greeted_ports.add(port)
         report("greeted")
 
     again_and_again(take, 0)

@@ -211,7 +211,9 @@ class WitnessCase(Case):
         back = [ticks("n2", 10) if ends is not None else "sleep: 1ms", "restart: all"]
         self.play([*watch("before"), "mark: running", step, back[0], "mark: after_running", back[1],
                    *watch("restarted"), "{fault: kill, target: n1, restart_after: 0ms}",
-                   "{wait_for: {event: {type: printed, by: n2, text: datagram, nth: 10}}}",
+                   # A connection has unread data only once n2's greeting has arrived.
+                   """wait_for: {event: {type: printed, by: n2, text: '"is_greeted": true', """
+                   "nth: 10}}",
                    "mark: starting", step, back[0], "mark: after_starting", back[1],
                    *watch("end")])
         whole = Seen(self.reports)
