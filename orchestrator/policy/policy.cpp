@@ -57,7 +57,8 @@ std::optional<Excuse> stall_for(const Violation& violation, const replay::Latene
   return Excuse{.id = "stall", .doubt = "The machine stalled: " + stall};
 }
 
-// A leader never sends again what a follower has acknowledged, so a permitted loss can stop Raft:
+// A leader never sends again what a follower has acknowledged, so a permitted loss can stop Raft.
+// No election ends the doubt: a later leader may lack entries that another node has committed.
 //
 //   n2 acknowledges entry 6, loses it with its power, and rejects every later append   unknown
 //   the same, but the kind promises to survive a power loss                            fails
