@@ -272,8 +272,10 @@ class Found(Uses):
                   "DESIGN=no_noop,heartbeat_rpc,exit_on_error,save_commit,commit_in_vote,"
                   "recovers_temp,backoff,lazy_sync KIND=no_status,no_cas,deletes HABIT=reject,maps,"
                   "json_errors,short_deadline,odd_names,names_vote weaker=local_reads")
-        self.holds(system, "run", 1017281, {"fixed.election_tick": "1ms", "settings": True},
-                   ("guide/shorter_log_of_the_same_term",))
+        rest = ("run", 1017281, {"fixed.election_tick": "1ms", "settings": True},
+                ("guide/shorter_log_of_the_same_term",))
+        self.holds(system, *rest)
+        self.assertEqual(self.session(f"{system} BUG=no_sync", *rest).run().code, FAIL)
 
     def test_a_client_without_status_gets_advice_that_suits_it(self):
         self.holds("designs KIND=no_status WIRE=off", "run", 4)
