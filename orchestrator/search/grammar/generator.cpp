@@ -587,6 +587,18 @@ void check_grammar(Grammar grammar, unsigned times, const std::string& kind) {
   for (const Motif& motif : grammar.motifs) {
     single.motifs = {motif};
     single.motifs.front().only_for.clear();
+    single.settings = grammar.settings;
+    // Only a kind that is named leaves out the steps that it cannot take.
+    if (Tree& cluster = entry(single.settings, "cluster");
+        !motif.only_for.empty() && is_map(cluster) && !cluster.find("one_of") &&
+        !cluster.find("kind"))
+      put(cluster, "kind", scalar("squall-node"));
+    if (!motif.only_for.empty()) {  // which may be all of them
+      Tree& steps = single.motifs.front().steps;
+      Tree pause{.kind = Tree::Kind::map};
+      put(pause, "sleep", scalar("1ms"));
+      steps = {.kind = Tree::Kind::sequence, .children = {steps, pause}};
+    }
     // An inherited motif is known to be valid, unless it gets the user's variables or rules.
     const bool is_inherited = motif.steps.key_at.line == 0;
     const bool may_be_changed = grammar.own.find("let") || grammar.own.find("rules");
