@@ -110,6 +110,11 @@ class Maintenance(Operations):
         self.simulate(FAIL, toy("crashes_while_draining"), steps)
         self.assertIn("no_crash", self.checks("fail"))
 
+    def test_a_leader_that_an_action_has_stopped_did_not_step_down(self):
+        self.simulate(PASS, toy(), "wait_for: {leader: stable}, run: {action: stop, target: leader}")
+        leaders = json.loads(self.lines("logs", "--json", "--why", "leaders"))["leaders"]
+        self.assertEqual(leaders[0]["end"], "maintained")
+
     def test_the_finish_waits_for_a_drain_that_outlasts_its_step(self):
         kind = self.toy_with(before="test ! -e journal || sleep 15",
                              actions={"stop": {"signal": "SIGTERM", "stops": True}})

@@ -15,9 +15,11 @@ namespace {
 
 constexpr std::string_view kReplaced = "replaced";
 constexpr std::string_view kSteppedDown = "stepped_down";
+constexpr std::string_view kMaintained = "maintained";
 
 std::string end_sentence(const Tenure& tenure) {
   if (tenure.end == kSteppedDown) return "It stepped down.";
+  if (tenure.end == kMaintained) return "An action stopped it, or made it step down.";
   if (tenure.end == "exited") return "Its process ended by itself.";
   if (tenure.end == "terminated") return "Its process exited.";
   if (tenure.end == "power_lost") return "It lost power.";
@@ -48,7 +50,8 @@ std::string Tenure::text() const {
   const std::string signal =
       terminated_at ? fmt::format("It got SIGTERM at {}. ", clock_text(*terminated_at)) : "";
   // A server sends no message when it steps down.
-  const bool is_bound = source != "log" && (end == kReplaced || end == kSteppedDown);
+  const bool is_bound =
+      source != "log" && (end == kReplaced || end == kSteppedDown || end == kMaintained);
   return fmt::format("{} until {}{}. {}{}{}", led, clock_text(*to),
                      is_bound ? " at the latest" : "", signal, end_sentence(*this),
                      circumstances());
@@ -89,7 +92,9 @@ void Tenures::on_fault(const evidence::FaultEvent& event, raft::Duration at) {
     is_polled_ = (run->offers() & evidence::offer::kRoles) == 0;
   } else if (const auto* started = std::get_if<evidence::FaultStarted>(&event.detail)) {
     if (started->traits().lasts())
-      active_[started->id] = {{at, sentence(event)}, victims_.of(event)};
+      active_[started->id] = {{at, sentence(event)},
+                              victims_.of(event),
+                              started->fault == evidence::FaultStarted::kMaintenance};
   } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
     active_.erase(ended->id);
   } else if (const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail)) {
@@ -139,7 +144,11 @@ void Tenures::on_role(const evidence::NodeEvent& event, std::string_view reason,
     const bool is_outdated = has_term && event.term < term;
     const bool still_leads = event.role == raft::Role::leader && (!has_term || event.term == term);
     if (is_outdated || still_leads) return;
-    end(event.node, kSteppedDown, at);
+    // An action may end the server's process, and the log has no line for that.
+    const bool is_maintained = std::ranges::any_of(active_, [&event](const auto& one) {
+      return one.second.is_action && one.second.victims.contains(event.node);
+    });
+    end(event.node, is_poll && is_maintained ? kMaintained : kSteppedDown, at);
   }
   if (event.role != raft::Role::leader || reason == kShownOnWire) return;
   const raft::Term highest = all_.empty() ? raft::Term{} : all_.back().term;

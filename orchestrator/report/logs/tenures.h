@@ -25,7 +25,7 @@ struct Tenure {
 
   // The first of its own end and the start of the next leader. Nothing if it led to the end.
   std::optional<raft::Duration> to{};
-  // "replaced", "stepped_down", "exited", or how a fault has ended its process: "killed".
+  // "replaced", "stepped_down", "maintained", "exited", or how a fault has ended its process.
   std::string_view end{};
   raft::NodeId successor{};                    // if it was replaced
   std::optional<raft::Duration> noticed_at{};  // then: when it was first seen not to lead
@@ -56,6 +56,7 @@ class Tenures {
   struct Active {
     Tenure::Fault fault;
     FaultVictims::Nodes victims;
+    bool is_action = false;
   };
 
   void on_fault(const evidence::FaultEvent& event, raft::Duration at);
