@@ -155,7 +155,7 @@ int write_markdown(const engine::SuiteSummary& summary, const engine::RunOptions
                    report::ConsoleLog& console) {
   if (options.markdown.empty()) return summary.exit_code;
   engine::make_folder_among_runs(options.markdown, options.out);
-  const squall::Result<void> written = engine::write_output(
+  const squall::Result<void> written = engine::write_summary(
       options.markdown, engine::for_sharing(engine::summary_markdown(summary)));
   if (!written) console.warn("--markdown: " + written.error());
   return written || summary.exit_code != engine::kPass ? summary.exit_code : engine::kHarnessError;
@@ -257,6 +257,7 @@ int run(engine::RunOptions options) {
   for (const auto& [flag, file] :
        {std::pair("--junit: ", options.junit), {"--markdown: ", options.markdown}}) {
     engine::make_folder_among_runs(file, options.out);
+    if (engine::is_step_summary(file)) continue;  // its earlier text is not overwritten
     if (const auto problem = engine::output_problem(file)) {
       console.warn(flag + problem->text);
       return problem->exit_code;

@@ -107,6 +107,25 @@ int replace_content(int file, std::string_view text) {
 
 }  // namespace
 
+bool is_step_summary(const std::filesystem::path& path) {
+  const char* summary = std::getenv("GITHUB_STEP_SUMMARY");
+  std::error_code none;
+  if (summary == nullptr || *summary == '\0' || path.empty()) return false;
+  return std::filesystem::weakly_canonical(path, none) ==
+         std::filesystem::weakly_canonical(summary, none);
+}
+
+squall::Result<void> write_summary(const std::filesystem::path& path, const std::string& text) {
+  if (!is_step_summary(path)) return write_output(path, text);
+  try {
+    proxy::AppendFile summary(path);
+    summary.append(summary.size() == 0 ? text : "\n\n" + text);
+    return {};
+  } catch (const std::system_error& error) {
+    return squall::Error{error.what()};
+  }
+}
+
 bool is_open_as(const fs::path& path, int descriptor) {
   if (path == "-") return descriptor == STDOUT_FILENO;
   struct stat named{};

@@ -28,6 +28,11 @@ void make_folder_among_runs(const std::filesystem::path& file, const std::filesy
 // is the value of the option. If the disk is full, an existing file keeps its content.
 squall::Result<void> write_output(const std::filesystem::path& path, std::string_view text);
 
+// Whether it is the file that all commands of a step of GitHub Actions share.
+bool is_step_summary(const std::filesystem::path& path);
+// As write_output(), but that file keeps its earlier text.
+squall::Result<void> write_summary(const std::filesystem::path& path, const std::string& text);
+
 // Whether the path leads to this open file, as /dev/stdout and "-" do to descriptor 1.
 bool is_open_as(const std::filesystem::path& path, int descriptor);
 

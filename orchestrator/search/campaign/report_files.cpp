@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/search/campaign/report_files.h"
 
-#include <cstdlib>
 #include <system_error>
 #include <tuple>
 
 #include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/search/campaign/soak_reports.h"
-#include "proxy/edge/descriptor.h"
 
 namespace search {
 namespace {
@@ -24,23 +22,6 @@ bool are_one_file(const fs::path& one, const fs::path& other) {
   return fs::absolute(one, none).lexically_normal() == fs::absolute(other, none).lexically_normal();
 }
 
-// All commands of a step share this file.
-bool is_step_summary(const fs::path& file) {
-  const char* summary = std::getenv("GITHUB_STEP_SUMMARY");
-  return summary != nullptr && are_one_file(file, summary);
-}
-
-squall::Result<void> write_markdown(const fs::path& file, const std::string& text) {
-  if (!is_step_summary(file)) return engine::write_output(file, text);
-  try {
-    proxy::AppendFile summary(file);
-    summary.append(summary.size() == 0 ? text : "\n\n" + text);
-    return {};
-  } catch (const std::system_error& error) {
-    return squall::Error{error.what()};
-  }
-}
-
 }  // namespace
 
 int prepare_reports(const ReportFiles& files, report::ConsoleLog& console) {
@@ -48,7 +29,7 @@ int prepare_reports(const ReportFiles& files, report::ConsoleLog& console) {
     console.warn("--junit and --markdown name the same file");
     return engine::kUsage;
   }
-  const fs::path markdown = is_step_summary(files.markdown) ? "" : files.markdown;
+  const fs::path markdown = engine::is_step_summary(files.markdown) ? "" : files.markdown;
   for (const auto& [option, file] :
        {std::pair("--junit: ", files.junit), {"--markdown: ", markdown}}) {
     if (const auto problem = engine::output_problem(file)) {
@@ -75,7 +56,7 @@ bool write_reports(const ReportFiles& files, const SoakOutcome& outcome,
     note("--junit: ", engine::write_output(files.junit, engine::for_sharing(soak_junit(outcome))));
   if (!files.markdown.empty())
     note("--markdown: ",
-         write_markdown(files.markdown, engine::for_sharing(soak_markdown(outcome))));
+         engine::write_summary(files.markdown, engine::for_sharing(soak_markdown(outcome))));
   return are_written;
 }
 
