@@ -126,7 +126,8 @@ void note_ruling(const CheckResult& result, Ledger& ledger) {
     const Rule* rule = find_rule(excused.rule);
     if (rule == nullptr) continue;
     count_once(*rule);
-    ledger.allow(*rule, "a violation that " + excused.cause_text() + " may explain", excused.count);
+    ledger.allow(*rule, "a violation with this possible cause: " + excused.cause_text(),
+                 excused.count);
   }
 }
 

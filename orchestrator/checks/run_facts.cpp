@@ -92,7 +92,7 @@ std::string RunFacts::cut_short(const Result& result) const {
   const bool stopped = ended_->reason == EndReason::violation && result.verdict != Verdict::fail;
   for (const CheckResult& check : result.checks) {
     if (!stopped || check.excused.empty()) continue;
-    return fmt::format("the run was stopped at a violation of {}, which {} may explain",
+    return fmt::format("the run was stopped at a violation of {}, with this possible cause: {}",
                        check.excused.front().rule, check.excused.front().cause_text());
   }
   const bool cut = ended_->reason == EndReason::time_limit ||

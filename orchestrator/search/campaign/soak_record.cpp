@@ -20,7 +20,7 @@ std::string why_no_fresh_start(const SoakOptions& options) {
                        other->commit != options.commit ? "squall has" : "its grammar or kind has");
   if (other->commit != options.commit || options.shard.count > 1) return {};
   return "the unfinished soak has other options: " + command_of(*other) +
-         "\n--resume alone continues that one. Omit --resume to start this one.";
+         " (--resume alone continues that one. Omit --resume to start this one.)";
 }
 
 }  // namespace
