@@ -89,6 +89,10 @@ struct WireMessage {
            type == WireType::install_snapshot_reply;
   }
   bool acknowledges() const { return answers_leader() && success == true && log_index > 0U; }
+  // As in Figure 13, the reply to a snapshot may say so only by its leader's term. No proof.
+  bool likely_accepts() const {
+    return success.value_or(type == WireType::install_snapshot_reply && question.empty());
+  }
   // A leader may count a heartbeat's reply in full, but it binds its sender only up to this index.
   std::uint64_t promised_index() const { return stored_index.value_or(log_index.value_or(0)); }
   bool grants_vote() const { return type == WireType::request_vote_reply && success == true; }

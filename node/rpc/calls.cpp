@@ -5,6 +5,7 @@
 #include <cctype>
 #include <ranges>
 
+#include "node/rpc/batches.h"
 #include "proxy/wire/base64.h"
 #include "raft/assert.h"
 
@@ -250,7 +251,11 @@ std::vector<Call> CallReader::Connection::calls_of(Side from, Frames frames) {
   for (Frame& frame : frames) {
     const std::uint64_t channel = frame.channel;
     const bool ends_channel = frame.ends_channel;
-    if (!ends_channel) calls.push_back(call_of(from, std::move(frame)));
+    for (Tree& body : ends_channel ? std::vector<Tree>{} : messages_in(std::move(frame.body))) {
+      Frame one = frame;
+      one.body = std::move(body);
+      calls.push_back(call_of(from, std::move(one)));
+    }
     for (const Side side : {kClient, kServer}) {
       const auto open = open_.find({channel, side});
       if (open == open_.end() || !(ends_channel || open->second.empty())) continue;
@@ -285,7 +290,8 @@ Call CallReader::Connection::call_of(Side from, Frame frame) {
             std::move(frame.problem), std::move(frame.unread), frame.is_compressed};
   const std::string& call_field = reader_.spec_.call_field;
   const bool framing_names_it = call_field.empty() && family_of(call.name) != Family::none;
-  std::string own_name = framing_names_it ? "" : stated_type(call.body);
+  const bool has_no_type = framing_names_it || call_field == kNoCallField;
+  std::string own_name = has_no_type ? "" : stated_type(call.body);
   if (!call_field.empty() && call.body.find(call_field) != nullptr)
     own_name = name_in(*call.body.find(call_field));
   open_payload(call.body, own_name.empty() ? frame.name : own_name);

@@ -42,6 +42,9 @@ struct Call {
   bool has_content() const { return body.kind != Tree::Kind::null && !is_error; }
 };
 
+// As `call_field`: a field such as `rpc` does not name the call.
+inline constexpr std::string_view kNoCallField = "none";
+
 std::optional<std::int64_t> stated_term(const Tree& body);
 // Whether the kind lists the call, or the request of this reply, under `ignore`.
 bool is_ignored(const RpcSpec& spec, const Call& call);

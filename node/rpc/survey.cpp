@@ -7,8 +7,10 @@
 #include <fmt/ranges.h>
 
 #include "node/rpc/mapping/by_values.h"
+#include "node/rpc/mapping/call_field.h"
 #include "node/rpc/mapping/guess.h"
 #include "node/rpc/mapping/id_field.h"
+#include "node/rpc/mapping/mapper.h"
 #include "proxy/wire/base64.h"
 #include "raft/assert.h"
 
@@ -191,6 +193,25 @@ Reading with_numbered_frames(Reading reading, const Traffic& traffic) {
   return reading;
 }
 
+// A kind that names its calls means them as they are.
+Reading with_call_field(Reading reading, const Traffic& traffic) {
+  const auto names_call = [](const auto& rule) { return rule.second.contains("call"); };
+  if (!reading.spec.call_field.empty() || std::ranges::any_of(reading.spec.mapping, names_call))
+    return reading;
+  reading.spec.call_field = call_field_in(reading.calls);
+  return reading.spec.call_field.empty() ? reading : read_as(std::move(reading.spec), traffic);
+}
+
+// Each run would be unknown for it.
+void ask_about_batches(Validation& validation, const std::vector<ObservedCall>& calls) {
+  if (!validation.questions.empty()) return;
+  const Mapper mapper(validation.spec);
+  for (const ObservedCall& one : calls) {
+    if (const std::string doubt = mapper.doubt_on_batch(one.call); !doubt.empty())
+      return validation.questions.push_back("In the survey, " + doubt + '.');
+  }
+}
+
 Reading with_id_field(Reading reading, const Traffic& traffic) {
   const bool framing_pairs = reading.spec.framing == "http" || reading.spec.framing == "net_rpc";
   if (framing_pairs || !reading.spec.id_field.empty()) return reading;
@@ -240,8 +261,9 @@ Validation survey(const RpcSpec& given, const Traffic& traffic) {
   Reading& reading = best.value();
   if (!reading.question.empty()) return {given, {reading.question}};
   if (is_readable(reading)) {
-    reading = with_id_field(std::move(reading), traffic);
+    reading = with_id_field(with_call_field(std::move(reading), traffic), traffic);
     Validation validation = validate_mapping(std::move(reading.spec), reading.calls);
+    ask_about_batches(validation, reading.calls);
     if (validation.questions.empty() && !validation.has_seen_raft)
       validation.questions.push_back(question_on(
           WireType::request_vote, "call",
@@ -283,6 +305,7 @@ Validation survey_with_controls(const RpcSpec& given, const Validation& first,
   if (!is_readable(reading)) return first;
   const ShownByValues shown = shown_by_values(spec, reading.calls);
   Validation validation = validate_mapping(spec, reading.calls, shown);
+  ask_about_batches(validation, reading.calls);
   const bool maps_more =
       validation.questions.empty() && validation.notes.size() < first.notes.size();
   const bool is_better = !shown.mapping.empty() && validation.has_seen_leader &&

@@ -56,6 +56,7 @@ class Budget {
 
   // Counts a value. Throws Undecodable beyond the limits.
   void spend(std::size_t depth, std::size_t text_bytes = 0);
+  void refund(std::size_t values) { values_ -= values; }
 
  private:
   std::size_t values_ = 0;

@@ -41,6 +41,7 @@ class WireView {
   node::Status completed(node::Status status) const;
   // Whether it has had messages, and all of them.
   bool is_complete() const { return !has_gap_ && !counts_.empty(); }
+  bool has_gap() const { return has_gap_; }
   // No acknowledged write has a higher index.
   raft::Index last_index_of_leader() const;
   // The proxy counts packets. This makes its totals count Raft's messages.

@@ -5,6 +5,7 @@
 
 #include "node/decoders/json_splitter.h"
 #include "node/rpc/encodings/encoding.h"
+#include "node/rpc/encodings/tree_builder.h"
 
 namespace node::rpc {
 namespace {
@@ -28,42 +29,34 @@ struct JsonEvents {
   bool end_object() { return close(); }
   bool end_array() { return close(); }
   bool key(const std::string& name) {
-    next_key = name;
+    builder.set_key(name);
     return true;
   }
   static bool parse_error(std::size_t, const std::string&, const std::exception&) { return false; }
 
-  Tree& place(Tree value) {
-    budget.spend(unclosed.size(), next_key.size() + value.text.size());
-    if (unclosed.empty()) return root = std::move(value);
-    return unclosed.back()->add(std::exchange(next_key, {}), std::move(value));
-  }
   bool add(Tree value) {
-    place(std::move(value));
+    builder.add(std::move(value));
     return true;
   }
   bool add_numeral(const std::string& text) {
     return add({.kind = Tree::Kind::text, .text = text, .is_numeral = true});
   }
   bool open(Tree::Kind kind) {
-    unclosed.push_back(&place({kind}));
+    builder.open(kind);
     return true;
   }
   bool close() {
-    unclosed.pop_back();
+    builder.close();
     return true;
   }
 
   bool keeps_numerals = false;
-  Tree root{};
-  std::vector<Tree*> unclosed{};  // each is the last child of the one before it
-  std::string next_key{};
-  Budget budget{};
+  TreeBuilder builder{};
 };
 
 Tree tree_of_json(std::string_view text, JsonEvents events) {
   if (!nlohmann::json::sax_parse(text, &events)) throw Undecodable("a message is not JSON");
-  return std::move(events.root);
+  return events.builder.take();
 }
 
 std::string json_string(const std::string& text) {

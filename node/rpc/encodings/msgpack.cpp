@@ -11,6 +11,7 @@
 #include <msgpack/unpack.hpp>
 
 #include "node/rpc/encodings/encoding.h"
+#include "node/rpc/encodings/tree_builder.h"
 #include "proxy/wire/numbers.h"
 
 namespace node::rpc {
@@ -22,62 +23,55 @@ struct MsgpackEnd : msgpack::null_visitor {
   bool start_map(std::uint32_t) { return descend(); }
   bool end_array() { return --depth < decoders::kMaxNesting; }
   bool end_map() { return end_array(); }
-  bool start_array_item() { return count(); }
-  bool start_map_value() { return count(); }
   static void parse_error(std::size_t, std::size_t) {
     throw Undecodable("a message is not msgpack");
   }
 
   bool descend() {
-    budget.spend(++depth);
-    return true;
-  }
-  bool count() {
-    budget.spend(depth);
+    Budget().spend(++depth);
     return true;
   }
 
-  Budget budget;
   std::size_t depth = 0;
 };
 
-Tree tree_of_packed(const msgpack::object& value) {
-  const auto& via = value.via;
-  switch (value.type) {
-    case msgpack::type::BOOLEAN:
-      return Tree::of_flag(via.boolean);
-    case msgpack::type::POSITIVE_INTEGER:
-      return Tree::of_number(static_cast<std::int64_t>(via.u64));
-    case msgpack::type::NEGATIVE_INTEGER:
-      return Tree::of_number(via.i64);
-    case msgpack::type::FLOAT32:
-    case msgpack::type::FLOAT64:
-      return Tree::of_real(via.f64);
-    case msgpack::type::STR:
-      return Tree::of_text({via.str.ptr, via.str.size});
-    case msgpack::type::BIN:
-      return Tree::of_text({via.bin.ptr, via.bin.size});
-    case msgpack::type::EXT:
-      return Tree::of_text({via.ext.data(), via.ext.size});
-    case msgpack::type::ARRAY: {
-      Tree list{Tree::Kind::list};
-      for (std::uint32_t i = 0; i < via.array.size; ++i)
-        list.children.push_back(tree_of_packed(via.array.ptr[i]));
-      return list;
-    }
-    case msgpack::type::MAP: {
-      Tree map{Tree::Kind::map};
-      for (std::uint32_t i = 0; i < via.map.size; ++i) {
-        const Tree key = tree_of_packed(via.map.ptr[i].key);
-        if (!key.is_scalar()) throw Undecodable("a key of msgpack is a list or a map");
-        map.add(key.shown(), tree_of_packed(via.map.ptr[i].val));
-      }
-      return map;
-    }
-    default:
-      return {};
+struct MsgpackEvents : msgpack::null_visitor {
+  bool visit_nil() { return add({}); }
+  bool visit_boolean(bool value) { return add(Tree::of_flag(value)); }
+  bool visit_positive_integer(std::uint64_t value) {
+    return add(Tree::of_number(static_cast<std::int64_t>(value)));
   }
-}
+  bool visit_negative_integer(std::int64_t value) { return add(Tree::of_number(value)); }
+  bool visit_float32(float value) { return add(Tree::of_real(value)); }
+  bool visit_float64(double value) { return add(Tree::of_real(value)); }
+  bool visit_str(const char* bytes, std::uint32_t size) {
+    return add(Tree::of_text({bytes, size}));
+  }
+  bool visit_bin(const char* bytes, std::uint32_t size) { return visit_str(bytes, size); }
+  // Its first byte is its type.
+  bool visit_ext(const char* bytes, std::uint32_t size) { return visit_str(bytes + 1, size - 1); }
+  bool start_array(std::uint32_t) { return open(Tree::Kind::list); }
+  bool start_map(std::uint32_t) { return open(Tree::Kind::map); }
+  bool start_map_key() { return is_key = true; }
+  bool end_array() {
+    builder.close();
+    return true;
+  }
+  bool end_map() { return end_array(); }
+
+  bool add(Tree value) {
+    std::exchange(is_key, false) ? builder.set_key(value.shown()) : builder.add(std::move(value));
+    return true;
+  }
+  bool open(Tree::Kind kind) {
+    if (is_key) throw Undecodable("a key of msgpack is a list or a map");
+    builder.open(kind);
+    return true;
+  }
+
+  TreeBuilder builder;
+  bool is_key = false;
+};
 
 void pack_tree(const Tree& tree, msgpack::packer<msgpack::sbuffer>& packer) {
   const auto pack_text = [&packer](const std::string& text) {
@@ -116,11 +110,11 @@ class MsgpackEncoding final : public Encoding {
       bytes = {};
       return std::nullopt;
     }
-    // Only now are the sizes known to be true. The library allocates a list before it reads it.
-    Tree value = tree_of_packed(msgpack::unpack(all.data(), end).get());
+    MsgpackEvents events;
+    msgpack::parse(all.data(), end, events);
     bytes.remove_prefix(end - kept);
     unfinished_.clear();
-    return value;
+    return events.builder.take();
   }
 
   bool drop_unfinished() override { return !std::exchange(unfinished_, {}).empty(); }

@@ -64,6 +64,8 @@ class Http final : public Framing {
     Tree query{};
     bool is_at_start = true;  // of the body
     bool needs_whole_body = false;
+    bool has_passed_on = false;  // a value of the body
+    bool is_spoiled = false;     // its rest cannot be read
     std::string body{};
   };
 
@@ -72,14 +74,24 @@ class Http final : public Framing {
     for (const HttpStream::Event& event : events) {
       if (event.kind == HttpStream::Event::kHead) begin(from, event);
       if (!way.frame || event.kind == HttpStream::Event::kHead) continue;
-      const bool is_whole =
-          event.kind == HttpStream::Event::kEnd ? end_body(from) : add_to_body(from, event.body);
-      if (!is_whole) continue;
-      // The text of an error need not be in the encoding.
-      if (way.frame->is_error) way.frame->problem.clear();
-      add_query(way.query, way.frame->body);
-      out.push_back(*std::exchange(way.frame, {}));
+      if (event.kind != HttpStream::Event::kEnd) {
+        add_to_body(from, event.body, out);
+        continue;
+      }
+      const std::uint64_t channel = way.frame->channel;
+      end_body(from, out);
+      // One reply may be the receipt for a whole batch.
+      if (from == kServer) out.push_back({.channel = channel, .ends_channel = true});
     }
+  }
+
+  static void pass_on(Direction& way, Frame frame, Frames& out) {
+    way.has_passed_on = true;
+    way.is_spoiled = !frame.problem.empty();
+    // The text of an error need not be in the encoding.
+    if (frame.is_error) frame.problem.clear();
+    add_query(way.query, frame.body);
+    out.push_back(std::move(frame));
   }
 
   void begin(Side from, const HttpStream::Event& head) {
@@ -88,6 +100,7 @@ class Http final : public Framing {
     way.frame.reset();
     way.body.clear();
     way.is_at_start = true;
+    way.has_passed_on = way.is_spoiled = false;
     way.needs_whole_body = !encodings_.at(from)->delimits_value_at({});
     way.query = query_of(head.path);
     encodings_.at(from)->drop_unfinished();
@@ -112,34 +125,35 @@ class Http final : public Framing {
 
   // A receiver that decodes from the socket acts at the end of the value, which may come before
   // the last chunk or the close. So the message counts from there.
-  bool add_to_body(Side from, std::string_view bytes) {
+  void add_to_body(Side from, std::string_view bytes, Frames& out) {
     Direction& way = ways_.at(from);
-    Frame& frame = way.frame.value();
-    if (!frame.problem.empty()) return true;
+    Frame frame = way.frame.value();
+    if (way.is_spoiled) return;
+    if (!frame.problem.empty()) return pass_on(way, frame, out);
     if (std::exchange(way.is_at_start, false))
       way.needs_whole_body = !encodings_.at(from)->delimits_value_at(bytes);
-    if (way.needs_whole_body) {
-      decoders::append_bounded(way.body, bytes);
-      return false;
-    }
+    if (way.needs_whole_body) return decoders::append_bounded(way.body, bytes);
     try {
-      std::optional<Tree> value = encodings_.at(from)->take(bytes);
-      if (!value) return false;
-      frame.body = *std::move(value);
+      while (std::optional<Tree> value = encodings_.at(from)->take(bytes)) {
+        Frame next = frame;
+        next.body = *std::move(value);
+        pass_on(way, std::move(next), out);
+      }
     } catch (const Undecodable& error) {
       frame.problem = error.what();
+      pass_on(way, std::move(frame), out);
     }
-    return true;
   }
 
-  bool end_body(Side from) {
+  void end_body(Side from, Frames& out) {
     Direction& way = ways_.at(from);
-    Frame& frame = way.frame.value();
+    Frame frame = std::exchange(way.frame, {}).value();
     Encoding& encoding = *encodings_.at(from);
     if (encoding.drop_unfinished()) frame.problem = "a body ends within a value";
+    if (way.is_spoiled || (way.has_passed_on && frame.problem.empty())) return;
     if (way.needs_whole_body && !frame.is_error && frame.problem.empty())
       read_body(frame, encoding, way.body, {frame.name, from == kServer});
-    return true;
+    pass_on(way, std::move(frame), out);
   }
 
   static constexpr const char* kCompressionHeader = "Content-Encoding";

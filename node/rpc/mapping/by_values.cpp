@@ -478,6 +478,27 @@ class ValueReader {
     return stated.empty() ? by_absence : stated;
   }
 
+  // An acknowledgement that comes on its own names the end of an append that its sender has got.
+  void find_match_index(const Selector& success) {
+    constexpr std::size_t kFewestValues = 4;
+    const std::string& reply = names_.at(append_entries_reply);
+    if (!shapes_.at(reply).request_name.empty()) return;
+    const auto fits = [&](const std::string& path) {
+      std::map<raft::NodeId, std::set<std::int64_t>> ends;
+      std::set<std::int64_t> stated;
+      for (const ObservedCall* one : calls_) {
+        if (!one->is_sent && one->call.name == names_.at(append_entries))
+          ends[one->node].insert(end_of(one));
+        if (!one->is_sent || one->call.name != reply || !success.holds(one->call.body)) continue;
+        if (!ends[one->node].contains(number_at(one, path))) return false;
+        stated.insert(number_at(one, path));
+      }
+      return stated.size() >= kFewestValues && stated.contains(log_.rbegin()->first) &&
+             raft_name_of(path) != field::kCommitIndex;
+    };
+    choose(append_entries_reply, Role::log_index, numbers_that(append_entries_reply, fits));
+  }
+
   void find_outcomes() {
     std::map<WireType, Selector> outcomes;
     for (const WireType request : {request_vote, pre_vote, append_entries}) {
@@ -500,6 +521,7 @@ class ValueReader {
       const Selector success =
           names_the_chosen(by_name.path) ? by_name : choose(type, Role::success, candidates);
       if (success.is_mapped()) outcomes[request] = success;
+      if (success.is_mapped() && request == append_entries) find_match_index(success);
       for (const ObservedCall* one : controls.no)
         if (success.compared_with) shown_.denials.insert(word_at(one, success.path));
     }

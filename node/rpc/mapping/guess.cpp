@@ -258,7 +258,11 @@ class Guesser {
     const WireType type = guess_.rule.type;
     RAFT_ASSERT(is_reply(type));
     const bool is_vote = type == request_vote_reply || type == pre_vote_reply;
-    const auto is_outcome = [](const ShapeField& one) { return !outcome_in(one).empty(); };
+    const auto is_outcome = [this](const ShapeField& one) {
+      const bool names_the_call = !varies(one) && !one.values.front().text.empty() &&
+                                  shape_.name.ends_with(one.values.front().text);
+      return !names_the_call && !outcome_in(one).empty();
+    };
     const auto is_its_own = [&](const ShapeField& one) {
       const bool is_of_vote = family_of_reply({{one.path, &one.values.front()}}) == Family::vote;
       return is_outcome(one) && one.values.front().kind == Tree::Kind::flag &&

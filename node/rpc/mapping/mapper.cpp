@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "node/rpc/batches.h"
 #include "node/rpc/mapping/field_names.h"
 #include "node/rpc/mapping/guess.h"
 #include "node/rpc/mapping/reply_outcome.h"
@@ -90,6 +91,24 @@ std::optional<WireMessage> read_request(const CallRule& rule, const Tree& body) 
 Mapper::Mapper(const RpcSpec& spec) : spec_(spec) {
   for (const auto& [type, roles] : spec.mapping)
     if (roles.contains("call")) rules_.emplace_back(type_named(type), roles);
+  for (const CallRule& rule : rules_)
+    if (rule.term.is_mapped() && !std::ranges::contains(terms_, rule.term.path))
+      terms_.push_back(rule.term.path);
+}
+
+// The body would have given the rest of its name, as in "/raft vote".
+bool Mapper::may_have_rule(const Call& unread) const {
+  return std::ranges::any_of(rules_, [&unread](const CallRule& rule) {
+    return rule.call.starts_with(unread.name + ' ') && rule.call != unread.name + " reply";
+  });
+}
+
+std::string Mapper::doubt_on_batch(const Call& call) const {
+  if (is_ignored(spec_, call) || !has_unread_message(call.body, rule_for(call), terms_)) return {};
+  return fmt::format(
+      "a list in the call {} may hold messages of Raft that squall cannot tell apart. If it does, "
+      "the kind needs a `decoder`",
+      Shape(call).text());
 }
 
 const CallRule* Mapper::rule_for(const Call& call) const {
@@ -178,9 +197,11 @@ void Mapper::pass_over(const Call& call, decoders::Decoded& out) {
 void Mapper::read(const Call& call, decoders::Decoded& out) {
   if (is_ignored(spec_, call)) return pass_over(call, out);
   const CallRule* rule = rule_for(call);
-  if (hides_a_message(call) || (rule != nullptr && !call.problem.empty())) out.doubt = call.problem;
+  if (hides_a_message(call) || (!call.problem.empty() && (rule != nullptr || may_have_rule(call))))
+    out.doubt = call.problem;
   const bool has_body = call.body.kind != Tree::Kind::null;
   if (rule == nullptr && call.has_content()) rule = learn(call, out);
+  if (std::string doubt = doubt_on_batch(call); !doubt.empty()) out.doubt = std::move(doubt);
   if (rule == nullptr) return pass_over(call, out);
   if (!has_body) return;
   std::optional<WireMessage> message =
@@ -228,7 +249,11 @@ std::optional<WireMessage> Mapper::read_reply(const CallRule& rule, const Call& 
   const bool says_it_by_term =
       reply.type == install_snapshot_reply && outcome == ReplyOutcome::yes && !reply.success;
   if (says_it_by_term) reply.success = reply.term <= request->term;
-  if (outcome == ReplyOutcome::unclear && reply.term > request->term) {
+  // A name such as SnapshotAck says less than a newer term does.
+  const bool is_unstated =
+      outcome == ReplyOutcome::unclear || (rule.success.is_constant() && request->type != pre_vote);
+  if (is_unstated && reply.term > request->term) {
+    reply.log_index.reset();
     reply.success = false;
     reply.question.clear();
   }

@@ -19,8 +19,11 @@ class Mapper {
 
   // Adds the call's message, if it is one of Raft's, or a doubt if it may be one.
   void read(const Call& call, decoders::Decoded& out);
+  // Empty unless the call may hold more messages than read() gives.
+  std::string doubt_on_batch(const Call& call) const;
 
  private:
+  bool may_have_rule(const Call& unread) const;
   const CallRule* rule_for(const Call& call) const;
   const CallRule* rule_of(WireType type) const;
   const CallRule* learn(const Call& call, decoders::Decoded& out);
@@ -29,6 +32,7 @@ class Mapper {
 
   const RpcSpec& spec_;
   std::deque<CallRule> rules_;
+  std::vector<std::string> terms_;  // their paths
   bool has_passed_over_entries_ = false;
 };
 

@@ -96,7 +96,15 @@ ReplyOutcome outcome_of(const CallRule& rule, const Call& reply, std::int64_t as
   const bool has_new_remark = !std::ranges::includes(confirmed.remarks, remarks_in(body));
   if (has_new_remark && !has_outcome && !has_term) return ReplyOutcome::nothing;
 
+  // No survey has seen this reply say no, which it may do by any flag.
+  const bool has_unread_flag = rule.type == WireType::install_snapshot_reply &&
+                               (!success.is_mapped() || success.is_constant()) &&
+                               std::ranges::any_of(fields_of(body), [](const NamedValue& field) {
+                                 return field.value->kind == Tree::Kind::flag;
+                               });
   if (!success.is_mapped() || success.holds(body)) {
+    if (has_unread_flag && !confirmed.stated.contains(std::string(name_of(rule.type))))
+      return ReplyOutcome::unclear;
     const bool is_listed_word = success.is_negated && has_outcome;
     return has_new_remark && !is_listed_word ? ReplyOutcome::unclear : ReplyOutcome::yes;
   }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "node/rpc/encodings/tree_builder.h"
 #include "proxy/wire/base64.h"
 #include "raft/assert.h"
 
@@ -30,6 +31,7 @@ constexpr std::array<std::pair<std::string_view, Selector CallRule::*>, 11> kRol
 // JSON carries bytes in base64.
 void append_texts(const Tree& tree, std::string& texts) {
   if (!tree.text.empty()) texts += squall::from_base64(tree.text).value_or(tree.text) + '\n';
+  texts += bytes_in(tree).value_or("");
   for (const Tree& child : tree.children)
     append_texts(child, texts);
 }

@@ -89,6 +89,7 @@ class Examiner {
     if (rule.type == request_vote || rule.type == pre_vote)
       needed = {Role::log_index, Role::log_term};
     if (rule.type == append_entries) needed = {Role::log_index, Role::log_term, Role::commit_index};
+    if (rule.type == append_entries_reply && shape.request_name.empty()) needed = {Role::log_index};
     std::vector<std::string> open;
     for (const Role role : needed) {
       if (!rule[role].is_mapped() && !is_given(rule.type, role))

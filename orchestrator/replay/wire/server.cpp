@@ -102,7 +102,7 @@ void Server::show_answer(const evidence::OnWire& wire, Effect& effect) {
   shown.enter(offer_.term);
   shown.role = raft::Role::follower;
   shown.leader = offer_.leader;
-  if (reply.success == true) show_acknowledged(reply, effect);
+  if (reply.likely_accepts()) show_acknowledged(reply, effect);
 }
 
 void Server::show_acknowledged(const node::WireMessage& reply, Effect& effect) {

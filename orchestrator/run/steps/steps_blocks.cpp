@@ -454,6 +454,12 @@ bool record_outcome(const StepResult& result, RunContext& context) {
     outcome.observed += "; but only the wire shows the leader, and it was not decoded in full";
     is_premise = false;
   }
+  // So does an entry whose acknowledgement was not.
+  if (!outcome.met && outcome.about == Expectation::About::time && context.wire() != nullptr &&
+      context.wire()->has_gap() && scenario::is_steered_by_wire(context.scenario())) {
+    outcome.about = Expectation::About::scenario;
+    outcome.observed += "; but not all of the servers' messages were understood";
+  }
   // Nor does a node seem to apply anything, if the mapping lacks the commit index.
   if (!outcome.met && outcome.about == Expectation::About::time && context.wire() != nullptr &&
       lacks_commit_index(scenario::kind_of(context.scenario().cluster.settings))) {

@@ -107,6 +107,59 @@ TEST(Mapping, a_field_that_has_no_known_name_gets_a_note_with_the_line_to_paste)
   EXPECT_THAT(survey({}, quiet_traffic({})).notes, IsEmpty());
 }
 
+// The messages of n1 if it sends this line to n2, and perhaps gets an answer.
+std::vector<std::string> messages_after_survey(const Dialect& dialect, const std::string& line,
+                                               std::string& doubt, const std::string& answer = "") {
+  const Validation validation = survey({}, quiet_traffic(dialect));
+  EXPECT_THAT(validation.questions, IsEmpty());
+  Traffic traffic{{{1}, 0, {{2}, kClient}, kClient, line + '\n'}};
+  if (!answer.empty()) traffic.push_back({{1}, 0, {{2}, kClient}, kServer, answer + '\n'});
+  return messages_of_n1(validation.spec, traffic, &doubt);
+}
+
+TEST(Mapping, each_value_of_a_batch_is_a_message_or_a_doubt) {
+  const std::string one = R"({"type":"vote","term":5,"lastLogIndex":3,"lastLogTerm":1})";
+  const std::string two = one + ',' + one;
+  std::string doubt;
+  for (const std::string& batch : {'[' + two + ']', R"({"from":1,"all":[)" + two + "]}",
+                                   R"({"a":[)" + one + R"(],"inner":{"b":[)" + one + "]}}"}) {
+    EXPECT_EQ(messages_after_survey({}, batch, doubt).size(), 2U) << batch;
+    EXPECT_EQ(doubt, "") << batch;
+  }
+  const std::string with_rider = one.substr(0, one.size() - 1) + R"(,"also":[)" + one + "]}";
+  for (const std::string& batch : {std::string(R"({"all":[{"k":1,"term":5}]})"), with_rider}) {
+    messages_after_survey({}, batch, doubt);
+    EXPECT_NE(doubt, "") << batch;
+  }
+}
+
+TEST(Mapping, a_name_does_not_make_a_snapshot_installed) {
+  const std::string snapshot = R"({"type":"snapshot","term":5,"lastIncludedIndex":9,)"
+                               R"("lastIncludedTerm":2})";
+  std::string doubt;
+  for (const auto& [fields, is_installed] : {std::pair(R"("term":5)", true),
+                                             {R"("term":6)", false},
+                                             {R"("term":5,"loaded":false)", false}}) {
+    const auto messages = messages_after_survey(
+        {}, snapshot, doubt, fmt::format(R"({{"type":"snapshot_ack",{}}})", fields));
+    ASSERT_EQ(messages.size(), 2U) << fields;
+    EXPECT_EQ(messages.back().contains("index 9"), is_installed) << messages.back();
+  }
+}
+
+TEST(Mapping, the_values_show_which_field_names_the_call) {
+  const Dialect counted{
+      .vote = R"({"msg":"vote","term":T,"lastLogIndex":I,"lastLogTerm":L})",
+      .granted = R"({"msg":"vote_ack","term":T,"ok":true})",
+      .append = R"({"msg":"append","rpc":I,"term":T,"preLogIndex":I,"preLogTerm":L,"commit":C,)"
+                R"("entries":[E]})",
+      .accepted = R"({"msg":"append_ack","rpc":I,"term":T,"ok":true})"};
+  const Validation validation = survey({}, quiet_traffic(counted));
+  EXPECT_THAT(validation.questions, IsEmpty());
+  EXPECT_EQ(validation.spec.call_field, "msg");
+  EXPECT_EQ(validation.spec.mapping.at("request_vote_reply").at("success"), "ok");
+}
+
 TEST(Mapping, a_union_within_a_union_may_leave_its_term_to_the_envelope) {
   const auto wrapped = [](const char* variant, const char* fields) {
     return fmt::format(R"({{"hdr":{{"term":T}},"body":{{"Outer":{{"{}":{{{}}}}}}}}})", variant,

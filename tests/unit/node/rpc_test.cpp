@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Framings and encodings. tests/servers/own_raft_test.py runs each on a real server.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -38,6 +39,31 @@ std::vector<std::string> calls_in(const RpcSpec& spec, const RpcPieces& pieces) 
   }
   EXPECT_EQ(texts[0], texts[1]);
   return texts[0];
+}
+
+TEST(Rpc, a_body_may_have_many_messages_in_any_framing) {
+  const std::string one = R"({"type":"vote","term":5})";
+  const std::string packed = msgpack_of(parse_json(one));
+  for (const auto& [encoding, value] : {std::pair("json", one), {"msgpack", packed}}) {
+    const std::string body = value + value + value + value + value;
+    const std::string post =
+        fmt::format("POST /r HTTP/1.1\r\nContent-Length: {}\r\n\r\n", body.size());
+    EXPECT_EQ(calls_in({.framing = "http", .encoding = encoding}, {{kClient, post + body}}),
+              std::vector(5, "/r vote " + one));
+    const std::string prefix = "\0\0\0"s + static_cast<char>(body.size());
+    EXPECT_EQ(
+        calls_in({.framing = "length_prefix", .encoding = encoding}, {{kClient, prefix + body}}),
+        std::vector(5, "vote " + one));
+  }
+}
+
+TEST(Rpc, a_long_list_of_bytes_is_one_value) {
+  const std::vector<int> bytes(Budget::kMaxValues + 1, 'a');
+  const std::string text(bytes.size(), 'a');
+  EXPECT_EQ(parse_json(fmt::format("[[{}]]", fmt::join(bytes, ","))).text_at("0"), text);
+  EXPECT_EQ(msgpack_encoding()->read("\x91\xdd\x00\x07\xa1\x21"s + text, {}).text_at("0"), text);
+  const std::string numbers = fmt::format("[{},256]", fmt::join(std::vector(300, 7), ","));
+  EXPECT_EQ(json_of(parse_json(numbers)), numbers);
 }
 
 // Go 1.19's encoder wrote these: two headers of net/rpc, each with its arguments. The first entry

@@ -15,7 +15,7 @@ WireSeen summary_of(const WireMessage& message, raft::NodeId peer, bool is_sent)
   return {peer,
           is_sent,
           static_cast<std::uint8_t>(message.type),
-          message.success == true,
+          message.likely_accepts(),
           {message.term},
           {message.log_index ? *message.log_index + message.entries.size() : 0},
           {message.entries.empty() ? message.log_term.value_or(0) : message.entries.back().term},
@@ -72,6 +72,9 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
       role_.on_message(message, peer, is_sent);
       if (seen_.size() >= kMaxUnreported) seen_.pop_front();
       seen_.push_back(summary_of(message, peer, is_sent));
+      // The steps would take it for a rejection.
+      if (is_sent && !message.question.empty())
+        seen_.push_back({peer, is_sent, WireSeen::kUndecoded, false, {}, {}, {}, {}});
     }
     proxy::JsonLine line = begin_line_("wire_message", squall::json_value(message.type));
     line.field(is_sent ? "dst" : "src", node_name(peer));
