@@ -3,6 +3,7 @@
 //
 //   n1 grants n2 its vote in term 3, and later n3              two_votes
 //   n1 asks for votes in term 3, then grants n3 its vote       two_votes: it has voted for itself
+//   the same, but it has heard n3 lead term 3                  pass: the vote decides nothing
 //   n1 asks for votes in term 3, restarts, then grants n3      pass: see may_be_undone()
 //   n1 gets a request and grants it, with nothing new on disk  the vote is not durable
 //   n1 sends appends in term 3, and so does n2                 two_leaders
@@ -103,6 +104,8 @@ class Elections final : public WireCheck {
     const bool asks = message.type == WireType::request_vote;
     if (step.wire.is_sent) judge_term_after_restart(step);
     if (message.replicates()) on_offer(step);
+    if (message.replicates() && !step.wire.is_sent)
+      heard_leaders_.of(step) = std::max(heard_leaders_.of(step), {message.term, step.wire.peer});
     if (step.wire.is_sent && message.acknowledges()) judge_term(step);
     if (!step.wire.is_sent) {
       note_ballot(step);
@@ -159,7 +162,9 @@ class Elections final : public WireCheck {
     const auto earlier = votes_.of(step).find(message.term);
     const bool is_repeated =
         earlier != votes_.of(step).end() && earlier->second.candidate == step.wire.peer;
-    on_vote(step, {Cited(step), step.wire.peer});
+    const bool is_for_leader = heard_leaders_.of(step) == std::pair(message.term, step.wire.peer);
+    if (!is_for_leader || earlier == votes_.of(step).end())
+      on_vote(step, {Cited(step), step.wire.peer});
     if (is_repeated) return;
     const auto& requests = requests_.of(step);
     const auto request = requests.find({message.term, step.wire.peer});
@@ -300,6 +305,7 @@ class Elections final : public WireCheck {
   Known<kWhileRemembered, std::pair<std::uint64_t, Cited>> acknowledgements_;  // the newest term
   Known<kWhileRemembered, Reign> reigns_;
   Known<kOfServer, Offers> offers_;
+  Known<kOfServer, std::pair<std::uint64_t, raft::NodeId>> heard_leaders_;  // the newest, by term
   Known<kOfServer, std::map<raft::NodeId, Ballot>> ballots_;  // the last one of each peer
   Known<kOfServer, std::map<std::pair<std::uint64_t, raft::NodeId>, Request>> requests_;
   Known<kWhileRemembered, std::map<std::uint64_t, Vote>> votes_;  // by term

@@ -132,6 +132,15 @@ TEST(OnTheWire, a_vote_outlasts_a_restart_but_not_a_wipe) {
   });
 }
 
+TEST(OnTheWire, a_second_vote_is_harmless_only_for_the_leader_of_its_term) {
+  breaks({"election_safety.two_votes"}, [](Story& s, bool is_wrong) {
+    s.lose(3, 1, ask(2, 1, 1));
+    s.call(2, 1, ask(2, 1, 1), vote(2));
+    if (!is_wrong) s.pass(2, 3, append(2, 1, 1, 1));
+    s.call(2, 3, ask(2, 1, 1), vote(2));
+  });
+}
+
 TEST(OnTheWire, a_crash_may_undo_a_vote_for_itself_that_was_never_counted) {
   breaks({"election_safety.two_votes"}, [](Story& s, bool is_wrong) {
     s.lose(3, 1, ask(2, 1, 1));
