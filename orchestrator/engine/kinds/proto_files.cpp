@@ -3,12 +3,15 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <set>
 #include <system_error>
 
 #include <fmt/format.h>
 #include <google/protobuf/compiler/importer.h>
 #include <google/protobuf/descriptor.pb.h>
+#include <google/protobuf/io/tokenizer.h>
+#include <google/protobuf/io/zero_copy_stream_impl.h>
 
 #include "orchestrator/engine/kinds/proto_imports.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
@@ -42,14 +45,38 @@ void add_after_imports(const pb::FileDescriptor& file, std::set<const pb::FileDe
   file.CopyTo(set.add_file());
 }
 
+#if GOOGLE_PROTOBUF_VERSION < 4022000
+bool has_edition(const std::filesystem::path& file) {
+  struct Silent final : pb::io::ErrorCollector {
+    void AddError(int, int, const std::string&) override {}
+  } errors;
+  std::ifstream text(file);
+  pb::io::IstreamInputStream stream(&text);
+  pb::io::Tokenizer words(&stream, &errors);
+  return words.Next() && words.current().text == "edition";
+}
+#else
+bool has_edition(const std::filesystem::path&) {
+  return false;  // the library's own error names it
+}
+#endif
+
 squall::Result<std::string> compile_sources(const ProtoSources& sources) {
   if (!sources.missing.empty())
     return squall::Error{fmt::format(
         "the import \"{}\" was not found. If it is outside the project, list it under `proto` too",
         sources.missing)};
   pb::compiler::DiskSourceTree tree;
-  for (const auto& [name, file] : sources.files)
+  for (const auto& [name, file] : sources.files) {
+    if (has_edition(file))
+      return squall::Error{fmt::format(
+          "{} has an edition, which this machine's protobuf library is too old to read. Name a "
+          "copy "
+          "under `proto` that begins with `syntax = \"proto3\";` and sets no `features`. Its "
+          "messages have the same bytes, unless their `message_encoding` was DELIMITED",
+          name)};
     tree.MapPath(name, file.string());
+  }
   pb::DescriptorPoolDatabase well_known(*pb::DescriptorPool::generated_pool());
   pb::compiler::SourceTreeDescriptorDatabase parsed(&tree, &well_known);
   FirstProtoError error;
