@@ -3,6 +3,7 @@
 
 #include <stdexcept>
 
+#include "node/hosts/binary/packets/packet.h"
 #include "orchestrator/cluster/scheduled/scheduled_node.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
@@ -120,13 +121,36 @@ void SimulatedTransport::hand_over(const proxy::Flight& flight, node::PeerBytes&
   hand_to_peer(flight, std::move(message));
 }
 
+// A simulated connection has a window of 64 KiB, where Linux would send a large message at once.
+// So that the message takes one latency, and not one for each window, its full segments and their
+// ACKs take none.
+bool SimulatedTransport::is_within_transfer(const proxy::Flight& flight,
+                                            const node::Input& message) {
+  const auto* bytes = std::get_if<node::PeerBytes>(&message);
+  if (bytes == nullptr || (transfers_.empty() && bytes->payload.size() < node::kMtu)) return false;
+  const std::optional<node::Packet> packet = node::parse_packet(bytes->payload);
+  if (!packet || !packet->tcp || flight.envelope.ports.dst == 0) return false;
+  const std::tuple forth(packet->src, packet->src_port, packet->dst, packet->dst_port);
+  const std::tuple back(packet->dst, packet->dst_port, packet->src, packet->src_port);
+  if (bytes->payload.size() == node::kMtu) {
+    transfers_.insert(forth);
+    return true;
+  }
+  if (packet->tcp->flags == node::Segment::kAck && packet->tcp->seq == packet->tcp->end)
+    return transfers_.contains(back);
+  transfers_.erase(forth);
+  return false;
+}
+
 void SimulatedTransport::hand_to_peer(const proxy::Flight& flight, node::Input&& message) {
   const proxy::Envelope& envelope = flight.envelope;
   const SimulatedNode& receiver = receiver_of(envelope);
   if (!receiver.server || receiver.id != node::host_at(envelope.dst))
     return network_.dropped(flight, proxy::DropReason::peer_down, queue_.now);
   network_.delivered(flight);
-  const Time arrival = network_.arrival(envelope, queue_.after(link_latency_));
+  const Time drawn = queue_.after(link_latency_);
+  const Time arrival = network_.arrival(
+      envelope, is_within_transfer(flight, message) ? queue_.now + kLinkLatency.low : drawn);
   if (flight.damage != 0) message = damaged(flight);
   queue_.schedule(arrival, queued::Arrival{receiver.id, receiver.incarnation, std::move(message)});
 }

@@ -5,6 +5,8 @@
 
 #include <deque>
 #include <optional>
+#include <set>
+#include <tuple>
 
 #include "orchestrator/cluster/simulated_network.h"
 #include "orchestrator/cluster/simulated_node.h"
@@ -38,6 +40,7 @@ class SimulatedTransport {
   void hand_over(const proxy::Flight& flight, raft::Message&& message);
   void hand_over(const proxy::Flight& flight, node::PeerBytes&& message);
   void hand_to_peer(const proxy::Flight& flight, node::Input&& message);
+  bool is_within_transfer(const proxy::Flight& flight, const node::Input& message);
   // A client's request reaches a node, or its answer the client.
   void hand_over(const proxy::Flight& flight, node::ToNode&& request);
   void hand_over(const proxy::Flight& flight, node::FromNode&& answer);
@@ -55,6 +58,8 @@ class SimulatedTransport {
   const LatencyRange link_latency_;
   std::optional<Time> network_due_;    // the time of the pending Due
   std::uint64_t client_requests_ = 0;  // that passed the network
+  // The connections whose last segment was full: the sender and the receiver, with their ports.
+  std::set<std::tuple<NodeId, std::uint16_t, NodeId, std::uint16_t>> transfers_;
 };
 
 }  // namespace cluster
