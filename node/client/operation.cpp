@@ -99,11 +99,21 @@ void Operation::on_reply(const Reply& reply) {
   if (is_control_) {
     const bool may_mislead = type_ == "read" ? outcome_of(asked, reply, shapes_).kind == missing
                                              : may_be_success(asked, reply);
+    // The key has a value, so an error that does not deny that may be any failure's.
+    if (type_ == "read" && !reply.is_good && !reply.says_not_found())
+      samples_.emplace_back(type_, Meaning::without_value, reply, values());
     if (may_mislead) samples_.emplace_back(type_, Meaning::without_quorum, reply, values());
     return on_lost(reply.quoted());
   }
   const Outcome outcome = outcome_of(asked, reply, shapes_);
   if (outcome.kind == refused) return on_unsent(reply.quoted());
+  if (is_survey_ && type_ == "read" && line_.text_at("body.key") == kSettledKey) {
+    const std::string value = client_.encoded("value_encoding", std::string(kSettledValue));
+    const bool has_value = outcome.kind == ok || json_of(reply.fields).contains(value);
+    // A node that serves, and lacks the value, has a bug.
+    if (!has_value && shapes_.first("read", Meaning::done) == nullptr)
+      samples_.emplace_back(type_, Meaning::without_value, reply, values());
+  }
   const bool may_have_worked = outcome.kind == unclear && (reply.is_good || reply.says_not_found());
   // The survey judges nothing. It reads only to learn that the nodes have started.
   if (type_ == "read" && is_survey_ && may_have_worked)

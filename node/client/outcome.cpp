@@ -57,7 +57,8 @@ class Classifier {
 
  private:
   bool has_shape(std::string_view request, Meaning meaning) const {
-    const bool is_of_read = request == "read" && meaning != Meaning::refuted;
+    const bool is_of_read =
+        request == "read" && meaning != Meaning::refuted && meaning != Meaning::without_value;
     return shapes_.is_confirmed(request, meaning, is_of_read && seen_ ? *seen_ : reply_,
                                 asked_.values);
   }
@@ -77,7 +78,8 @@ class Classifier {
   Outcome outcome_of_read() const {
     // If a follower's refusal looks the same, the shape does not show that a key is missing.
     const bool is_like_refusal =
-        has_shape("write", Meaning::refuted) && !has_shape("write", Meaning::done);
+        (has_shape("write", Meaning::refuted) && !has_shape("write", Meaning::done)) ||
+        has_shape("read", Meaning::without_value);
     const bool is_missing = asked_.described.find("missing") != nullptr
                                 ? says("missing", Meaning::missing)
                                 : has_shape("read", Meaning::missing) && !is_like_refusal;
@@ -96,7 +98,8 @@ class Classifier {
       const bool is_stated_success = ok_ != nullptr && !ok_->is_zero();
       const bool is_sure =
           confirmed != nullptr && (is_stated_success || has_shape("read", Meaning::done));
-      return is_sure ? Outcome{Kind::missing} : unclear();
+      return is_sure && !has_shape("read", Meaning::without_value) ? Outcome{Kind::missing}
+                                                                   : unclear();
     }
     Outcome found{Kind::ok, asked_.client.decoded_value(*value)};
     const bool is_whole_text = place.text == kTextKey || place.text == kJsonString;
@@ -118,7 +121,8 @@ class Classifier {
     const bool may_be_done = ok_ == nullptr ? reply_.is_good : is_read && has_succeeded();
     // The survey got this reply for a key that nobody wrote, whatever the kind states.
     const bool was_seen_missing = is_read && asked_.described.find("missing") != nullptr &&
-                                  has_shape("read", Meaning::missing);
+                                  has_shape("read", Meaning::missing) &&
+                                  !has_shape("read", Meaning::without_value);
     const bool is_in_doubt = was_seen_missing || ((may_be_missing || may_be_done) &&
                                                   !has_shape(request_, Meaning::refuted));
     return {Kind::unclear, {}, described(is_in_doubt ? Doubt::may_be_success : Doubt::none)};

@@ -24,6 +24,9 @@ inline constexpr std::string_view kProbeKey = "again";
 // The survey writes the first key, and reads the second, only at a node without a quorum.
 inline constexpr std::string_view kControlKey = "unwritten";
 inline constexpr std::string_view kWrittenKey = "k1";
+// It reads this key at each node, long after it has written that value.
+inline constexpr std::string_view kSettledKey = "k2";
+inline constexpr std::string_view kSettledValue = "two";
 
 // A read may lag behind its write, so it is repeated after these pauses.
 class Backoff {

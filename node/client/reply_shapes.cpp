@@ -176,6 +176,7 @@ std::optional<Reply> ReplyShapes::seen_at(const Tree& place, const Reply& reply,
     };
     const auto has_it = [&](const Sample& one) {
       return one.request == "read" && one.meaning != Meaning::refuted &&
+             one.meaning != Meaning::without_value &&
              std::ranges::any_of(one.fields.children, is_within);
     };
     return std::ranges::any_of(samples_, &Sample::has_other_keys) &&
@@ -183,6 +184,11 @@ std::optional<Reply> ReplyShapes::seen_at(const Tree& place, const Reply& reply,
   };
   std::optional<KeyedReply> keyed = keyed_reply(reply, place, values, is_entry);
   return keyed ? std::optional(std::move(keyed->reply)) : std::nullopt;
+}
+
+const ReplyShapes::Sample* ReplyShapes::ambiguous_missing() const {
+  const Sample* missing = first("read", Meaning::missing);
+  return missing != nullptr && admits("read", Meaning::without_value, *missing) ? missing : nullptr;
 }
 
 bool ReplyShapes::has_errors_in_good_status() const {

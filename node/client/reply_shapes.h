@@ -22,6 +22,7 @@ enum class Meaning : std::uint8_t {
   unmatched,       // a compare-and-set did not expect the key's value
   refuted,         // no read returned the write
   without_quorum,  // nothing could commit. See controls.h
+  without_value,   // a read has failed at a follower or without a quorum, and its key has one
 };
 
 class ReplyShapes {
@@ -62,6 +63,8 @@ class ReplyShapes {
   }
   // A read's reply without the names of keys (keyed_reply.h). Nothing if `place` does not fit it.
   std::optional<Reply> seen_at(const Tree& place, const Reply& reply, const Values& values) const;
+  // The reply for a missing key, if a read of a written key has got it too. Otherwise null.
+  const Sample* ambiguous_missing() const;
   // Whether the server has refused a write with a good status, so that any text may be an error.
   bool has_errors_in_good_status() const;
 

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "node/client/reply_shapes.h"
 #include "orchestrator/engine/monitor/stack_saver.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/reader.h"
@@ -72,8 +73,36 @@ void add_sentence(Clues& clues, Source source, const std::string& sentence) {
   if (!sentence.empty()) add_lines(clues, source, report::indented(sentence, 2));
 }
 
+// Empty unless the failure rests on a read without a value, and on what the survey took for that.
+std::string reply_for_missing_key(const checks::Result& result, const std::filesystem::path& folder,
+                                  const node::client::Config& client) {
+  const node::client::ReplyShapes shapes(client.samples);
+  const auto* missing = shapes.first("read", node::client::Meaning::missing);
+  const checks::CheckResult* cause = cause_of(result, folder);
+  if (missing == nullptr || cause == nullptr ||
+      node::rpc::parse_json(client.keys).find("read.missing") != nullptr)
+    return {};
+  bool cites_empty_read = false;
+  for (const evidence::Where line : cause->lines) {
+    if (line.file != evidence::Where::kHistory) continue;
+    const auto look = [&](const evidence::Operation& read) {
+      cites_empty_read |= read.op == node::OpKind::get && read.value.empty() &&
+                          read.phase == evidence::Operation::Phase::ok;
+      return false;
+    };
+    evidence::each_event<evidence::Operation>(folder, line.file, look, line.line);
+  }
+  if (!cites_empty_read) return {};
+  return fmt::format(
+      "squall takes the reply {} for a missing key, since the survey got it for a key that nobody "
+      "wrote. If it can also mean that a read has failed, state `missing` under `read`.",
+      missing->condition);
+}
+
 void add_clues_of_kind(const checks::Result& result, const std::filesystem::path& folder,
                        const scenario::NodeKind& kind, Clues& clues) {
+  if (kind.server().has_client)
+    add_sentence(clues, Source::kind, reply_for_missing_key(result, folder, kind.server().client));
   if (kind.has_clerks())
     add_lines(clues, Source::clerks, report::service_failure_report(folder, result));
   if (kind.speaks.is_program()) {

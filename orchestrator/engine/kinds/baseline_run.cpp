@@ -43,6 +43,17 @@ constexpr std::string_view kQuietWrites = R"(
 // A follower's replies may differ from the leader's, whether it refuses a request or passes it on.
 constexpr std::string_view kWriteAtNode =
     "  - put: {{key: {}, value: four, at: n{}, retry: false, may_fail: true, timeout: 2s}}\n";
+constexpr std::string_view kReadAtNode =
+    "  - get: {{key: {}, at: n{}, retry: false, may_fail: true, timeout: 200ms}}\n";
+// Messages wait for each other, so a server that sends batches shows one.
+constexpr std::string_view kBacklog = R"(
+  - {fault: delay, latency: 20ms, duration: 100ms, may_not_match: true}
+  - put: {client: first, key: k4, value: nine, wait: false, may_fail: true, timeout: 2s}
+  - sleep: 2ms
+  - put: {client: second, key: k5, value: ten, wait: false, may_fail: true, timeout: 2s}
+  - sleep: 2ms
+  - put: {key: k6, value: eleven, may_fail: true, timeout: 2s}
+)";
 constexpr std::string_view kQuietEnd = R"(
   - sleep: 600ms
   - {fault: partition, isolate: leader, may_not_match: true}
@@ -51,7 +62,6 @@ constexpr std::string_view kQuietEnd = R"(
 // The negative controls of a write and of a missing key: at once, and again when the leader may
 // have noticed the cut.
 constexpr std::string_view kQuietEndWithWrites = R"(
-  - sleep: 600ms
   - {{fault: partition, id: cut, isolate: leader}}
   - put: {{client: early, key: {0}, value: five, at: cut,
            wait: false, retry: false, may_fail: true}}
@@ -289,6 +299,7 @@ ConnectivityDiagnosis diagnose_connectivity(const scenario::NodeKind& kind, unsi
 BaselineRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_scale,
                         bool simulate) {
   std::string steps(kind.takes_requests() ? kQuietWrites : "");
+  if (kind.takes_requests() && kind.server().spec.wire.uses_rpc()) steps += kBacklog;
   if (kind.server().has_client) {
     for (unsigned node = 1; node <= std::min(nodes, 2U); ++node)
       steps += fmt::format(fmt::runtime(kWriteAtNode), "k3", node);
@@ -298,6 +309,9 @@ BaselineRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_s
       for (unsigned node = 1; node <= nodes; ++node)
         steps += fmt::format(fmt::runtime(kWriteAtNode), node::client::kProbeKey, node);
     }
+    steps += "  - sleep: 600ms\n";
+    for (unsigned node = 1; node <= std::min(nodes, 2U); ++node)
+      steps += fmt::format(fmt::runtime(kReadAtNode), node::client::kSettledKey, node);
     steps += fmt::format(fmt::runtime(kQuietEndWithWrites), node::client::kControlKey,
                          node::client::kWrittenKey);
   } else {

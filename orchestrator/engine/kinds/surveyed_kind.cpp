@@ -239,6 +239,14 @@ WireSurvey proposal_for(const node::Port& port, const node::rpc::Traffic& traffi
 
 }  // namespace
 
+std::vector<std::string> WireSurvey::first_questions() const {
+  constexpr std::size_t kMost = 3;
+  if (questions.size() <= kMost) return questions;
+  std::vector first(questions.begin(), questions.begin() + kMost);
+  first.push_back(fmt::format("These answers may settle the other {}.", questions.size() - kMost));
+  return first;
+}
+
 squall::Result<node::client::Config> client_of(const NodeKind& kind) try {
   node::client::Config client = kind.server().client;
   const squall::Result<std::string> schema = schema_of(kind.server().client_proto, kind);
@@ -370,7 +378,8 @@ squall::Result<void> KindSurveys::complete_kind(scenario::NodeSettings& settings
     kind.as_server().set_client(*clients_.at(key));
   }
   const WireSurvey& survey = survey_of(kind, nodes, simulate);
-  if (!survey.questions.empty()) return refuse(fmt::format("{}", fmt::join(survey.questions, " ")));
+  if (!survey.questions.empty())
+    return refuse(fmt::format("{}", fmt::join(survey.first_questions(), " ")));
   kind.as_server().spec.wire = survey.wire;
   kind.as_server().experiments = survey.experiments;
   if (server.has_client) {

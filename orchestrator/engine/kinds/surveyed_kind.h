@@ -25,6 +25,9 @@ struct WireSurvey {
   unsigned time_scale = 1;   // at which the server has answered
   bool is_complete = false;  // its last run went as planned
   bool was_cut = false;      // because a node kept itself busy
+
+  // At most three, and a sentence that counts the others.
+  std::vector<std::string> first_questions() const;
 };
 
 // That of a kind with `client`, with its schema, after a test of each request.

@@ -30,6 +30,8 @@ std::string meaning_of(const Reply& reply) {
       return badge("", "missing") + "<td>Nobody had written the key.";
     case Meaning::unmatched:
       return badge("", "unmatched") + "<td>The key was not as the request expected.";
+    case Meaning::without_value:
+      return badge("unknown", "failed") + "<td>The key had a value, and the read lacked it.";
     case Meaning::refuted:
     case Meaning::without_quorum:
       break;
