@@ -31,10 +31,24 @@ void count_actions(const replay::Incidents& incidents, Operations& operations) {
   }
 }
 
+std::string advice_on(const node::UnclearReply& reply, replay::UnclearReplies::Fates fates) {
+  if (fates.appended > 0)
+    return fmt::format("{} is no refusal: the wire shows the entry of such a write. {}",
+                       reply.condition,
+                       reply.doubt == node::UnclearReply::Doubt::none
+                           ? "A timeout or a loss of leadership is normal, and needs no change."
+                           : "If it says that the write is done, list it under `ok`, beside the "
+                             "usual reply.");
+  if (fates.unseen == 0) return reply.advice;
+  return fmt::format("{} squall followed {} with this reply, and the wire shows no entry of one.",
+                     reply.advice, evidence::count(fates.unseen, "write"));
+}
+
 void list_indeterminate(const replay::UnclearReplies& replies, Operations& operations) {
   std::vector<Indeterminate>& all = operations.indeterminate;
   for (const replay::UnclearReplies::Shape& shape : replies.to_clients())
-    all.push_back({shape.reply.request, shape.reply.condition, shape.count, shape.reply.advice});
+    all.push_back({shape.reply.request, shape.reply.condition, shape.count,
+                   advice_on(shape.reply, replies.fates_of(shape))});
   if (replies.between_peers() > 0)
     all.push_back({{}, {}, replies.between_peers(), replies.first_question()});
   std::ranges::stable_sort(all, std::greater(), &Indeterminate::count);

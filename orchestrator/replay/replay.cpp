@@ -41,6 +41,7 @@ void Replay::on_operation(const evidence::Operation& operation) {
   service_.on_operation(operation);
   requests_.on_operation(operation);
   disks_.on_operation(operation);
+  if (offers(evidence::offer::kWire)) unclear_replies_.on_operation(operation);
   const bool may_be_first =
       operation.at < first_write_at_ && operation.phase == evidence::Operation::Phase::invoke;
   if (may_be_first && operation.client != "probe" &&

@@ -4,6 +4,11 @@
 #include <algorithm>
 
 namespace replay {
+namespace {
+
+constexpr std::size_t kMaxFollowed = 20'000;  // writes
+
+}  // namespace
 
 void UnclearReplies::on_fault(const evidence::FaultEvent& event) {
   const auto* line = std::get_if<evidence::RepliedUnclearly>(&event.detail);
@@ -16,8 +21,39 @@ void UnclearReplies::on_fault(const evidence::FaultEvent& event) {
 
 void UnclearReplies::on_node(const evidence::NodeEvent& event) {
   const auto* wire = std::get_if<evidence::OnWire>(&event.detail);
-  if (wire == nullptr || !wire->is_sent || wire->message.question.empty()) return;
+  if (wire == nullptr || !wire->is_sent) return;
+  for (const node::WireEntry& entry : wire->message.entries) {
+    if (!entry.write.empty() && appended_.size() < kMaxFollowed)
+      appended_.insert(std::hash<std::string>()(entry.write));
+  }
+  if (wire->message.question.empty()) return;
   if (++between_peers_ == 1) first_question_ = wire->message.question;
+}
+
+void UnclearReplies::on_operation(const evidence::Operation& operation) {
+  using Phase = evidence::Operation::Phase;
+  if (operation.op != node::OpKind::put && operation.op != node::OpKind::cas) return;
+  if (operation.phase == Phase::invoke) {
+    open_writes_[operation.client] = node::write_named_in(operation.value);
+  } else if (const auto open = open_writes_.extract(operation.client)) {
+    if (operation.phase == Phase::info && !open.mapped().empty() &&
+        indeterminate_writes_.size() < kMaxFollowed)
+      indeterminate_writes_.emplace(operation.at, open.mapped());
+  }
+}
+
+UnclearReplies::Fates UnclearReplies::fates_of(const Shape& shape) const {
+  Fates fates;
+  for (const raft::Time at : shape.times) {
+    const auto write = indeterminate_writes_.find(at);
+    if (write == indeterminate_writes_.end()) continue;
+    if (appended_.contains(std::hash<std::string>()(write->second))) {
+      ++fates.appended;
+    } else if (!appended_.empty() && appended_.size() < kMaxFollowed) {
+      ++fates.unseen;
+    }
+  }
+  return fates;
 }
 
 // A line also stands for the replies of the second before it.
