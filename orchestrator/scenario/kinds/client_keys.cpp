@@ -226,6 +226,24 @@ void client_fields(Form& f, ServerKind& kind, Duration& timeout) {
       "membership changes need 'add_member', 'remove_member', and a 'status' with 'voters'");
 }
 
+// A command runs in its node's network, where a partition would cut it off from the other members.
+void keep_to_own_node(YamlNode& request) {
+  constexpr std::string_view kList = "{members:";
+  for (YamlNode& key : request.children) {
+    if (key.key != "command") continue;
+    for (YamlNode& word : key.children) {
+      for (std::size_t at = 0; (at = word.text.find(kList, at)) != std::string::npos;) {
+        std::size_t end = at + 1;
+        for (int depth = 1; end < word.text.size(); ++end) {
+          depth += int{word.text[end] == '{'} - int{word.text[end] == '}'};
+          if (depth == 0) break;
+        }
+        word.text.erase(end, 1).erase(at, kList.size());
+      }
+    }
+  }
+}
+
 }  // namespace
 
 Value client_value(ServerKind& kind) {
@@ -233,6 +251,8 @@ Value client_value(ServerKind& kind) {
   const Value form = map("client", [&kind, timeout](Form& f) { client_fields(f, kind, *timeout); });
   return followed_by(form, [&kind, timeout](const YamlNode& node, Reading&) {
     YamlNode keys = node;
+    for (YamlNode& request : keys.children)
+      if (request.key != "status" && !request.key.ends_with("_member")) keep_to_own_node(request);
     keys.children.push_back(
         {YamlKind::scalar, {}, std::to_string(timeout->count()), false, "timeout_us"});
     if (node.find("host") == nullptr)
