@@ -325,6 +325,7 @@ KEYS = {
     "client.value_encoding": (UNRELATED, from_table(has_client)),
     "fixed.nodes": (UNRELATED, true_of(lambda use: is_server(use) and "nodes" not in (
         use.system.kind().get("fixed", {})), 3)),
+    "fixed.max_value_size": (ANY, from_table(is_server)),
     "fixed.election_tick": (UNRELATED, from_table(is_server)),
     **{f"promises.{name}": (WEAKER, from_table(is_weakened))
        for name in ("stale", "writes", "isolation", "events", "deposed_within", "expiry_timer")},

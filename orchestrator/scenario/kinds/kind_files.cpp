@@ -382,6 +382,9 @@ void fixed_settings_field(Form& f, NodeKind& k) {
                    without_default(duration(fixed.election_tick, std::chrono::milliseconds(1),
                                             std::chrono::minutes(1))));
                inside.optional("nodes", nonzero_number(fixed.nodes, 1, kMaxNodes));
+               // A value begins with the name of its write.
+               inside.optional("max_value_size",
+                               nonzero_number(fixed.max_value_size, 32, node::kMaxValueOfServer));
              }));
   for (const auto& [key, is_fixed] : {std::pair("snapshot_threshold", fixed.snapshot_threshold > 0),
                                       {"pre_vote", fixed.pre_vote}}) {

@@ -9,6 +9,7 @@
 #include "orchestrator/scenario/kinds/unpromised.h"
 #include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/language.h"
+#include "proxy/wire/numbers.h"
 
 namespace scenario {
 namespace {
@@ -176,6 +177,16 @@ void refuse_size(const YamlNode& file, const Scenario& scenario, const NodeKind&
       advice::any_size(kind));
 }
 
+void refuse_large_values(const YamlNode& node, const NodeKind& kind, Reading& reading) {
+  const unsigned most = kind.server().fixed.max_value_size;
+  if (most == 0) return;
+  if (node.key == "value_size" && squall::parse_number<std::uint64_t>(node.text) > most)
+    reading.fail_for_kind(node.at, fmt::format("'value_size: {}'", node.text), kind,
+                          fmt::format("takes values of at most {} bytes", most));
+  for (const YamlNode& child : node.children)
+    refuse_large_values(child, kind, reading);
+}
+
 void fit_workload(Scenario& scenario, const NodeKind& kind) {
   if (!scenario.workload) return;
   if (can::swaps_for_appends(kind) || may_swap_for_points(scenario, kind))
@@ -218,6 +229,7 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
   for (const NodeKind* kind : kinds) {
     refuse_size(file, scenario, *kind, reading);
     refuse_workload(file, scenario, *kind, reading);
+    refuse_large_values(file, *kind, reading);
     for (const Need& need : unmet_needs(reading.needs, scenario, *kind))
       refuse_need(need, scenario, *kind, reading);
   }

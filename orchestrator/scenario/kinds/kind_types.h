@@ -87,6 +87,7 @@ struct FixedSettings {
   unsigned snapshot_threshold = 0;  // 0: not stated
   bool pre_vote = false;
   unsigned nodes = 0;              // 0: any number
+  unsigned max_value_size = 0;     // 0: not stated
   raft::Duration election_tick{};  // its election timeout is a multiple of this; 0: not stated
 
   friend bool operator==(const FixedSettings&, const FixedSettings&) = default;
