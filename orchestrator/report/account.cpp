@@ -232,14 +232,6 @@ std::string note_rows(const checks::Result& result) {
   return out;
 }
 
-std::string clue_rows(const checks::Result& result) {
-  std::string out = result.why.empty() ? "" : "  Why, from the servers' messages:\n";
-  for (const checks::Clue& clue : result.why)
-    out +=
-        fmt::format("{:9.3f}  {}\n", squall::in_seconds(clue.at), hanging(clue.text, kNameColumn));
-  return out;
-}
-
 std::string documented_rows(const std::vector<checks::Amount>& amounts) {
   std::string out;
   for (const checks::Amount& amount : amounts)
@@ -297,6 +289,14 @@ std::string consequences(const std::vector<Problem>& found, bool colour) {
 }
 
 }  // namespace
+
+std::string clue_rows(const checks::Result& result) {
+  std::string out = result.why.empty() ? "" : "  Why, from the servers' messages:\n";
+  for (const checks::Clue& clue : result.why)
+    out +=
+        fmt::format("{:9.3f}  {}\n", squall::in_seconds(clue.at), hanging(clue.text, kNameColumn));
+  return out;
+}
 
 std::string short_account(const checks::Result& result, const std::filesystem::path& folder,
                           bool colour, std::size_t most) {

@@ -19,6 +19,9 @@ inline constexpr std::size_t kLeastAccount = 18;
 std::string short_account(const checks::Result& result, const std::filesystem::path& folder,
                           bool colour, std::size_t most = 40);
 
+// The part of both accounts that has the clues from the wire. Empty without any.
+std::string clue_rows(const checks::Result& result);
+
 // All of it, for `squall check`: an entry for each check, then each failure as above, and the
 // reason for each unknown verdict.
 std::string full_account(const checks::Result& result, const std::filesystem::path& folder,

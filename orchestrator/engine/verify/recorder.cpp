@@ -37,6 +37,8 @@ void Recorder::on_node(const evidence::NodeEvent& event) {
 }
 
 void Recorder::on_fault(const evidence::FaultEvent& event) {
+  if (const auto* step = std::get_if<evidence::Expectation>(&event.detail); step && !step->met)
+    has_wrong_answer_ = step->about == evidence::Expectation::About::safety;
   if (std::holds_alternative<evidence::NodeReady>(event.detail)) ++ready_;
   if (std::holds_alternative<evidence::StepFired>(event.detail)) has_begun_steps_ = true;
   const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail);

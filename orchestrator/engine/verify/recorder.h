@@ -26,6 +26,8 @@ class Recorder final : public evidence::Observer {
   // without a sync.
   bool hides_writes() const { return hides_writes_; }
   bool has_begun_steps() const { return has_begun_steps_; }
+  // A step has failed for the answer that it got, and not for a timeout.
+  bool has_wrong_answer() const { return has_wrong_answer_; }
   bool were_all_ready(unsigned nodes) const { return ready_ >= nodes; }
   std::string quotes(std::size_t indent) const;
   // Empty if all writes stayed within the nodes' folders.
@@ -42,6 +44,7 @@ class Recorder final : public evidence::Observer {
   unsigned ready_ = 0;
   bool hides_writes_ = false;
   bool has_begun_steps_ = false;
+  bool has_wrong_answer_ = false;
 };
 
 }  // namespace engine

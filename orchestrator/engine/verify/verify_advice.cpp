@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "node/client/reply_shapes.h"
+#include "orchestrator/report/why/why.h"
 #include "orchestrator/scenario/kinds/advice.h"
 
 namespace engine {
@@ -28,7 +29,8 @@ std::string client_advice_for(const VerifyStep& step, const scenario::NodeKind& 
   if (step.word == "members") return "Check `join`, `add_member`, `remove_member` and `voters`.";
   if (step.word == "read")
     return fmt::format(
-        "If the server cannot store spaces or long values as they are, add {}. If a read has "
+        "If the server cannot store spaces as they are, add {}. If it limits the size of a value, "
+        "state `max_value_size` under `fixed`. If a read has "
         "returned the previous value, the server replies before the write is committed.",
         scenario::advice::hex_values().text());
   if (step.needs == (kForms | kServes) && step.shows == 0 && step.word.empty() &&
@@ -45,6 +47,16 @@ std::optional<std::string> confirmed_write_of(const WireSurvey* survey) {
   const node::client::ReplyShapes shapes(survey->samples);
   const auto* done = shapes.first("write", node::client::Meaning::done);
   return done == nullptr ? std::nullopt : std::optional(done->condition);
+}
+
+std::optional<std::string> ambiguous_missing_of(const scenario::NodeKind& kind,
+                                                const WireSurvey* survey) {
+  if (survey == nullptr || !kind.server().has_client ||
+      node::rpc::parse_json(kind.server().client.keys).find("read.missing") != nullptr)
+    return std::nullopt;
+  const node::client::ReplyShapes shapes(survey->samples);
+  const auto* missing = shapes.ambiguous_missing();
+  return missing == nullptr ? std::nullopt : std::optional(missing->condition);
 }
 
 // The kind file and the driver explain neither a crash nor a broken rule of Raft. Only its own
@@ -83,16 +95,24 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
            "--nodes starts more nodes.";
   }
   if (run.exit_code == kHarnessError) return {};
+  // A step that asks again and again can use up the real time by itself.
+  if (run.was_too_slow && verify_step.steps != kIdleSteps)
+    return "The step was cut for its real time before it got the answer that it waited for. " +
+           std::string(verify_step.advice);
   if (run.was_too_slow)
     return "The server is at fault: without any load, a node keeps itself busy. Does it retry "
            "without a pause, or forward a request to itself?";
   if (run.reason.check == "faults_took_effect")
     return "The nodes sent each other nothing during the fault. Do they form one cluster?";
+  const bool has_wrong_answer = recorder.has_wrong_answer();
+  if (!has_wrong_answer && (verify_step.shows & kServes) == 0 && verify_step.word.empty() &&
+      report::why::most_telling(run.result.why) != nullptr)
+    return "The same requests succeeded in an earlier step, so look at the messages above first.";
   const std::string on_client =
       kind.server().has_client ? client_advice_for(verify_step, kind, survey, run) : "";
-  const bool may_be_stale = kind.server().has_client && kind.server().promises.fresh_reads &&
-                            verify_step.shows != kServes && !verify_step.wipes_all &&
-                            verify_step.steps.contains("- get: ");
+  const bool may_be_stale = has_wrong_answer && kind.server().has_client &&
+                            kind.server().promises.fresh_reads && verify_step.shows != kServes &&
+                            !verify_step.wipes_all && verify_step.steps.contains("- get: ");
   return (on_client.empty() ? std::string(verify_step.advice) : on_client) +
          (may_be_stale ? " If a node answers reads from its own copy, they can be stale: say " +
                              scenario::advice::stale_reads(kind).text() + '.'

@@ -14,6 +14,9 @@ namespace engine {
 
 // The reply to a write that a read has returned in the survey, as a condition.
 std::optional<std::string> confirmed_write_of(const WireSurvey* survey);
+// The reply for a missing key, if the kind does not state it, and it can also mean a failure.
+std::optional<std::string> ambiguous_missing_of(const scenario::NodeKind& kind,
+                                                const WireSurvey* survey);
 // Empty if the kind file or the driver may be to blame.
 std::string fault_of_server(const scenario::NodeKind& kind, const FinishedRun& run);
 std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& scenario,

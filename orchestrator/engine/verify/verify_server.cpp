@@ -20,6 +20,7 @@
 #include "orchestrator/engine/verify/recorder.h"
 #include "orchestrator/engine/verify/verify.h"
 #include "orchestrator/engine/verify/verify_advice.h"
+#include "orchestrator/report/account.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 
@@ -37,7 +38,8 @@ void explain_failure(std::string_view advice, const FinishedRun& run, const Reco
   print_detail(page, full_cause(run));
   if (run.folder.empty()) return;
   const bool is_on_wire = std::ranges::contains(kChecksOfWire, run.reason.check);
-  page.print((is_on_wire ? "" : recorder.quotes(kIndent)) + text_of(run.clues));
+  const std::string why = report::clue_rows(run.result);
+  page.print((is_on_wire || !why.empty() ? why : recorder.quotes(kIndent)) + text_of(run.clues));
   if (const auto& replies = run.result.operations.indeterminate; !replies.empty())
     print_detail(page, replies.front().text());
   if (!advice.empty()) print_detail(page, advice);
@@ -75,9 +77,12 @@ std::string why_step_skipped(const VerifyStep& verify_step, const scenario::Node
 }
 
 void print_survey(const WireSurvey& survey, std::string_view heading, Page& page) {
-  for (const auto* texts : {&survey.questions, &survey.notes})
-    for (const std::string& text : *texts)
-      print_detail(page, text);
+  for (const std::string& question : survey.first_questions())
+    print_detail(page, question);
+  // An answer may settle these too.
+  for (const std::string& note :
+       survey.questions.empty() ? survey.notes : std::vector<std::string>{})
+    print_detail(page, note);
   const bool is_read =
       survey.wire.protocol != node::WireSpec::Protocol::none || !survey.wire.rpc.mapping.empty();
   if (!is_read) return;
@@ -187,6 +192,8 @@ class Verification {
     Recorder recorder(out_);
     scenario::Scenario scenario = scenario_for(verify_step, kind_);
     scenario.cluster.nodes = nodes_;
+    const std::optional<std::string> ambiguous = ambiguous_missing_of(kind_, surveys_->find(kind_));
+    if (ambiguous) expect_no_missing_keys(scenario);
     report::ConsoleLog silent({.prose = false});
     std::optional<BusyThreads> threads;
     std::string busy_thread;
@@ -221,6 +228,12 @@ class Verification {
     if (const auto write = confirmed_write_of(surveys_->find(kind_));
         write && is_ok && verify_step.shows == kServes)
       print_detail(page_, "The reply to such a write is " + *write + '.');
+    if (ambiguous && verify_step.shows == kServes)
+      print_detail(page_,
+                   fmt::format("The reply {} may mean a missing key, or a read that "
+                               "has failed. So it is indeterminate, and only reads that return "
+                               "a value are judged.",
+                               *ambiguous));
     if (is_ok && verify_step.word == "wire") list_unjudged(run, page_);
     if (is_ok) return;
     fail(run.exit_code, verify_step.shows);

@@ -23,11 +23,13 @@ constexpr const char* kWireStepsWithoutDisk =
     "- sleep: 500ms\n- {fault: partition, isolate: leader, duration: 1s}\n- sleep: 2s";
 
 // A protocol of words or lines may drop a space, or cut a value.
-std::string steps_with_values_of_soak() {
+std::string steps_with_values_of_soak(const scenario::NodeKind& kind) {
   constexpr std::size_t kMaxValueSize = 16'000;  // in scenarios/soak/servers.yaml
+  const std::size_t stated = kind.server().fixed.max_value_size;
+  const std::size_t size = stated > 0 ? std::min(stated, kMaxValueSize) : kMaxValueSize;
   std::string steps;
   for (const std::string& value :
-       {std::string("c1.1 c2.1 "), fmt::format("{:_<{}}", "c1.2 ", kMaxValueSize)}) {
+       {std::string("c1.1 c2.1 "), fmt::format("{:_<{}}", "c1.2 ", size)}) {
     for (const char* operation : {"put", "get"})
       steps += fmt::format("\n- {}: {{key: k1, value: '{}', timeout: 1m}}", operation, value);
   }
@@ -218,7 +220,7 @@ std::vector<VerifyStep> verify_steps(const scenario::NodeKind& kind) {
   }
   if (kind.takes_requests()) {
     steps.push_back(
-        {"long values and spaces come back unchanged", "read", steps_with_values_of_soak(),
+        {"long values and spaces come back unchanged", "read", steps_with_values_of_soak(kind),
          "A soak sends values that contain and end in a space, and values of up to 16,000 bytes."});
   }
   return steps;
@@ -236,6 +238,20 @@ bool applies(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
          std::ranges::any_of(
              std::array{&kind.operations, &kind.evidence, &kind.serves, &kind.server().workloads},
              lists_it);
+}
+
+void expect_no_missing_keys(scenario::Scenario& scenario) {
+  const auto relax = [](this const auto& self, std::vector<scenario::Step>& steps) -> void {
+    for (scenario::Step& step : steps) {
+      auto* read = std::get_if<scenario::OperationStep>(&step.action);
+      if (read != nullptr && read->kind == node::OpKind::get && read->value == "") {
+        read->may_fail = true;
+        read->retry = false;
+      }
+      if (std::vector<scenario::Step>* inner = scenario::inner_steps(step)) self(*inner);
+    }
+  };
+  relax(scenario.steps);
 }
 
 scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::NodeKind& kind) {

@@ -40,6 +40,8 @@ bool can_read(const scenario::NodeKind& kind);
 // The first one only starts the nodes.
 std::vector<VerifyStep> verify_steps(const scenario::NodeKind& kind);
 bool applies(const VerifyStep& verify_step, const scenario::NodeKind& kind);
+// For a server none of whose replies says that a key is missing. A value there is still wrong.
+void expect_no_missing_keys(scenario::Scenario& scenario);
 scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::NodeKind& kind);
 
 }  // namespace engine
