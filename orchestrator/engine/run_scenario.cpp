@@ -135,6 +135,7 @@ int play(const ResolvedScenario& resolved, const ScenarioRunOptions& options,
   run.tally = runner.tally();
   run.unmet_line = watcher.unmet_line();
   run.is_beyond_kind = watcher.is_beyond_kind();
+  run.has_begun_steps = watcher.has_begun_steps();
   run.was_too_slow = watcher.was_too_slow();
   run.result = watcher.result();
   run.result.growth = checks::growth_in(runner.resources());

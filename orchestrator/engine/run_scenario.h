@@ -87,6 +87,7 @@ struct FinishedRun {
   bool has_endless_step = false;  // the error is a node::EndlessStep
   int unmet_line = 0;           // in the scenario file, of an expectation that was not met; 0: none
   bool was_too_slow = false;    // the simulation was cut for its real time
+  bool has_begun_steps = false;
   bool is_beyond_kind = false;  // the nodes cannot do what a premise asks
   bool has_finished_early = false;  // after SIGINT; `exit_code` is that of its verdict
 };

@@ -31,6 +31,7 @@ class Watcher final : public run::RunObserver {
       options_.on_step(step->number);
     if (run::get_event<run::StepFired>(event) && options_.is_brief && real_deadline_)
       real_deadline_ = std::min(*real_deadline_, proxy::monotonic_now() + kRealTimeOfBriefSteps);
+    if (run::get_event<run::StepFired>(event)) has_begun_steps_ = true;
     if (progress_) show(event);
     if (stacks_) stacks_->on_event(event, since_start);
   }
@@ -86,6 +87,7 @@ class Watcher final : public run::RunObserver {
     view_ = &view;
   }
   bool is_beyond_kind() const { return is_beyond_kind_; }
+  bool has_begun_steps() const { return has_begun_steps_; }
   bool was_too_slow() const { return was_too_slow_; }
   int unmet_line() const { return unmet_line_; }
 
@@ -149,6 +151,7 @@ class Watcher final : public run::RunObserver {
   int unmet_line_ = 0;
   bool is_beyond_kind_ = false;
   bool was_too_slow_ = false;
+  bool has_begun_steps_ = false;
   std::optional<ReadAhead> judge_;
   std::optional<std::clock_t> cpu_deadline_;
   std::optional<raft::Time> real_deadline_;

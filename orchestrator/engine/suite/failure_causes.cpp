@@ -24,8 +24,14 @@ std::vector<std::string> signatures_of(const RunRecord& run) {
     if (!std::ranges::contains(signatures, signature_of(broken)))
       signatures.push_back(signature_of(broken));
   }
-  if (!run.proof.clue.empty()) signatures.front() += " (" + run.proof.clue + ')';
+  if (!run.proof.clue.empty() && run.broken.front().rule == checks::kUnmet.id)
+    signatures.front() += " (" + run.proof.clue + ')';
   return signatures;
+}
+
+bool is_of_liveness(const RunRecord& run) {
+  const checks::Rule* rule = checks::find_rule(run.broken.front().rule);
+  return !run.proof.clue.empty() || (rule != nullptr && rule->rule_class == checks::Rule::timing);
 }
 
 void count_in(Companions& all, const std::string& text) {
@@ -47,19 +53,22 @@ std::vector<FailureCause> causes_among(const RunRecords& runs) {
   for (const RunRecord* run : failed) {
     const std::vector<std::string> signatures = signatures_of(*run);
     auto cause = std::ranges::find_if(causes, [&](const FailureCause& one) {
-      return one.signature == signatures.front() && one.is_known() == run->figures.is_known;
+      const std::string& clue = run->proof.clue;
+      const bool is_alike =
+          one.example.proof.clue == clue && (!clue.empty() || one.signature == signatures.front());
+      return is_alike && one.is_known() == run->figures.is_known;
     });
     if (cause == causes.end()) cause = causes.insert(cause, {signatures.front(), *run});
     ++cause->count;
     if (!std::ranges::binary_search(cause->paths, run->path))
       cause->paths.insert(std::ranges::lower_bound(cause->paths, run->path), run->path);
-    for (std::size_t i = 1; i < signatures.size(); ++i)
-      count_in(cause->consequences, signatures[i]);
+    for (const std::string& signature : signatures)
+      if (signature != cause->signature) count_in(cause->consequences, signature);
     for (const std::string& exception : run->exceptions)
       count_in(cause->exceptions, exception);
   }
   std::ranges::stable_sort(causes, std::greater(), [](const FailureCause& cause) {
-    return std::pair(!cause.is_known(), cause.count);
+    return std::tuple(!cause.is_known(), !is_of_liveness(cause.example), cause.count);
   });
   return causes;
 }

@@ -10,7 +10,7 @@
 
 namespace engine {
 
-// Failed runs whose first broken rule is the same.
+// Failed runs whose first broken rule is the same, or that have stalled with the same clue.
 struct FailureCause {
   struct Companion {
     std::string text;
@@ -29,7 +29,7 @@ struct FailureCause {
   bool is_known() const { return example.figures.is_known; }
 };
 
-// The new ones first, and among these the most frequent.
+// The new ones first, then safety before liveness, and then the most frequent.
 std::vector<FailureCause> causes_among(const RunRecords& runs);
 
 // "set.lost_write in 3 runs"

@@ -103,7 +103,9 @@ RunRecord::Proof proof_of(const FinishedRun& run) {
   if (clue == nullptr) return {check->message, run.reason.where};
   if (check->broken.front().rule == checks::kUnmet.id)
     return {clue->text + ' ' + check->message, run.reason.where, clue->id};
-  return {check->message, run.reason.where, {}, clue->text};
+  const checks::Rule* rule = checks::find_rule(check->broken.front().rule);
+  const bool is_stall = rule != nullptr && rule->rule_class == checks::Rule::timing;
+  return {check->message, run.reason.where, is_stall ? clue->id : "", clue->text};
 }
 
 // To reach a point shows that its rule held only if a violation would have failed the run.
@@ -284,6 +286,8 @@ class Rounds {
     record.figures.is_known = run.exit_code == kFail && known.covers(record.broken);
     print_end(run, scenario, record, known, options_, console);
     record.figures.has_endless_step = run.has_endless_step;
+    record.figures.has_begun = run.has_begun_steps;
+    record.figures.was_too_slow = run.was_too_slow;
     record.caveats = text_of(from_source(run.clues, checks::Clue::Source::caveat));
     if (!options_.junit.empty()) record.tests = run.result.tests;
     record.check = run.reason.check;

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "orchestrator/engine/suite/comparison.h"
+#include "orchestrator/engine/suite/hopeless.h"
 #include "orchestrator/engine/suite/live_table.h"
 #include "orchestrator/engine/suite/suite_progress.h"
 #include "orchestrator/engine/suite/summary.h"
@@ -142,7 +143,7 @@ class RunningSuite {
 
   void start_runs() {
     if (workers_.signal() != 0 || result_.exit_code >= kSignalled) return;
-    if (has_stopped_time_ || has_failed_fast_ ||
+    if (!why_stopped_.empty() || has_failed_fast_ ||
         (options_.until_fail && result_.exit_code != kPass))
       return;
     while (workers_.busy() < options_.jobs) {
@@ -183,10 +184,11 @@ class RunningSuite {
     } else if (code != kPass && code < kSignalled && account_.empty()) {
       account_ = account;
     }
-    if (run.figures.has_endless_step) has_stopped_time_ = true;
+    if (run.figures.has_endless_step) why_stopped_ = "the program stops virtual time.";
     if (options_.fail_fast && run.is_new_failure()) has_failed_fast_ = true;
     result_.exit_code = worse(result_.exit_code, code);
     result_.runs.push_back(std::move(run));
+    if (why_stopped_.empty()) why_stopped_ = why_hopeless(result_.runs);
   }
 
   // On a terminal, the live table shows the progress.
@@ -213,8 +215,8 @@ class RunningSuite {
     });
     end_marks();
     if (!options_.is_brief) print_tables();
-    if (has_stopped_time_ && !options_.until_fail && suite_.plan(started_))
-      console_.warn("The other runs were left out, because the program stops virtual time.");
+    if (!why_stopped_.empty() && !options_.until_fail && suite_.plan(started_))
+      console_.warn("The other runs were left out, because " + why_stopped_);
     console_.json(summary_json(result_.runs, suite_.skipped));
   }
 
@@ -237,7 +239,9 @@ class RunningSuite {
     const auto passed = std::ranges::count_if(result_.runs, &RunRecord::passed);
     const std::uint64_t known = known_among(result_.runs);
     const std::uint64_t not_run =
-        has_failed_fast_ && suite_.total > started_ ? suite_.total - started_ : 0;
+        (has_failed_fast_ || !why_stopped_.empty()) && suite_.total > started_
+            ? suite_.total - started_
+            : 0;
     return fmt::format("{} of {} passed{}{}{}", passed, result_.runs.size() + not_run,
                        known == 0 ? "" : ", " + evidence::count(known, "known failure"),
                        not_run == 0 ? "" : fmt::format(", {} not run", not_run),
@@ -261,7 +265,7 @@ class RunningSuite {
   bool has_failure_ = false;
   bool has_failed_fast_ = false;
   std::size_t marks_ = 0;          // on the current line
-  bool has_stopped_time_ = false;  // in some run, a program has
+  std::string why_stopped_;
 };
 
 }  // namespace

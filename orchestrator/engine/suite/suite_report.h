@@ -40,6 +40,8 @@ struct RunRecord {
     checks::Numbers numbers{};
     bool is_known = false;  // it failed, and the user has listed all that it broke
     bool has_endless_step = false;
+    bool has_begun = true;      // its steps
+    bool was_too_slow = false;  // as in FinishedRun
     bool is_skipped = false;  // the nodes have refused a premise as something that they cannot do
     bool is_not_reached = false;  // among several scenarios, which are judged as a whole
     bool shows_commits = true;
@@ -62,7 +64,7 @@ struct RunRecord {
   struct Proof {
     std::string message{};
     std::string where{};        // the first wrong line: "nodes/n2.jsonl:15"
-    std::string clue{};         // of an unmet expectation: the id of its cause
+    std::string clue{};         // of an unmet expectation or a stall: the id of its cause
     std::string on_the_wire{};  // of a wrong answer: the clue that comes closest to its cause
   } proof{};
   std::vector<std::string> exceptions{};  // as in FinishedRun

@@ -80,15 +80,23 @@ SuiteSummary::RuleRow row_of(const checks::RaftRule& rule, const RunRecords& run
   SuiteSummary::RuleRow row{&rule};
   for (const checks::Situation& situation : rule.situations)
     row.held += situation.is_special_case ? 0 : reached[situation.point];
+  const auto aims = [&rule](const RunRecord& run) {
+    return std::ranges::any_of(rule.situations, [&run](const checks::Situation& one) {
+      return run.figures.named[one.point] > 0;
+    });
+  };
+  // A stall that also stops the scenarios of other rules says nothing about this one.
+  std::set<std::string_view> other_stalls;
+  for (const RunRecord& run : runs)
+    if (!run.proof.clue.empty() && !aims(run)) other_stalls.insert(run.proof.clue);
   for (const RunRecord& run : runs) {
-    const bool aims_at_it = std::ranges::any_of(
-        rule.situations,
-        [&run](const checks::Situation& one) { return run.figures.named[one.point] > 0; });
+    const bool aims_at_it = aims(run);
     for (const checks::Situation& situation : rule.situations)
       row.unjudged += run.figures.unjudged[situation.point];
     row.violations += violates(run, rule) ? 1U : 0U;
     row.missed_attempts += aims_at_it && run.figures.is_not_reached ? 1U : 0U;
-    row.failed_attempts += aims_at_it && !run.broken.empty() ? 1U : 0U;
+    row.failed_attempts +=
+        aims_at_it && !run.broken.empty() && !other_stalls.contains(run.proof.clue) ? 1U : 0U;
   }
   return row;
 }
@@ -176,6 +184,8 @@ SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScen
     if (topic.counts != Counts{}) topics.push_back(std::move(topic));
   }
   skipped_midway = std::max(totals[kSkipped], skipped.size()) - skipped.size();
+  runs_made = runs.size();
+  runs_passed = static_cast<std::size_t>(std::ranges::count_if(runs, &RunRecord::passed));
   skips = skips_among(skipped);
   comparison = comparison_of(runs);
 
@@ -205,7 +215,8 @@ std::string SuiteSummary::score() const {
   if (skipped_midway > 0) text += fmt::format(", {} skipped midway", skipped_midway);
   if (not_run > 0) text += fmt::format(", {} not run", not_run);
   if (left_out > 0) text += fmt::format("; {} skipped", left_out);
-  return text;
+  if (runs_made <= cases.size() - left_out) return text;
+  return fmt::format("{} of {} runs passed. By scenario: {}", runs_passed, runs_made, text);
 }
 
 }  // namespace engine

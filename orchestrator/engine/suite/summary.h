@@ -72,6 +72,7 @@ struct SuiteSummary {
 
   // The total is that of the scenarios which were to run.
   // "130 of 133 passed, 1 failed, 1 unknown, 1 not reached; 90 skipped"
+  // If scenarios were repeated, it begins with their runs: "5 of 6 runs passed. By scenario: ..."
   std::string score() const;
 
   int exit_code = kPass;
@@ -84,7 +85,8 @@ struct SuiteSummary {
   Counts totals{};
   std::size_t skipped_midway = 0;  // of totals[kSkipped]: these had a run
   std::size_t not_run = 0;         // scenarios whose turn did not come; they have no case
-  std::vector<Skips> skips;        // the largest first
+  std::size_t runs_made = 0, runs_passed = 0;
+  std::vector<Skips> skips;  // the largest first
   Comparison comparison;
   std::vector<std::string> notes;
   std::vector<scenario::MissingLine> missing_lines;  // of the one kind that the suite has tested

@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "orchestrator/engine/suite/hopeless.h"
+
 namespace engine {
 namespace {
 
@@ -27,6 +29,33 @@ SuiteSummary::RuleRow row_with(const SuiteSummary& summary, Point point) {
 
 auto in_runs(const std::string& text, std::uint64_t runs) {
   return testing::FieldsAre(text, runs);
+}
+
+TEST(SuiteSummary, stalls_with_one_clue_are_one_cause_and_follow_safety) {
+  RunRecords runs{run_that_breaks("a", {"liveness.unavailable"}),
+                  run_that_breaks("b", {"expectations.unmet"}),
+                  run_that_breaks("c", {"convergence.no_service"}),
+                  run_that_breaks("d", {"election_safety.two_votes"}),
+                  run_that_breaks("e", {"liveness.unavailable"})};
+  runs[0].proof.clue = runs[1].proof.clue = runs[2].proof.clue = "no_campaign";
+  runs[4].proof.clue = "lagging";
+  runs[1].figures.named[Point::conflict_replaced] = runs[1].figures.reached[Point::restart_log] = 1;
+  const SuiteSummary summary(runs, {}, kFail);
+  ASSERT_THAT(summary.causes,
+              ElementsAre(Field(&FailureCause::signature, "election_safety.two_votes"),
+                          Field(&FailureCause::count, 3), Field(&FailureCause::count, 1)));
+  EXPECT_FALSE(row_with(summary, Point::conflict_replaced).is_in_doubt());
+  EXPECT_TRUE(row_with(SuiteSummary({runs[1]}, {}, kFail), Point::conflict_replaced).is_in_doubt());
+}
+
+TEST(SuiteSummary, a_suite_is_hopeless_only_if_no_cluster_has_formed) {
+  RunRecord unformed{.system = "mine"};
+  unformed.figures = {.exit_code = kUnknown, .has_begun = false};
+  EXPECT_EQ(why_hopeless(RunRecords(3, unformed)), "");
+  RunRecords runs(4, unformed);
+  EXPECT_NE(why_hopeless(runs), "");
+  runs.front().figures.has_begun = true;
+  EXPECT_EQ(why_hopeless(runs), "");
 }
 
 TEST(SuiteSummary, a_run_has_one_cause_and_its_other_rules_are_listed_under_it) {
