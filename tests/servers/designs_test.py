@@ -7,7 +7,7 @@ import shutil
 import sys
 import unittest
 
-from kit import FAIL, PASS, ROOT, UNKNOWN, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, UNKNOWN, USAGE, Case, needs_namespaces
 
 sys.path.insert(0, str(ROOT / "tests/servers/designs"))
 import setups  # noqa: E402
@@ -25,7 +25,7 @@ class Switches(unittest.TestCase):
             self.assertCountEqual(re.findall(rf'\b{function}\("(\w+)"\)', source), drawn)
         lists = [re.findall(r'"(\w+)"', one) for one in re.findall(r'oneOf\(("[^)]*)', source)]
         self.assertEqual({name: choices for name, *choices in lists},
-                         {"PEERS": setups.PEERS, **setups.REPLY_STYLES})
+                         {"PEERS": setups.PEERS, "BATCH": setups.BATCHES, **setups.REPLY_STYLES})
 
 
 @needs_namespaces
@@ -85,6 +85,29 @@ class Transports(Designs):
         self.is_decoded("PEERS=http_query HABIT=upgrade,head CLIENT=http VALUE=keyed", "http",
                         "json")
 
+    def test_each_message_of_a_batch_counts(self):
+        for style in setups.BATCHES:
+            self.passes(f"PEERS=posts BATCH={style} DESIGN=pipeline", FAILOVER,
+                        "commit_safety.no_quorum")
+        self.breaks("commit_safety.no_quorum", "PEERS=posts BATCH=list BUG=failure_is_ack",
+                    WARMING_UP)
+
+    def test_the_values_show_the_index_of_an_acknowledgement_on_its_own(self):
+        self.passes("PEERS=posts HABIT=odd_names", FAILOVER, "commit_safety.no_quorum")
+        self.assertEqual(self.recorded_mapping()["mapping"]["append_entries_reply"]["log_index"],
+                         "flushed")
+
+    def test_a_large_value_as_a_list_of_bytes_takes_no_election_timeout(self):
+        scenario = self.write("s.yaml", """version: 1
+name: s
+seed: 9041
+cluster: {nodes: 3}
+steps:
+  - {wait_for: {leader: stable, as: first}}
+  - put: {key: x, value_size: 1200000, retry: false, timeout: 150ms}
+""")
+        self.passes("HABIT=byte_lists", scenario, "commit_safety.early_reply")
+
     def test_0_is_an_id(self):
         self.passes("PEERS=jsonrpc", FIRST_CALL, "commit_safety.no_quorum")
         self.breaks("commit_safety.no_quorum", "PEERS=jsonrpc BUG=failure_is_ack", WARMING_UP)
@@ -133,6 +156,28 @@ class Replies(Designs):
     def test_404_without_a_leader_is_not_missing(self):
         self.tells_apart(f"{self.AS_FIRST_WRITTEN} NO_LEADER=404", "missing_without_leader",
                          "linearizable", NO_LEADER)
+
+    def test_an_error_for_a_missing_key_and_for_a_failure_is_neither(self):
+        for design in "redirect", "forward":
+            self.passes(f"CLIENT=http NO_LEADER=one_error DESIGN={design}", NO_LEADER)
+        self.breaks("expectations.unmet", "CLIENT=http NO_LEADER=one_error BUG=timeout_is_success",
+                    FAILOVER)
+
+    def test_a_reply_after_an_append_is_not_proposed_as_a_refusal(self):
+        self.simulate(PASS, "CLIENT=http", self.write("s.yaml", """version: 1
+name: s
+steps:
+  - put: {key: x}
+  - {fault: hold, messages: [append_entries_reply], duration: 400ms}
+  - put: {key: x, at: leader, retry: false, may_fail: true, timeout: 2s}
+"""))
+        advice = [one["text"] for one in self.indeterminate()]
+        self.assertTrue(advice)
+        self.assertFalse([one for one in advice if "`refused" in one])
+
+    def indeterminate(self):
+        result = json.loads((self.folder / "runs/latest/result.json").read_text())
+        return result["indeterminate"]
 
     def test_a_read_without_its_value_is_no_refusal(self):
         setup = f"{self.AS_FIRST_WRITTEN},states_missing"
@@ -228,6 +273,18 @@ class Verify(Designs):
 
     def test_a_server_without_a_disk_keeps_its_promises(self):
         self.squall(PASS, "kinds", "--verify", "--simulate", self.kind_of("DESIGN=no_disk"))
+
+    def test_a_stall_gets_the_clue_from_the_wire(self):
+        self.squall(FAIL, "kinds", "--verify", "--simulate", self.kind_of("BUG=no_failover"),
+                    says="FAILED.*Why, from the servers' messages")
+
+    def test_a_server_may_have_small_values_and_no_reply_for_a_missing_key(self):
+        keys = setups.kind("CLIENT=http NO_LEADER=one_error")
+        keys["fixed"]["max_value_size"] = 112
+        kind = self.kind(**keys)
+        self.squall(PASS, "kinds", "--verify", "--simulate", kind)
+        for size, code in (112, PASS), (113, USAGE):
+            self.squall(code, "validate", self.scenario(kind, rest=f"workload: {{value_size: {size}}}"))
 
     def test_a_reply_before_the_commit_is_the_fault_of_the_server(self):
         """--verify has no JSON, so only its words show whom it suspects."""

@@ -3,9 +3,11 @@
 import contextlib
 import io
 import json
+import os
 import random
 import shutil
 import unittest
+import unittest.mock
 
 import yaml
 
@@ -178,6 +180,21 @@ class Found(Uses):
         session.project.write(session.folder)
         self.assertGreater(session.validate()[0]["line"], 1)
 
+    def test_a_motif_for_other_kinds_leaves_a_grammar_valid(self):
+        for action, code in ("run: $action", PASS), ("rnu: $action", USAGE):
+            self.write("g.yaml", "grammar: g\nscenario: {cluster: {nodes: 3}}\nmotifs:\n"
+                                 "  crash: {steps: [{fault: kill, target: leader}]}\n"
+                                 f"  other: {{only_for: actions, steps: [{action}]}}\n")
+            self.squall(code, "validate", "g.yaml")
+
+    def test_a_summary_counts_repeated_runs_and_keeps_that_of_a_step(self):
+        summary = self.folder / "step.md"
+        summary.write_text("earlier")
+        with unittest.mock.patch.dict(os.environ, GITHUB_STEP_SUMMARY=str(summary)):
+            self.squall(PASS, "run", "--simulate", "--repeat=3", "--markdown", summary,
+                        "guide/walkthrough")
+        self.assertRegex(summary.read_text(), r"^earlier\n\n.* 3 of 3 ")
+
     def test_a_duration_beyond_its_range_is_refused_at_once(self):
         for flag in "--time-limit", "--test-timeout":
             done = self.session("designs", "run", 1, {flag: "240h"}).run()
@@ -201,7 +218,7 @@ class Found(Uses):
         self.holds("designs", "run", 4, {"--test": "true", "fault kill": self.KILL})
 
     def test_a_stated_reply_for_a_missing_key_wins(self):
-        self.holds("designs CLIENT=http NO_LEADER=one_error", "suite", 4,
+        self.holds("designs CLIENT=http NO_LEADER=one_error KIND=states_missing", "suite", 4,
                    shipped=("blackbox/leader_crashes", "disk/slow_syncs"))
 
     def test_check_agrees_after_a_step_that_the_kind_lacks(self):

@@ -7,9 +7,11 @@ package main
 //	lines, length_prefix, gob_stream  one connection, with the replies in order (peer_stream.go)
 //	one_shot                          a connection for each call (peer_one_shot.go)
 //	http, http_query                  a pool of connections (peer_http.go)
+//	posts                             one-way messages in batches (peer_posts.go)
 //	gob, jsonrpc                      net/rpc: one connection, in any order (peer_rpc.go)
 
 import (
+	"math/rand"
 	"net"
 	"time"
 )
@@ -26,6 +28,10 @@ func (n *Node) talkToPeers(l net.Listener) {
 		newCaller, serve = oneShotCaller, n.serveOneShots
 	case "http", "http_query":
 		newCaller, serve = httpCaller, n.serveHTTPPeers
+	case "posts":
+		// A reply may find its way to a later process, and must not pass for that of another call.
+		n.calls = int(rand.Int63n(1 << 40))
+		newCaller, serve = postCaller, n.servePosts
 	case "gob", "jsonrpc":
 		newCaller, serve = rpcCaller, n.serveRPC
 	}

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"reflect"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync"
 )
@@ -232,11 +233,23 @@ func (d *dialect) unmarshal(text []byte) (Message, error) {
 	return d.read(json.NewDecoder(bytes.NewReader(text)))
 }
 
-// A LogEntry is an entry on the wire. It has a Command, or with the habit maps a Payload.
+// A LogEntry is an entry on the wire. It has a Command, or by the habits a Payload or Data.
 type LogEntry struct {
 	Term    int      `json:"term"`
 	Command *Command `json:"command,omitempty"`
 	Payload Payload  `json:"payload,omitempty"`
+	Data    ByteList `json:"data,omitempty"`
+}
+
+type ByteList []byte
+
+func (b ByteList) MarshalJSON() ([]byte, error) {
+	text := []byte("[")
+	for _, one := range b {
+		text = append(strconv.AppendInt(text, int64(one), 10), ',')
+	}
+	text[len(text)-1] = ']'
+	return text, nil
 }
 
 type Payload map[string]string
@@ -256,6 +269,10 @@ func onTheWire(e Entry) LogEntry {
 	if c.Value != "" && noValues.strikes() {
 		c.Value = ""
 	}
+	if byteLists {
+		text, _ := json.Marshal(c)
+		return LogEntry{Term: e.Term, Data: text}
+	}
 	if commandMaps {
 		payload := Payload{"op": c.Op, "key": c.Key, "value": c.Value, "expected": c.Expected}
 		if c.ID != "" {
@@ -267,6 +284,10 @@ func onTheWire(e Entry) LogEntry {
 }
 
 func (e LogEntry) entry() Entry {
+	if e.Data != nil {
+		e.Command = &Command{}
+		json.Unmarshal(e.Data, e.Command)
+	}
 	if p := e.Payload; p != nil {
 		return Entry{e.Term, Command{p["op"], p["key"], p["value"], p["expected"], p["id"]}}
 	}

@@ -138,6 +138,9 @@ func (n *Node) onRequest(m Message) (reply Message) {
 		}
 		n.stepDown()
 		n.leader = m.From
+		if votesLeader {
+			n.vote = m.From
+		}
 		switch m.Type {
 		case "AppendEntries":
 			reply = n.onAppend(m)

@@ -49,14 +49,18 @@ func asBody(query url.Values) []byte {
 	return body
 }
 
-func httpCaller(address string) caller {
-	client := &http.Client{Timeout: callTimeout, Transport: &http.Transport{
+func httpClient(address string) *http.Client {
+	return &http.Client{Timeout: callTimeout, Transport: &http.Transport{
 		MaxIdleConnsPerHost: 8,
 		DisableCompression:  true,
 		DialContext: func(context.Context, string, string) (net.Conn, error) {
 			return dial(address, callTimeout)
 		},
 	}}
+}
+
+func httpCaller(address string) caller {
+	client := httpClient(address)
 	return func(m Message) (Message, error) {
 		target, body := "http://"+address+pathOf(m.Type), inHTTP.marshal(m)
 		if usesQuery(m.Type) {

@@ -27,15 +27,19 @@ DESIGNS = {
     **dict.fromkeys(["no_noop", "heartbeat_rpc", "pipeline", "parallel_fsync", "group_commit",
                      "one_entry", "slow_backup", "pre_vote", "check_quorum", "forward", "redirect",
                      "state_file", "dsync", "mmap", "chunks", "exit_on_error", "save_commit",
-                     "lazy_term", "cut_on_mismatch", "commit_in_vote", "recovers_temp"], 0.3),
+                     "lazy_term", "cut_on_mismatch", "commit_in_vote", "recovers_temp",
+                     "votes_leader"], 0.3),
     **dict.fromkeys(["lease", "sticky", "backoff", "slow_timers", "lazy_sync"], 0.15),
     "no_disk": 0.05}
 HABITS = {**dict.fromkeys(["warm_up", "reject", "maps", "no_match_index"], 0.3),
           "upgrade": 0.3, "head": 0.3, "json_errors": 0.5, "zeros": 0.5, "short_deadline": 0.08,
-          "envelope": 0.5, "odd_names": 0.2, "numbered": 0.2, "names_vote": 0.2}
+          "envelope": 0.5, "odd_names": 0.2, "numbered": 0.2, "names_vote": 0.2,
+          "byte_lists": 0.1}
 KIND_HABITS = {"no_status": 0.4, "no_cas": 0.3, "no_refused": 0.5, "states_missing": 0.3,
                "deletes": 0.5, "sessions": 0.3}
-PEERS = ["lines", "length_prefix", "gob_stream", "one_shot", "http", "http_query", "gob", "jsonrpc"]
+PEERS = ["lines", "length_prefix", "gob_stream", "one_shot", "http", "http_query", "gob", "jsonrpc",
+         "posts"]
+BATCHES = ["lines", "list", "envelope"]
 REPLY_STYLES = {"LATE": ["504", "202", "uncommitted", "text", "copies", "xml"],
                 "NO_LEADER": ["503", "404", "one_error"],
                 "VALUE": ["field", "string", "text", "keyed", "counted"]}
@@ -68,6 +72,8 @@ def draw(dice: random.Random) -> str:
     design, habits, kind = some(DESIGNS), some(HABITS), some(KIND_HABITS)
     words = {"PEERS": dice.choice(PEERS), "CLIENT": dice.choice(["lines", "http", "http"]),
              "SNAPSHOT": dice.choice(["20", "50", "100"])}
+    if words["PEERS"] == "posts":
+        words["BATCH"] = dice.choice(BATCHES)
     if words["CLIENT"] == "http":
         words |= {name: dice.choice(styles) for name, styles in REPLY_STYLES.items()}
     # Where most nodes refuse most requests, an author soon learns to say so.
@@ -173,9 +179,6 @@ def kind(setup: str) -> dict[str, Any]:
     for request in ("status", "cas"):
         if f"no_{request}" in kind_habits:
             del client[request]
-    if words.get("NO_LEADER") == "one_error":
-        # No reply says that a key is missing, and the usual one keeps squall from learning any.
-        client["read"]["missing"] = {"$status": 404}
     if "states_missing" in kind_habits and words.get("NO_LEADER") == "404":
         # The status alone would be a false statement.
         client["read"]["missing"] = {"error": "no such key"}

@@ -37,6 +37,7 @@ var (
 
 	cutOnMismatch = design("cut_on_mismatch") // an entry that fails the consistency check is deleted
 	commitInVote  = design("commit_in_vote")  // a voter tells its commit index, which the asker adopts
+	votesLeader   = design("votes_leader")    // an append makes its leader the node's vote
 	// A follower syncs in the background, and its match index is its last durable entry.
 	lazySync = design("lazy_sync") && statesMatch && !noDisk
 	// With state_file: no sync of the folder follows the rename, since a restart reads both names.
@@ -49,7 +50,10 @@ var (
 
 // PEERS: the transport between the nodes. calls.go describes each.
 var transport = oneOf("PEERS", "lines", "length_prefix", "gob_stream", "one_shot", "http",
-	"http_query", "gob", "jsonrpc")
+	"http_query", "gob", "jsonrpc", "posts")
+
+// BATCH: how a POST of the transport posts holds its messages.
+var batchStyle = oneOf("BATCH", "lines", "list", "envelope")
 
 // HABIT=a,b: how the nodes talk on it.
 var (
@@ -64,6 +68,7 @@ var (
 	inEnvelope    = habit("envelope")       // on lines, {from, msg: {Variant: {...}}}, as serde has it
 	oddNames      = habit("odd_names")      // the match index is "flushed", and a hint "next_index"
 	numbered      = habit("numbered")       // in JSON, Raft's fields are called f3, f5 and so on
+	byteLists     = habit("byte_lists")     // a command is a list of bytes, as serde has it
 
 	// The reply to a vote names the candidate that has it, and has no flag.
 	namesVote = habit("names_vote") && transport != "gob" && transport != "jsonrpc"
@@ -115,7 +120,7 @@ func oneOf(variable string, choices ...string) string {
 
 // rejectUnknownSwitches keeps a misspelt name from testing the default.
 func rejectUnknownSwitches() {
-	for _, variable := range []string{"DESIGN", "PEERS", "HABIT", "LATE", "NO_LEADER", "VALUE", "SETUP", "BUG"} {
+	for _, variable := range []string{"DESIGN", "PEERS", "BATCH", "HABIT", "LATE", "NO_LEADER", "VALUE", "SETUP", "BUG"} {
 		for _, name := range split(os.Getenv(variable)) {
 			if !knownSwitches[variable+"="+name] {
 				log.Fatalf("there is no %s=%s", variable, name)
