@@ -120,9 +120,7 @@ class Classifier {
         is_read && asked_.described.find("missing") == nullptr && reply_.says_not_found();
     const bool may_be_done = ok_ == nullptr ? reply_.is_good : is_read && has_succeeded();
     // The survey got this reply for a key that nobody wrote, whatever the kind states.
-    const bool was_seen_missing = is_read && asked_.described.find("missing") != nullptr &&
-                                  has_shape("read", Meaning::missing) &&
-                                  !has_shape("read", Meaning::without_value);
+    const bool was_seen_missing = is_read && has_shape("read", Meaning::missing);
     const bool is_in_doubt = was_seen_missing || ((may_be_missing || may_be_done) &&
                                                   !has_shape(request_, Meaning::refuted));
     return {Kind::unclear, {}, described(is_in_doubt ? Doubt::may_be_success : Doubt::none)};
@@ -134,6 +132,12 @@ class Classifier {
   }
 
   std::string advice_on(const std::string& condition, Doubt doubt) const {
+    if (request_ == "read" && has_shape("read", Meaning::missing) &&
+        has_shape("read", Meaning::without_value))
+      return fmt::format(
+          "{} may mean a missing key, or a read that has failed. Only the server can tell these "
+          "apart, by another reply for one of them.",
+          condition);
     const bool has_refused = asked_.client.setting(asked_.described, "refused") != nullptr;
     // A kind's own `refused` replaces the default.
     const char* const usual =

@@ -272,19 +272,18 @@ class Verify(Designs):
                          "params.0.PrevLogIndex")
 
     def test_a_server_without_a_disk_keeps_its_promises(self):
-        self.squall(PASS, "kinds", "--verify", "--simulate", self.kind_of("DESIGN=no_disk"))
-
-    def test_a_stall_gets_the_clue_from_the_wire(self):
-        self.squall(FAIL, "kinds", "--verify", "--simulate", self.kind_of("BUG=no_failover"),
-                    says="FAILED.*Why, from the servers' messages")
-
-    def test_a_server_may_have_small_values_and_no_reply_for_a_missing_key(self):
-        keys = setups.kind("CLIENT=http NO_LEADER=one_error")
+        """It also has small values, and no reply that says only that a key is missing."""
+        keys = setups.kind("DESIGN=no_disk CLIENT=http NO_LEADER=one_error")
         keys["fixed"]["max_value_size"] = 112
         kind = self.kind(**keys)
         self.squall(PASS, "kinds", "--verify", "--simulate", kind)
         for size, code in (112, PASS), (113, USAGE):
-            self.squall(code, "validate", self.scenario(kind, rest=f"workload: {{value_size: {size}}}"))
+            scenario = self.scenario(kind, rest=f"workload: {{value_size: {size}}}")
+            self.squall(code, "validate", scenario)
+
+    def test_a_stall_gets_the_clue_from_the_wire(self):
+        self.squall(FAIL, "kinds", "--verify", "--simulate", self.kind_of("BUG=no_failover"),
+                    says="FAILED.*Why, from the servers' messages")
 
     def test_a_reply_before_the_commit_is_the_fault_of_the_server(self):
         """--verify has no JSON, so only its words show whom it suspects."""

@@ -111,7 +111,8 @@ class Maintenance(Operations):
         self.assertIn("no_crash", self.checks("fail"))
 
     def test_a_leader_that_an_action_has_stopped_did_not_step_down(self):
-        self.simulate(PASS, toy(), "wait_for: {leader: stable}, run: {action: stop, target: leader}")
+        self.simulate(PASS, toy(),
+                      "wait_for: {leader: stable}, run: {action: stop, target: leader}")
         leaders = json.loads(self.lines("logs", "--json", "--why", "leaders"))["leaders"]
         self.assertEqual(leaders[0]["end"], "maintained")
 

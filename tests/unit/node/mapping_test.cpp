@@ -136,12 +136,13 @@ TEST(Mapping, each_value_of_a_batch_is_a_message_or_a_doubt) {
 TEST(Mapping, a_name_does_not_make_a_snapshot_installed) {
   const std::string snapshot = R"({"type":"snapshot","term":5,"lastIncludedIndex":9,)"
                                R"("lastIncludedTerm":2})";
+  const Dialect typed{.accepted = R"({"type":"append_ack","term":T,"success":true})"};
   std::string doubt;
   for (const auto& [fields, is_installed] : {std::pair(R"("term":5)", true),
                                              {R"("term":6)", false},
                                              {R"("term":5,"loaded":false)", false}}) {
     const auto messages = messages_after_survey(
-        {}, snapshot, doubt, fmt::format(R"({{"type":"snapshot_ack",{}}})", fields));
+        typed, snapshot, doubt, fmt::format(R"({{"type":"snapshot_ack",{}}})", fields));
     ASSERT_EQ(messages.size(), 2U) << fields;
     EXPECT_EQ(messages.back().contains("index 9"), is_installed) << messages.back();
   }

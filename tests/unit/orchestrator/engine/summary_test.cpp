@@ -49,7 +49,7 @@ TEST(SuiteSummary, stalls_with_one_clue_are_one_cause_and_follow_safety) {
 }
 
 TEST(SuiteSummary, a_suite_is_hopeless_only_if_no_cluster_has_formed) {
-  RunRecord unformed{.system = "mine"};
+  RunRecord unformed{.path = "a", .scenario = "a", .system = "mine"};
   unformed.figures = {.exit_code = kUnknown, .has_begun = false};
   EXPECT_EQ(why_hopeless(RunRecords(3, unformed)), "");
   RunRecords runs(4, unformed);
