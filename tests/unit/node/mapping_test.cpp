@@ -122,7 +122,7 @@ TEST(Mapping, each_value_of_a_batch_is_a_message_or_a_doubt) {
   const std::string two = one + ',' + one;
   std::string doubt;
   for (const std::string& batch : {'[' + two + ']', R"({"from":1,"all":[)" + two + "]}",
-                                   R"({"a":[)" + one + R"(],"inner":{"b":[)" + one + "]}}"}) {
+                                   fmt::format(R"({{"a":[{0}],"inner":{{"b":[{0}]}}}})", one)}) {
     EXPECT_EQ(messages_after_survey({}, batch, doubt).size(), 2U) << batch;
     EXPECT_EQ(doubt, "") << batch;
   }

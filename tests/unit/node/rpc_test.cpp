@@ -45,7 +45,7 @@ TEST(Rpc, a_body_may_have_many_messages_in_any_framing) {
   const std::string one = R"({"type":"vote","term":5})";
   const std::string packed = msgpack_of(parse_json(one));
   for (const auto& [encoding, value] : {std::pair("json", one), {"msgpack", packed}}) {
-    const std::string body = value + value + value + value + value;
+    const std::string body = fmt::format("{0}{0}{0}{0}{0}", value);
     const std::string post =
         fmt::format("POST /r HTTP/1.1\r\nContent-Length: {}\r\n\r\n", body.size());
     EXPECT_EQ(calls_in({.framing = "http", .encoding = encoding}, {{kClient, post + body}}),
