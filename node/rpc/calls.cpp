@@ -195,6 +195,8 @@ CallReader::CallReader(const RpcSpec& spec)
     : spec_(spec),
       granted_(rule_in(spec.mapping, WireType::request_vote_reply).success),
       accepted_(rule_in(spec.mapping, WireType::append_entries_reply).success) {
+  for (const auto& [type, roles] : spec.mapping)
+    if (roles.contains("term")) terms_.push_back(Selector(roles.at("term")).path);
   if (spec.encoding == "protobuf")
     schema_ = std::make_shared<Schema>(squall::from_base64(spec.schema).value_or(""));
 }
@@ -218,6 +220,14 @@ std::unique_ptr<Framing> CallReader::make_framing() const {
   return length_prefix_framing(std::move(both), spec_.prefix, spec_.length_counts);
 }
 
+std::optional<std::int64_t> CallReader::term_in(const Tree& body) const {
+  if (const auto named = stated_term(body)) return named;
+  // Each type may have its term at another position, where this one has something else.
+  const auto differs = std::ranges::adjacent_find(terms_, std::not_equal_to());
+  const Tree* term = terms_.empty() || differs != terms_.end() ? nullptr : body.find(terms_[0]);
+  return term != nullptr ? term->integer() : std::nullopt;
+}
+
 // A server may say nothing instead of no. Its next yes shows that, if it is of a later term, or
 // accepts entries where a vote was due.
 bool CallReader::is_passed_over(const Request& request, const Tree& reply) const {
@@ -226,8 +236,8 @@ bool CallReader::is_passed_over(const Request& request, const Tree& reply) const
   };
   const bool accepts = has(accepted_) && accepted_.holds(reply);
   if (accepts && is_vote(request.family) && granted_.is_mapped() && !has(granted_)) return true;
-  const std::optional<std::int64_t> term = stated_term(request.call->body);
-  return (accepts || (has(granted_) && granted_.holds(reply))) && term && stated_term(reply) > term;
+  const std::optional<std::int64_t> term = term_in(request.call->body);
+  return (accepts || (has(granted_) && granted_.holds(reply))) && term && term_in(reply) > term;
 }
 
 std::unique_ptr<CallReader::Connection> CallReader::open(decoders::Link link) {
@@ -412,14 +422,15 @@ void CallReader::Connection::pair(Side from, std::uint64_t channel, Family famil
   }
   if (reply.is_named_by_request) return;
 
-  const std::optional<std::int64_t> term = stated_term(reply.body);
+  const std::optional<std::int64_t> term = reader_.term_in(reply.body);
   Requests& recent = recent_from(asker);
   std::vector<Request*> unanswered;
   for (auto& request : recent | std::views::reverse) {
     if (!id.empty() && request.id == id && may_answer(family, request.family))
       return choose(request, Pairing::certain);
     if (!is_vote(family) || request.family != family) continue;
-    if (term && stated_term(request.call->body) == term) return choose(request, Pairing::by_term);
+    if (term && reader_.term_in(request.call->body) == term)
+      return choose(request, Pairing::by_term);
     if (!request.is_answered) unanswered.push_back(&request);
   }
   if (!unanswered.empty())

@@ -71,12 +71,15 @@ class CallReader {
 
   std::unique_ptr<Encoding> make_encoding() const;
   std::unique_ptr<Framing> make_framing() const;
+  // By its name, or else by the mapping.
+  std::optional<std::int64_t> term_in(const Tree& body) const;
   bool is_passed_over(const Request& request, const Tree& reply) const;
 
   const RpcSpec& spec_;
   std::shared_ptr<const Schema> schema_;
-  Selector granted_, accepted_;  // `success` in the two kinds of replies, once they are mapped
-  bool repeats_ids_ = false;     // a reply has had the id of its request
+  Selector granted_, accepted_;     // `success` in the two kinds of replies, once they are mapped
+  std::vector<std::string> terms_;  // the paths that the mapping gives
+  bool repeats_ids_ = false;        // a reply has had the id of its request
   // The latest ones, for replies on other connections: by peer, and by whether the node sent them.
   std::map<std::pair<raft::NodeId, bool>, Requests> recent_;
 };

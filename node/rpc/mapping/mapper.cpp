@@ -241,7 +241,12 @@ std::optional<WireMessage> Mapper::read_reply(const CallRule& rule, const Call& 
   // It says more than the order of the requests does, if a request may go unanswered.
   const bool speaks_for_itself =
       call.pairing == Call::Pairing::by_order && reply.log_index && reply.term != 0;
-  if (!request || speaks_for_itself) return reply.term != 0 ? std::optional(reply) : std::nullopt;
+  // The only vote that was open is a guess, which the reply's own term refutes.
+  const bool is_of_other_vote = call.pairing <= Call::Pairing::by_term && request &&
+                                request->type == request_vote && !asked->pre_vote.is_mapped() &&
+                                reply.term != 0 && reply.term != request->term;
+  if (!request || speaks_for_itself || is_of_other_vote)
+    return reply.term != 0 ? std::optional(reply) : std::nullopt;
 
   reply.group = request->group;
   if (!rule.pre_vote.is_mapped()) reply.type = reply_to(request->type);

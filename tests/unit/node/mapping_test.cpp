@@ -148,6 +148,18 @@ TEST(Mapping, a_name_does_not_make_a_snapshot_installed) {
   }
 }
 
+TEST(Mapping, a_vote_on_its_own_keeps_its_term_whatever_that_is_called) {
+  const RpcSpec spec{.framing = "lines",
+                     .encoding = "json",
+                     .mapping = {{"request_vote", {{"call", "vote"}, {"term", "a"}}},
+                                 {"request_vote_reply",
+                                  {{"call", "vote_reply"}, {"term", "b"}, {"success", "c"}}}}};
+  const Traffic traffic{
+      {{1}, 0, {{2}, kClient}, kClient, R"({"type":"vote","a":8})"},
+      {{1}, 1, {{2}, kServer}, kClient, R"({"type":"vote_reply","b":9,"c":true})"}};
+  EXPECT_THAT(messages_of_n1(spec, traffic), ElementsAre(testing::_, HasSubstr("term 9")));
+}
+
 TEST(Mapping, the_values_show_which_field_names_the_call) {
   const Dialect counted{
       .vote = R"({"msg":"vote","term":T,"lastLogIndex":I,"lastLogTerm":L})",
