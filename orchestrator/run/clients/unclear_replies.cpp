@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/run/clients/unclear_replies.h"
 
+#include <algorithm>
+
 namespace run {
 
 void UnclearReplies::on_request(const node::ClientRequest& request) {
@@ -34,6 +36,13 @@ void UnclearReplies::count(const node::UnclearReply& reply, raft::Time now) {
   Tally& tally = tallies_.try_emplace(key, Tally{{reply}}).first->second;
   ++tally.line.count;
   tally.line.last_at = now;
+}
+
+bool UnclearReplies::has_doubtful_read() const {
+  return std::ranges::any_of(tallies_, [](const auto& one) {
+    const node::UnclearReply& reply = one.second.line.reply;
+    return reply.request == "read" && reply.doubt == node::UnclearReply::Doubt::may_be_success;
+  });
 }
 
 UnclearReplies::Lines UnclearReplies::take_lines(raft::Time now, bool is_end) {

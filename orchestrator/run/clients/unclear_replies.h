@@ -19,6 +19,8 @@ class UnclearReplies {
   void on_request(const node::ClientRequest& request);
   // Returns the reply as the clients must see it.
   node::ClientReply settled(node::ClientReply reply, raft::Time now);
+  // Whether a read has had a reply that may say that its key is missing.
+  bool has_doubtful_read() const;
   // The lines to record now. `is_end` asks for all that have new counts.
   Lines take_lines(raft::Time now, bool is_end);
 

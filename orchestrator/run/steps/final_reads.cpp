@@ -27,7 +27,10 @@ std::vector<std::string> final_keys(RunContext& context, bool sees_store) {
   std::vector<std::string> keys;
   if (const Workload* workload = context.workload()) {
     const bool has_many = !sees_store && workload->keys().size() > kMaxFinalReads;
-    keys = has_many ? workload->written_keys() : workload->keys();
+    // Such a server may have no clear answer for any other key.
+    const bool needs_values =
+        context.unclear_replies() != nullptr && context.unclear_replies()->has_doubtful_read();
+    keys = has_many || needs_values ? workload->written_keys() : workload->keys();
     keys.resize(std::min(keys.size(), kMaxFinalReads));
   }
   if (sees_store) return keys;
