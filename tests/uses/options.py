@@ -80,7 +80,9 @@ NOT_DRAWN = {
     **dict.fromkeys(["clerks", "argument"], "only the kinds of the labs have it"),
 }
 
-REACHES_A_NODE = "bash -c '{ : </dev/tcp/n1/7001 || : </dev/tcp/n1/7101; } && sleep 3'"
+# A fault may have n1 down as the test begins.
+REACHES_A_NODE = ("bash -c 'until : </dev/tcp/n1/7001 || : </dev/tcp/n1/7101; do sleep 0.2; done; "
+                  "sleep 3'")
 # The flags of the commands that run something. Any other switch is drawn as it is.
 FLAGS = {
     "--log-level": (NONE, always("debug", "off")),
