@@ -160,8 +160,8 @@ class Replies(Designs):
     def test_an_error_for_a_missing_key_and_for_a_failure_is_neither(self):
         for design in "redirect", "forward":
             self.passes(f"CLIENT=http NO_LEADER=one_error DESIGN={design}", NO_LEADER)
-        self.breaks("expectations.unmet", "CLIENT=http NO_LEADER=one_error BUG=timeout_is_success",
-                    FAILOVER)
+        self.breaks("commit_safety.early_reply",
+                    "CLIENT=http NO_LEADER=one_error BUG=timeout_is_success", FAILOVER)
 
     def test_a_reply_after_an_append_is_not_proposed_as_a_refusal(self):
         self.simulate(PASS, "CLIENT=http", self.write("s.yaml", """version: 1
