@@ -90,6 +90,7 @@ FinalReads::FinalReads(Caller& reader, RunContext& context)
       may_be_stale_(!sees_store_ && scenario::promises_of(context.scenario()).may_lag()),
       reads_(final_reads(context, sees_store_, may_be_stale_)),
       nodes_(sees_store_ || scenario::has_clerks(context.scenario()) ? 1 : context.view().size()) {
+  leaders_at_start_ = context.view().leaders().size();
   // If only one node served, it led a system whose followers serve nobody.
   if (context.formed.serving.size() < 2) return;
   for (const raft::NodeId node : context.formed.serving) {
@@ -161,9 +162,12 @@ bool FinalReads::waits_for_the_probe(RunContext& context) {
   return true;
 }
 
-// A deposed leader may have acknowledged the probe, and lost it since.
+// A deposed leader may have acknowledged the probe, and lost it since. And a new leader without an
+// entry of its own term commits nothing before its next write.
 bool FinalReads::renews_the_probe(RunContext& context) {
-  if (repeating_since_ || scenario::promises_of(context.scenario()).survives_failover) return false;
+  const bool has_new_leader = context.view().leaders().size() > leaders_at_start_;
+  const bool may_be_lost = !scenario::promises_of(context.scenario()).survives_failover;
+  if (repeating_since_ || !(may_be_lost || has_new_leader)) return false;
   if (!stale_since_ || ++stale_reads_ % kStaleReadsPerProbe != 0) return false;
   reader_.invoke({node::OpKind::put, reads_.front().key, reader_.next_id(), {}}, context);
   return true;

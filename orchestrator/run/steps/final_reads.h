@@ -66,6 +66,7 @@ class FinalReads {
   std::optional<raft::Time> stale_since_;
   std::optional<raft::Time> again_at_;
   unsigned stale_reads_ = 0;
+  std::size_t leaders_at_start_ = 0;
   std::set<raft::NodeId> owing_;   // members that served before the first step
   std::set<raft::NodeId> gone_;    // those of them that no longer serve
   std::set<raft::NodeId> behind_;  // nodes that never showed the probe
