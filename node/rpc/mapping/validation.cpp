@@ -164,7 +164,14 @@ class Examiner {
   void fit_terms() {
     const std::vector<Seen> appends = seen({append_entries, heartbeat});
     const auto is_early = [](const Seen& one) { return one.rule.term.raw(one.body) <= 0; };
-    if (std::ranges::none_of(appends, is_early)) return;
+    // Nobody may have won that term. A negative one only asks whether a peer is up.
+    const auto is_early_vote = [](const Seen& one) {
+      const Tree* term = one.body.find(one.rule.term.path);
+      return term != nullptr && term->integer() == 0 && !one.rule.pre_vote.holds(one.body);
+    };
+    if (std::ranges::none_of(appends, is_early) &&
+        std::ranges::none_of(seen({request_vote}), is_early_vote))
+      return;
     for (auto& [type, rule] : rules_)
       for (Selector* term : {&rule.term, &rule.log_term, &rule.entry_term})
         fit(*term, term->is_mapped() ? 1 : 0);

@@ -160,6 +160,13 @@ TEST(Mapping, a_vote_on_its_own_keeps_its_term_whatever_that_is_called) {
   EXPECT_THAT(messages_of_n1(spec, traffic), ElementsAre(testing::_, HasSubstr("term 9")));
 }
 
+TEST(Mapping, terms_start_at_0_also_if_nobody_wins_that_one) {
+  const Dialect split{.before_vote =
+                          R"({"type":"vote","term":0,"lastLogIndex":0,"lastLogTerm":0})"};
+  EXPECT_EQ(survey({}, quiet_traffic(split)).spec.mapping.at("request_vote").at("term"),
+            "term + 1");
+}
+
 TEST(Mapping, the_values_show_which_field_names_the_call) {
   const Dialect counted{
       .vote = R"({"msg":"vote","term":T,"lastLogIndex":I,"lastLogTerm":L})",
