@@ -58,6 +58,16 @@ class Pairs:
                     del values[name]
         return True
 
+    def ever_fewer(self, first, dense, folder):
+        """The command line may refuse what `validate` has accepted. The first pair alone would
+        take a run for each pair, so a half of the others comes before it."""
+        yield dense
+        others = sorted(dense.options.keys() - first.options.keys())
+        while len(others) > 1:
+            others = self.dice.sample(others, len(others) // 2)
+            yield with_accepted(first, {name: dense.options[name] for name in others}, folder)[0]
+        yield first
+
     def meet_more(self, use, values, try_use, folder):
         partners = self.partners(values)
         names = sorted(partners, key=lambda name: (-len(partners[name]), self.dice.random()))
@@ -70,8 +80,7 @@ class Pairs:
             dense, _ = with_accepted(first, wanted, folder)
             for name in wanted.keys() - dense.options.keys():
                 self.drop_if_refused_alone(use, name, wanted[name], folder)
-            # The command line may refuse what `validate` has accepted.
-            for tried in dense, first:
+            for tried in self.ever_fewer(first, dense, folder):
                 if try_use(tried, folder):
                     for name in tried.options:
                         self.met += len(tried.options.keys() - self.settled[name])
