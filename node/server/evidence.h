@@ -21,6 +21,7 @@ struct Instant {
   raft::Time wall{};           // the wall clock, since 1970
   raft::Duration error{};      // how far a clock fault has put `mono` ahead of the machine's clock
   bool timers_frozen = false;  // by the fault FreezeTimers
+  double rate = 1;             // at which a clock fault makes these clocks run
 };
 
 // The input that caused a step.

@@ -32,7 +32,9 @@ void Machine::begin(const SetClock& clock, raft::Time now) {
 
 Instant Machine::at(raft::Time now, raft::Duration wall_offset) const {
   const raft::Duration error = error_at(now);
-  return {now + error, now + error + wall_offset + clock_.jump, error, timers_frozen_};
+  constexpr raft::Duration kMoment = std::chrono::milliseconds(10);
+  const double rate = 1 + std::chrono::duration<double>(error_at(now + kMoment) - error) / kMoment;
+  return {now + error, now + error + wall_offset + clock_.jump, error, timers_frozen_, rate};
 }
 
 raft::Time Machine::when(raft::Time shown) const {

@@ -139,8 +139,11 @@ std::optional<Answer> Call::wait(node::DiskCall call, const std::string& path) {
     if (std::exchange(request.needs_delay, false)) {
       const std::chrono::microseconds delay = disk.delay(call, path);
       const bool syncs = call == node::DiskCall::sync || call == node::DiskCall::sync_folder;
-      const auto begin = syncs ? now + sync_latency : now;
-      if (delay != node::kHangs) request.due = std::min(request.due, begin + delay);
+      if (delay != node::kHangs) {
+        const auto on_clock = (syncs ? pace.sync_latency + delay : delay) * pace.clock_rate;
+        request.due =
+            std::min(request.due, now + std::chrono::round<std::chrono::microseconds>(on_clock));
+      }
     }
     if (now < request.due) return Answer::hold();
     request.has_waited = true;

@@ -100,6 +100,13 @@ struct InsideFile {
   int flags = 0;     // O_*
 };
 
+// In virtual time, `now` is on the node's clock. A fault of that clock must not change how long the
+// disk takes.
+struct DiskPace {
+  std::chrono::microseconds sync_latency{};  // no real sync takes any virtual time
+  double clock_rate = 1;
+};
+
 // One attempt to serve a request.
 struct Call {
   std::uint64_t argument(std::size_t index) const { return request.notification.data.args[index]; }
@@ -158,7 +165,7 @@ struct Call {
   Syscall syscall = Syscall::foreign;
   Caller caller{0};
   std::chrono::microseconds now{};
-  std::chrono::microseconds sync_latency{};  // in virtual time, where no real sync takes any
+  DiskPace pace{};
 };
 
 // These throw Unreachable and std::system_error. The first one chooses among the others.

@@ -32,10 +32,10 @@ Answer serve_if_reachable(Call& call) {
 }  // namespace
 
 Answer DiskCalls::serve(Request& request, Syscall syscall, const Caller& caller,
-                        std::chrono::microseconds now, std::chrono::microseconds sync_latency) {
+                        std::chrono::microseconds now, DiskPace pace) {
   const std::size_t held_files = folder.held();
   request.poll_again_at = node::kHangs;
-  Call call{model, folder, request, syscall, caller, now, sync_latency};
+  Call call{model, folder, request, syscall, caller, now, pace};
   const Answer answer = serve_if_reachable(call);
   if (syncs) syncs->note_elsewhere(request.listener->elsewhere);
   // Pruning searches the log, and a plain write ends no mention.

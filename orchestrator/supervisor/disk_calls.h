@@ -15,7 +15,7 @@ namespace supervisor {
 struct DiskCalls {
   // One attempt. After Answer::hold(), try again at request.wake_at(), and after each order.
   Answer serve(Request& request, Syscall syscall, const Caller& caller,
-               std::chrono::microseconds now, std::chrono::microseconds sync_latency = {});
+               std::chrono::microseconds now, DiskPace pace = {});
   // Returns whether the power was lost.
   bool process_ended();
   void write_back() { model.write_back(folder); }

@@ -108,6 +108,20 @@ steps:
 """)
         self.passes("HABIT=byte_lists", scenario, "commit_safety.early_reply")
 
+    def test_a_slow_clock_does_not_slow_the_disk(self):
+        steps = """version: 1
+name: s
+cluster: {nodes: 3}
+steps:
+  - elect: {node: n1, keep: true}
+  - {fault: slow_disk, target: [n2, n3], latency: 10ms}
+  - put: {key: x, at: n1, retry: false, timeout: %s}
+  - sleep: 200ms
+"""
+        self.passes("", self.write("s.yaml", steps % "80ms"), "acknowledged_when_durable.early_ack")
+        self.assertNotEqual(self.exit_code("run", "--simulate", "--kind", self.kind_of(""),
+                                           self.write("s.yaml", steps % "9ms")), PASS)
+
     def test_0_is_an_id(self):
         self.passes("PEERS=jsonrpc", FIRST_CALL, "commit_safety.no_quorum")
         self.breaks("commit_safety.no_quorum", "PEERS=jsonrpc BUG=failure_is_ack", WARMING_UP)

@@ -135,9 +135,9 @@ Served SerialCalls::serve_shared_mapping(Thread& thread, const TimedCall& call) 
 Served SerialCalls::serve_on_disk(const TimedCall& call) {
   const auto most = static_cast<std::uint64_t>(parts_.disk_options.sync_latency.count());
   file_changes_.before(call);
-  const Answer answer = parts_.disk.serve(call.request, call.syscall, call.caller,
-                                          std::chrono::floor<microseconds>(call.now.mono),
-                                          microseconds(random_.between(most / 2, most)));
+  const Answer answer = parts_.disk.serve(
+      call.request, call.syscall, call.caller, std::chrono::floor<microseconds>(call.now.mono),
+      {microseconds(random_.between(most / 2, most)), parts_.disk_options.clock_rate});
   if (answer.kind == Answer::Kind::hold) {
     file_changes_.after(call.now.wall());
     Blocking blocking{.on_signal = 0, .is_served_again = true};

@@ -16,13 +16,14 @@ namespace supervisor {
 struct DiskOptions {
   std::chrono::microseconds sync_latency{};  // a sync takes from half of it to all of it
   bool sees_reads = false;
+  double clock_rate = 1;
 };
 
 class SerialCalls {
  public:
   struct Parts {
     DiskCalls& disk;
-    DiskOptions disk_options;
+    const DiskOptions& disk_options;
     NodeClock& clock;
     Tasks& tasks;
     ProcessCalls& processes;

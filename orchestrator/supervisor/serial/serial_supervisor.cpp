@@ -377,6 +377,7 @@ std::optional<std::vector<sockaddr_in6>> SerialSupervisor::listeners() const try
 }
 
 bool SerialSupervisor::run(node::Instant now, bool has_input) {
+  machine_->disk_options.clock_rate = now.rate;
   const bool has_output = supervising([&] { return session_->run(reading_of(now), has_input); });
   machine_->disk.publish_syncs(std::max(now.mono, busy_until()) - now.error);
   return has_output;
