@@ -319,6 +319,8 @@ Call CallReader::Connection::call_of(Side from, Frame frame) {
   Family family = family_of(call.name);
   call.is_named_by_request = frame.role == Frame::Role::reply ||
                              (is_back_on_stream && (framing_names_it || own_name.empty()));
+  const bool is_namesake = !call.is_named_by_request && answers_namesake(from, frame.channel, call);
+  call.is_named_by_request = call.is_named_by_request || is_namesake;
   call.is_reply = call.is_named_by_request || names_a_reply(call.name);
   if (!call.is_named_by_request && family == Family::none) {
     const std::vector<NamedValue> fields = fields_of(call.body);
@@ -350,6 +352,19 @@ Call CallReader::Connection::call_of(Side from, Frame frame) {
     call.name += " reply";
   }
   return call;
+}
+
+// A reply may have the name of its request, as in {vote: {term, last_index}} and then {vote: {term,
+// granted}}. Once one has had an outcome, the next may omit a false one.
+bool CallReader::Connection::answers_namesake(Side from, std::uint64_t channel, const Call& call) {
+  const auto open = open_.find({channel, kClient});
+  if (from != kServer || open == open_.end() || open->second.empty()) return false;
+  const Request& oldest = open->second.front();
+  if (oldest.call->name != call.name || family_of(call.name) == Family::none) return false;
+  const std::vector<NamedValue> fields = fields_of(call.body);
+  if (family_of_request(fields) != Family::none) return false;
+  reader_.repeats_names_ = reader_.repeats_names_ || family_of_reply(fields) != Family::none;
+  return reader_.repeats_names_;
 }
 
 void CallReader::Connection::remember(Side from, std::uint64_t channel, const Call& call) {

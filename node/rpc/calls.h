@@ -80,6 +80,7 @@ class CallReader {
   Selector granted_, accepted_;     // `success` in the two kinds of replies, once they are mapped
   std::vector<std::string> terms_;  // the paths that the mapping gives
   bool repeats_ids_ = false;        // a reply has had the id of its request
+  bool repeats_names_ = false;      // or its name
   // The latest ones, for replies on other connections: by peer, and by whether the node sent them.
   std::map<std::pair<raft::NodeId, bool>, Requests> recent_;
 };
@@ -97,6 +98,7 @@ class CallReader::Connection {
   std::vector<Call> calls_of(Side from, Frames frames);
   Call call_of(Side from, Frame frame);
   void open_payload(Tree& body, const std::string& name) const;
+  bool answers_namesake(Side from, std::uint64_t channel, const Call& call);
   void remember(Side from, std::uint64_t channel, const Call& call);
   Requests::iterator find_open(Requests& open, Family family, const std::string& id, Call& reply);
   void pair(Side from, std::uint64_t channel, Family family, Call& reply);

@@ -57,6 +57,19 @@ TEST(Rpc, a_body_may_have_many_messages_in_any_framing) {
   }
 }
 
+TEST(Rpc, a_reply_may_have_the_name_of_its_request) {
+  const std::string ask = R"({"n":1,"request_vote":{"Term":2,"LastLogIndex":1}})";
+  const std::string yes = R"({"request_vote":{"Term":2,"VoteGranted":true}})";
+  const std::string no = R"({"request_vote":{"Term":2}})";
+  const RpcSpec spec{.framing = "lines", .encoding = "json"};
+  EXPECT_THAT(calls_in(spec, {{kClient, ask}, {kServer, yes}, {kClient, ask}, {kServer, no}}),
+              ElementsAre("request_vote " + ask, "request_vote reply " + yes + " to 1",
+                          "request_vote " + ask, "request_vote reply " + no + " to 1"));
+  // Both ends of one connection may be candidates.
+  EXPECT_THAT(calls_in(spec, {{kClient, ask}, {kServer, ask}}),
+              ElementsAre("request_vote " + ask, "request_vote " + ask));
+}
+
 TEST(Rpc, a_long_list_of_bytes_is_one_value) {
   const std::vector<int> bytes(Budget::kMaxValues + 1, 'a');
   const std::string text(bytes.size(), 'a');
