@@ -28,9 +28,10 @@ Case case_of(const RunRecord& run) {
   if (run.passed()) return one;
   one.outcome = run.figures.is_skipped ? SuiteSummary::kSkipped : SuiteSummary::kUndecided;
   if (run.figures.is_not_reached) one.outcome = SuiteSummary::kNotReached;
-  if (run.figures.exit_code == kFail) one.outcome = SuiteSummary::kFailed;
+  // A signal takes the exit code of a run, but not its verdict.
+  if (run.figures.exit_code == kFail || !run.broken.empty()) one.outcome = SuiteSummary::kFailed;
   one.reason = fmt::format("seed {}: {}", run.seed, run.message);
-  if (!run.exceptions.empty())
+  if (!run.exceptions.empty() && !run.figures.is_not_reached && !run.figures.is_skipped)
     one.reason =
         fmt::format("seed {}, after {}: {}", run.seed, run.exceptions.front(), run.message);
   for (const checks::BrokenRule& broken : run.broken)

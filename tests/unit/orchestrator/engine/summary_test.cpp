@@ -48,6 +48,19 @@ TEST(SuiteSummary, stalls_with_one_clue_are_one_cause_and_follow_safety) {
   EXPECT_TRUE(row_with(SuiteSummary({runs[1]}, {}, kFail), Point::conflict_replaced).is_in_doubt());
 }
 
+TEST(SuiteSummary, a_signal_takes_no_failure_away) {
+  RunRecord run = run_that_breaks("a", {"election_safety.two_votes"});
+  run.figures.exit_code = kSignalled + 2;
+  EXPECT_EQ(SuiteSummary({run}, {}, run.exit_code()).cases.at(0).outcome, SuiteSummary::kFailed);
+}
+
+TEST(SuiteSummary, a_suite_stops_at_its_second_run_that_is_too_slow) {
+  RunRecord slow{.path = "a", .scenario = "a"};
+  slow.figures.was_too_slow = true;
+  EXPECT_EQ(why_hopeless({slow}), "");
+  EXPECT_NE(why_hopeless({slow, run_that_breaks("b", {}), slow}), "");
+}
+
 TEST(SuiteSummary, a_suite_is_hopeless_only_if_no_cluster_has_formed) {
   RunRecord unformed{.path = "a", .scenario = "a", .system = "mine"};
   unformed.figures = {.exit_code = kUnknown, .has_begun = false};
