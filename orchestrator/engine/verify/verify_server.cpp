@@ -218,7 +218,12 @@ class Verification {
     if (verify_step.word == "wire") demand_decoding(run);
     const bool is_ok =
         run.exit_code == kPass || (run.exit_code == kUnknown && recorder.hides_writes());
-    announce(is_ok ? "ok" : "FAILED", verify_step.title);
+    const bool lacks_proof = ambiguous && (verify_step.word == "delete" || verify_step.wipes_all);
+    const char* without_failure = lacks_proof ? "skip" : "ok";
+    announce(is_ok ? without_failure : "FAILED", verify_step.title);
+    if (is_ok && lacks_proof)
+      print_detail(page_,
+                   "No read returned the value, but a missing key looks like a failed read.");
     if (const std::string advice = recorder.advice_on_shared_files(kind_);
         !advice.empty() && !std::exchange(has_named_shared_files_, true))
       print_detail(page_, advice);

@@ -88,8 +88,10 @@ std::vector<VerifyStep> steps_with_driver(const scenario::NodeKind& kind) {
 - restart: n1
 - restart: all
 - get: {key: k1, value: one, timeout: 1m})",
-       "If a read finds no value, the data may lie outside {state}. If a node does not get ready, "
-       "`ready` may depend on the others. Otherwise the servers may have a bug in their recovery.",
+       "If the next step is ok, look for a bug in the recovery: do the servers read all of "
+       "their state back? Otherwise the data may lie outside {state}. If a node does not get "
+       "ready, "
+       "`ready` may depend on the others.",
        kForms | kServes, kRestarts},
       {"the servers write their data into their state folders", "", R"(
 - put: {key: k1, value: one, timeout: 1m}
