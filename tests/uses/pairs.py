@@ -7,6 +7,7 @@ import random
 
 from drawing import applicable, draw_bare, with_accepted
 from options import options
+from refusals import suspects_in
 from relations import run_once
 
 BARE_USES = 200
@@ -60,8 +61,13 @@ class Pairs:
 
     def ever_fewer(self, first, dense, folder):
         """The command line may refuse what `validate` has accepted. The first pair alone would
-        take a run for each pair, so a half of the others comes before it."""
+        take a run for each pair. So the usual suspects go first, and then half of the others."""
         yield dense
+        suspects = suspects_in(dense) - first.options.keys()
+        if suspects:
+            dense = with_accepted(first, {name: value for name, value in dense.options.items()
+                                          if name not in suspects}, folder)[0]
+            yield dense
         others = sorted(dense.options.keys() - first.options.keys())
         while len(others) > 1:
             others = self.dice.sample(others, len(others) // 2)

@@ -60,3 +60,9 @@ def may_be_refused(use):
 
 def must_be_refused(use):
     return any(one.is_certain and one.covers(use) for one in REFUSALS)
+
+
+def suspects_in(use):
+    """The options for which the use may have been refused."""
+    return {name for one in REFUSALS if one.covers(use)
+            for name in fnmatch.filter(use.options, (*one.patterns, "")[0])}
