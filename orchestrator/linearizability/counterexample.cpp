@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <limits>
 #include <numeric>
+#include <optional>
 #include <set>
 
 #include <fmt/format.h>
@@ -160,9 +161,12 @@ std::vector<Operation> reduce_to_named(Reducer& reducer, const std::vector<bool>
 // Tries to drop the results of half of the operations, then a quarter, and so on down to single
 // ones. One pass suffices: a result that is needed while more results are known is still needed
 // with fewer.
-void drop_results(Reducer& reducer, std::vector<Operation>& operations, bool of_mutations) {
+void drop_results(Reducer& reducer, std::vector<Operation>& operations, bool of_mutations,
+                  const Operation* needed = nullptr) {
   const auto candidate = [&](const Operation& operation) {
-    return operation.completed() && operation.mutates() == of_mutations;
+    const bool is_needed =
+        needed != nullptr && operation.call == needed->call && operation.ret == needed->ret;
+    return operation.completed() && operation.mutates() == of_mutations && !is_needed;
   };
   const auto known =
       static_cast<std::size_t>(std::count_if(operations.begin(), operations.end(), candidate));
@@ -198,24 +202,8 @@ bool may_have_produced(const Operation& mutation, const std::set<Value>& seen,
   });
 }
 
-}  // namespace
-
-Counterexample minimize_counterexample(const History& history, std::span<const OpIndex> operations,
-                                       const CheckerResult& result, std::uint64_t effort) {
-  Reducer reducer(history, operations, effort);
-  std::vector<Operation> kept;
-  if (result.end != kNever) {
-    kept = failing_prefix(reducer, result.end);
-  } else {
-    const std::set<OpIndex> reported(result.operations.begin(), result.operations.end());
-    std::vector<bool> named;
-    for (const OpIndex index : operations)
-      named.push_back(reported.contains(index));
-    kept = reduce_to_named(reducer, named);
-  }
-  drop_results(reducer, kept, false);
-  drop_results(reducer, kept, true);
-
+Counterexample explain(const Reducer& reducer, const std::vector<Operation>& kept,
+                       std::span<const OpIndex> operations) {
   const std::set<Value> seen = seen_by(kept);
   Counterexample counterexample;
   std::size_t completed = 0;
@@ -236,17 +224,95 @@ Counterexample minimize_counterexample(const History& history, std::span<const O
     }
     counterexample.operations.push_back(operations[i]);
   }
-  counterexample.rule = reducer.rule(kept);
-  if (!counterexample.rule.empty()) counterexample.rule += ": ";
-  counterexample.rule +=
-      completed == 1 ? "no order explains this result"
-                     : fmt::format("no order explains these {} results together", completed);
+  counterexample.rule = completed == 1
+                            ? "no order explains this result"
+                            : fmt::format("no order explains these {} results together", completed);
   if (others > 0) {
     counterexample.rule += fmt::format(", whether or not {} other {} took effect", others,
                                        others == 1 ? "mutation" : "mutations");
   }
   if (reducer.spent()) counterexample.rule += "; a smaller counterexample may exist";
   return counterexample;
+}
+
+// What can be seen after `write` does not depend on the operations that had ended before it began.
+// They become reads without a result, so that the others keep their places. One that overlaps the
+// write may have observed them, so its result is dropped.
+std::vector<Operation> starting_at(std::vector<Operation> operations, std::size_t write) {
+  const Operation first = operations[write];
+  for (Operation& operation : operations) {
+    const bool observes = operation.kind == Kind::read || operation.kind == Kind::cas;
+    const bool is_earlier = operation.completed() && operation.ret < first.call;
+    if (!is_earlier && (!observes || operation.call > first.ret)) continue;
+    if (is_earlier || !operation.mutates()) operation.kind = Kind::read;
+    operation = without_result(operation);
+  }
+  operations[write] = first;
+  operations[write].kind = Kind::write;
+  operations[write].expected = kNil;
+  return operations;
+}
+
+// With few distinct values, each earlier write of a stale value would have to be shown with its
+// result, since it might otherwise take effect late. So this looks for a write that overwrites them
+// all, and says so in a sentence. Nothing if no late write will do.
+std::optional<Counterexample> after_an_overwrite(Reducer reducer,
+                                                 const std::vector<Operation>& failing,
+                                                 std::span<const OpIndex> places) {
+  constexpr std::size_t kMostTries = 64;
+  std::size_t tries = 0;
+  for (std::size_t write = failing.size(); write-- > 0 && tries < kMostTries;) {
+    const Operation& first = failing[write];
+    if (first.outcome != Outcome::ok || !first.mutates() || first.kind == Kind::append) continue;
+    ++tries;
+    std::vector<Operation> kept = starting_at(failing, write);
+    if (!reducer.fails(kept)) continue;
+    drop_results(reducer, kept, false);
+    drop_results(reducer, kept, true, &first);
+    Counterexample found = explain(reducer, kept, places);
+    const std::set<Value> seen = seen_by(kept);
+    const auto is_overwritten = [&](const Operation& one) {
+      return one.mutates() && one.ret < first.call && seen.contains(one.argument);
+    };
+    const auto last = std::ranges::find_last_if(failing, is_overwritten).begin();
+    if (last != failing.end()) {
+      found.operations.push_back(places[static_cast<std::size_t>(last - failing.begin())]);
+      std::ranges::sort(found.operations);
+    }
+    found.rule = fmt::format("{}; after the write of line {}, all values from before it are stale",
+                             found.rule, first.line);
+    return found;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Counterexample minimize_counterexample(const History& history, std::span<const OpIndex> operations,
+                                       const CheckerResult& result, std::uint64_t effort) {
+  Reducer reducer(history, operations, effort);
+  std::vector<Operation> kept;
+  if (result.end != kNever) {
+    kept = failing_prefix(reducer, result.end);
+  } else {
+    const std::set<OpIndex> reported(result.operations.begin(), result.operations.end());
+    std::vector<bool> named;
+    for (const OpIndex index : operations)
+      named.push_back(reported.contains(index));
+    kept = reduce_to_named(reducer, named);
+  }
+  const std::vector<Operation> failing = kept;
+  drop_results(reducer, kept, false);
+  drop_results(reducer, kept, true);
+
+  Counterexample plain = explain(reducer, kept, operations);
+  if (const std::string rule = reducer.rule(kept); !rule.empty()) plain.rule.insert(0, rule + ": ");
+  constexpr std::ptrdiff_t kEasyToRead = 4;
+  if (std::ranges::count_if(kept, &Operation::completed) <= kEasyToRead) return plain;
+  std::optional<Counterexample> shorter =
+      after_an_overwrite(Reducer(history, operations, effort), failing, operations);
+  return shorter && shorter->operations.size() < plain.operations.size() ? *std::move(shorter)
+                                                                         : plain;
 }
 
 }  // namespace linearizability

@@ -29,6 +29,9 @@ struct Counterexample {
 // (Removing a mutation would not be sound: a later read may have observed it.) If the operations
 // that zones named are already a counterexample, step 1 starts from them.
 //
+// If many results remain, it tries to begin at a late write, which overwrites all that had ended
+// before it. Of those, only the last write of a value in question is shown.
+//
 // `effort` bounds the work, in configurations and operations. If it runs out, the result is still a
 // counterexample, but not a minimal one.
 Counterexample minimize_counterexample(const History& history, std::span<const OpIndex> operations,

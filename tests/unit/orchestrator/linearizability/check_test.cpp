@@ -68,6 +68,13 @@ TEST(Check, uses_the_search_if_values_are_not_unique) {
   EXPECT_EQ(only_key(script).verdict, Verdict::linearizable);
 }
 
+TEST(Check, a_stale_read_among_few_values_takes_three_operations) {
+  Script script;
+  write_often(script, 1, 50);
+  script.read("c2", 300, 301, "a");
+  EXPECT_THAT(only_key(script).counterexample, ElementsAre(98, 99, 100));
+}
+
 TEST(Check, reports_the_rule_that_zones_found_violated) {
   Script script;
   script.write("c1", 1, 2, "x").write("c1", 3, 4, "y").read("c2", 5, 6, "x");

@@ -77,16 +77,27 @@ class KeyCase {
   }
 
   Disagreement convicts(std::string_view checker, const std::vector<OpIndex>& core) const {
-    std::vector<Operation> others_forgotten;
-    for (std::size_t i = 0; i < places_.size(); ++i) {
-      Operation operation = operations_[i];
-      if (std::find(core.begin(), core.end(), places_[i]) == core.end()) {
-        operation.outcome = Outcome::unknown;
-        operation.ret = kNever;
-      }
-      others_forgotten.push_back(operation);
+    // The explanation may also say that all that ended before one of its writes is overwritten.
+    std::vector<Timestamp> known_before{0};
+    for (const OpIndex shown : core) {
+      const Operation& write = history_.operations[shown];
+      if (write.completed() && write.mutates()) known_before.push_back(write.call);
     }
-    if (!core.empty() && !brute_force(others_forgotten, history_)) return std::nullopt;
+    constexpr std::size_t kLongCore = 5;
+    if (places_.size() < kLongCore) known_before.resize(1);
+    for (const Timestamp before : known_before) {
+      std::vector<Operation> others_forgotten;
+      for (std::size_t i = 0; i < places_.size(); ++i) {
+        Operation operation = operations_[i];
+        const bool is_overwritten = operation.mutates() && operation.ret < before;
+        if (!is_overwritten && std::find(core.begin(), core.end(), places_[i]) == core.end()) {
+          operation.outcome = Outcome::unknown;
+          operation.ret = kNever;
+        }
+        others_forgotten.push_back(operation);
+      }
+      if (!core.empty() && !brute_force(others_forgotten, history_)) return std::nullopt;
+    }
     return fmt::format("{}: its explanation of {} operations explains nothing", checker,
                        core.size());
   }
