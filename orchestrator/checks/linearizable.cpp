@@ -386,6 +386,7 @@ class Linearizable final : public Check {
     operation.expected = history_.values.intern(event.expected);
     operation.log_index = place.effective.value;
     operation.line = event.where.line;
+    operation.deletes = event.deletes;
     if (event.op != node::OpKind::get && event.value.empty()) written_empty_.insert(operation.key);
     note_copy(event, operation);
   }

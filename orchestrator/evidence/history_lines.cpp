@@ -99,6 +99,7 @@ squall::Result<void> read_operation(Fields& f, Operation& event) {
   if (!op) return squall::Error{"op is unknown"};
   event.op = *op;
   event.key = f.view("key");
+  event.deletes = f.has("deletes") && f.flag("deletes");
   event.value.clear();
   event.expected.clear();
   event.swapped = false;
@@ -148,6 +149,7 @@ void append_line(std::string& out, const Operation& event, raft::Duration wall_o
       .field("request", event.request)
       .field("op", node::name_of(event.op))
       .field("key", event.key);
+  if (event.deletes) line.field("deletes", true);
   if (event.phase == Phase::invoke) write_request(line, event);
   if (event.phase == Phase::ok) write_reply(line, event);
   if (event.phase == Phase::ok || event.node != raft::NodeId{})

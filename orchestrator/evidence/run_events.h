@@ -321,6 +321,7 @@ struct Operation {
   std::string value;
   std::string expected;  // invoke of a compare-and-set
   bool swapped = false;  // ok of a compare-and-set
+  bool deletes = false;  // a put of the empty value, which the server got as a delete
   // ok: the command's index in the log, or the index of the state that a read saw.
   std::optional<raft::Index> log_index;
   raft::Term term;    // ok
@@ -332,6 +333,8 @@ struct Operation {
   std::uint64_t attempts = 1;              // of an outcome: how often the client sent the request
   std::optional<raft::Time> due;           // invoke by a workload with a rate; not after `at`
   std::vector<Arrivals> unsent;            // of an outcome: they waited for it, and are never sent
+
+  const char* verb() const { return deletes ? "delete" : node::name_of(op); }
 };
 const char* name_of(Operation::Phase phase);
 

@@ -52,6 +52,7 @@ struct Operation {
   std::uint64_t log_index = 0;
   std::uint32_t line = 0;         // of the invocation in the input file, from 1
   std::uint32_t answer_line = 0;  // of the completion; only the check `linearizable` sets it
+  bool deletes = false;           // a write of kNil, for those who draw it
 
   bool completed() const { return outcome != Outcome::unknown; }
   // True if the operation changed the state, or may have.

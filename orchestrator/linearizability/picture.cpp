@@ -209,7 +209,7 @@ std::string describe(const History& history, const Operation& operation, std::si
     case Kind::read:
       return operation.completed() ? "read " + value(operation.output) : "read";
     case Kind::write:
-      return "write " + value(operation.argument);
+      return operation.deletes ? "delete" : "write " + value(operation.argument);
     case Kind::append:
       return (history.counts ? "add " : "append ") + value(operation.argument);
     case Kind::cas:

@@ -247,6 +247,7 @@ std::string end_of(const std::string& value) {
 std::string values_text(const evidence::Operation& event) {
   using node::OpKind;
   using Phase = evidence::Operation::Phase;
+  if (event.deletes) return {};
   if (event.phase == Phase::invoke && event.op != OpKind::get) {
     if (event.op != OpKind::cas) return end_of(event.value);
     return fmt::format("from {} to {}", end_of(event.expected), end_of(event.value));
@@ -372,7 +373,7 @@ std::string error_text(const evidence::Operation& event, unsigned offers) {
 
 std::string sentence(const evidence::Operation& event, unsigned offers) {
   using Phase = evidence::Operation::Phase;
-  std::string text = node::name_of(event.op);
+  std::string text = event.verb();
   // The steps of a transaction name its keys.
   if (shape_of(event.op).has_key()) text += " of " + evidence::in_quotes(event.key);
   if (event.node != raft::NodeId{}) text += " on " + node::node_name(event.node);

@@ -96,6 +96,7 @@ class ByValues : public Check {
   struct ValueWrite {
     std::string name;
     std::string shown{};  // its value
+    bool deletes = false;
     std::uint64_t invoked = 0;
     std::uint64_t acknowledged = 0;
     bool failed = false;
@@ -173,6 +174,7 @@ class ByValues : public Check {
         &key.values.add(event.value, event.op == node::OpKind::append,
                         {.name = evidence::request_name(event.client, event.request),
                          .shown = evidence::in_quotes(event.value),
+                         .deletes = event.deletes,
                          .invoked = now_,
                          .acknowledged = kNever,
                          .where = event.where,
@@ -211,6 +213,9 @@ class NothingMissed final : public ByValues {
   static constexpr const char* kStaleOrLost =
       "Stale read or lost write (sections 8 and 5.3): a read sees every acknowledged write.";
 
+  static constexpr const char* kOnlyStale =
+      "Stale read (section 8): a read sees every acknowledged write, as another final read did.";
+
   // The last line of the history that shows a write.
   struct Sighting {
     std::uint64_t invoked = kNever;  // identifies the write
@@ -223,6 +228,10 @@ class NothingMissed final : public ByValues {
     raft::Time began{};
     LastReads earlier;  // of its key
   };
+  struct FinalReadsOfKey {
+    std::vector<Violation> misses;
+    bool has_newest = false;
+  };
   // The repeated reads of one key on one node.
   struct Wait {
     raft::Time since{};
@@ -232,6 +241,22 @@ class NothingMissed final : public ByValues {
   // The final reads ask each server once, and it may lag although its kind does not say so.
   bool may_read_own_copy() const {
     return model().fresh_reads && run().offers(evidence::offer::kWire);
+  }
+
+  const char* headline_for(const evidence::Operation& read, bool follows_loss) const {
+    if (!at_the_end_ && read.client == kFinalReader) return kOnlyStale;
+    return (at_the_end_ && !may_read_own_copy()) || follows_loss ? kLostWrite : kStaleOrLost;
+  }
+
+  // Example: n1 answers a final read with an old value, and n2 with the newest. The cluster has not
+  // lost that write, so this is a stale read.
+  void report_final_misses() {
+    for (auto& [key, reads] : final_reads_) {
+      const bool is_lost = !reads.has_newest;
+      if (is_lost != at_the_end_) continue;
+      for (Violation& miss : reads.misses)
+        report(std::move(miss));
+    }
   }
 
   const Metric& metric() const {
@@ -265,6 +290,13 @@ class NothingMissed final : public ByValues {
     if (parts.writes.empty()) return;
     std::optional<Violation> miss = newest ? miss_of(read, parts, *newest) : std::nullopt;
     if (dates_reads()) date_read(read, *parts.writes.front(), miss);
+    if (read.client == kFinalReader && model().fresh_reads && !is_repeated(read)) {
+      reads_ += at_the_end_ ? 1U : 0U;
+      FinalReadsOfKey& reads = final_reads_[read.key];
+      reads.has_newest = reads.has_newest || parts.writes.front() == newest;
+      if (miss) reads.misses.push_back(*std::move(miss));
+      return;
+    }
     if ((read.client == kFinalReader) != at_the_end_) return;
     if (!is_repeated(read)) {
       ++reads_;
@@ -298,11 +330,12 @@ class NothingMissed final : public ByValues {
       missing_.insert(newest.name);
     Violation miss = wrong_answer(
         metric(), read,
-        fmt::format(
-            "{} {} acknowledged the write {} of {} to {}. Later {}{}.",
-            (at_the_end_ && !may_read_own_copy()) || follows_loss ? kLostWrite : kStaleOrLost,
-            node::node_name(newest.node), newest.name, newest.shown, evidence::in_quotes(read.key),
-            answer_of(read), seen.invoked == 0 ? "" : ", the older value of " + seen.name),
+        fmt::format("{} {} acknowledged the {} {}. Later {}{}.", headline_for(read, follows_loss),
+                    node::node_name(newest.node),
+                    newest.deletes ? fmt::format("delete {} of", newest.name)
+                                   : fmt::format("write {} of {} to", newest.name, newest.shown),
+                    evidence::in_quotes(read.key), answer_of(read),
+                    seen.invoked == 0 ? "" : ", the older value of " + seen.name),
         {newest.where, seen.where});
     miss.missing = newest.as_write();
     miss.misses_only_that = true;
@@ -317,6 +350,7 @@ class NothingMissed final : public ByValues {
 
   // Later writes may hide a loss from the final reads.
   Conclusion conclude(const Ending&) override {
+    report_final_misses();
     Conclusion conclusion = judged_reads();
     // Without its end, the finish may not have waited for long enough.
     for (auto& [place, wait] : waits_) {
@@ -346,6 +380,7 @@ class NothingMissed final : public ByValues {
   bool has_registers_ = true;
   NodeExits ends_;
   std::map<std::pair<std::string, raft::NodeId>, Wait> waits_;
+  std::map<std::string, FinalReadsOfKey> final_reads_;
   std::map<std::string, Sighting> sightings_;    // by key
   std::map<std::string, LastReads> last_reads_;  // by key
   std::map<std::string, OpenRead> open_reads_;   // by client

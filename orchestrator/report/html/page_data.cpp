@@ -31,14 +31,14 @@ std::string quoted_end(const std::string& value) {
 }
 
 std::string invocation_text(const evidence::Operation& event) {
-  std::string text = node::name_of(event.op);
+  std::string text = event.verb();
   if (shape_of(event.op).has_key()) text += ' ' + printable(evidence::in_quotes(event.key));
   if (!node::is_of_register(event.op)) {
     const std::string fields = fields_text(event);
     return fields.empty() ? text : text + ' ' + printable(fields);
   }
   if (event.op == node::OpKind::cas) text += ' ' + quoted_end(event.expected) + " to";
-  if (event.op != node::OpKind::get) text += ' ' + quoted_end(event.value);
+  if (event.op != node::OpKind::get && !event.deletes) text += ' ' + quoted_end(event.value);
   return text;
 }
 

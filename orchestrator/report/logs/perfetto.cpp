@@ -196,7 +196,7 @@ class Perfetto final : public Export {
     const auto track = clients_.emplace(event.client, clients_.size() + 1).first->second;
     name_track(kClients, track, event.client);
     if (event.phase == evidence::Operation::Phase::invoke) {
-      open_[event.client] = {fmt::format("{} {}", node::name_of(event.op), event.key), line.at};
+      open_[event.client] = {fmt::format("{} {}", event.verb(), event.key), line.at};
       return;
     }
     const auto operation = open_.find(event.client);

@@ -307,8 +307,7 @@ class Life {
       appends_ = operation.op == node::OpKind::append;
       key_ = operation.key;
       value_ = operation.value;
-      operation_ =
-          fmt::format("{} of {}", node::name_of(operation.op), evidence::in_quotes(operation.key));
+      operation_ = fmt::format("{} of {}", operation.verb(), evidence::in_quotes(operation.key));
     } else {
       ended_ = narrator_.since_start(event);
       outcome_ = operation.phase;

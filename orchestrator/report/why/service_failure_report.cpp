@@ -71,7 +71,7 @@ struct ServiceEvidence final : evidence::Observer {
     call.is_answered = event.phase == evidence::Operation::Phase::ok || event.error;
     if (event.phase != evidence::Operation::Phase::invoke) return;
     call.invoked_at = event.at;
-    call.summary = fmt::format("{} of {}", node::name_of(event.op), evidence::in_quotes(event.key));
+    call.summary = fmt::format("{} of {}", event.verb(), evidence::in_quotes(event.key));
   }
 
   void on_node(const evidence::NodeEvent& event) override {

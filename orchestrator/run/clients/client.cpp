@@ -222,6 +222,7 @@ evidence::Operation Client::event(Phase phase, raft::Time now) const {
   event.request = request_;
   event.op = operation_.kind;
   event.key = operation_.key;
+  event.deletes = conduct_.deletes;
   event.node = sent_to_;
   if (phase == Phase::invoke) {
     event.value = operation_.value;

@@ -130,7 +130,7 @@ void Story::on_operation(const evidence::Operation& operation) {
   if (operation.where != violation_) return;
   violated_ =
       fmt::format("{}, a {} of {}", evidence::request_name(operation.client, operation.request),
-                  node::name_of(operation.op), operation.key);
+                  operation.verb(), operation.key);
   if (operation.phase != evidence::Operation::Phase::ok) return;
   violated_ = fmt::format("{} answers {}", evidence::name_of_node(operation.node), violated_);
   if (operation.op == node::OpKind::get) {
