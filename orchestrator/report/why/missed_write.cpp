@@ -17,11 +17,18 @@ bool is_ok(const Call& call) {
 
 // `put "k1" by c1/7`
 std::string call_text(const Call& call) {
-  const bool shows_value = node::is_of_register(call.ended.op) && !call.reads;
-  return fmt::format("{} {}{} by {}", node::name_of(call.ended.op),
-                     evidence::in_quotes(call.invoked.key),
+  const bool shows_value =
+      node::is_of_register(call.ended.op) && !call.reads && !call.ended.deletes;
+  return fmt::format("{} {}{} by {}", call.ended.verb(), evidence::in_quotes(call.invoked.key),
                      shows_value ? " = " + evidence::in_quotes(call.invoked.value) : "",
                      evidence::request_name(call.ended.client, call.ended.request));
+}
+
+Clue snapshot_clue(const Message& snapshot, const Call& answered) {
+  return snapshot.clue(
+      "snapshot", snapshot.node,
+      fmt::format("{} received {} from {}, before it answered {}.", name(snapshot.node),
+                  snapshot.content(), name(snapshot.peer), call_text(answered)));
 }
 
 class MissedWrite {
@@ -159,9 +166,7 @@ class MissedWrite {
       return m.reached(node) && m.type == WireType::install_snapshot;
     });
     if (!got) return;
-    clues_.push_back(got.last->clue("snapshot", node,
-                                    fmt::format("{} received {} from {}.", name(node),
-                                                got.last->content(), name(got.last->peer))));
+    clues_.push_back(snapshot_clue(*got.last, read_));
     const Found newer = group_.find(write_.invoked.at, got.last->at, [&](const Message& m) {
       return m.left(node) && m.acknowledges() && m.end.index >= first_;
     });
@@ -279,6 +284,16 @@ Clues explain_missed_write(const Trace& trace, const Group& group,
   });
   if (write == trace.calls.rend() || write->invoked.at < group.complete_from) return {};
   return MissedWrite(trace, group, *write, *read).explain();
+}
+
+Clues explain_state_behind(const Trace& trace, const Group& group, evidence::Where answer) {
+  const auto call =
+      std::ranges::find(trace.calls, answer, [](const Call& one) { return one.ended.where; });
+  if (call == trace.calls.end()) return {};
+  const Found got = group.find(Time{}, call->ended.at, [&call](const Message& m) {
+    return m.reached(call->ended.node) && m.type == WireType::install_snapshot;
+  });
+  return got ? Clues{snapshot_clue(*got.last, *call)} : Clues{};
 }
 
 }  // namespace report::why

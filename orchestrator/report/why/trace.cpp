@@ -76,8 +76,9 @@ void Trace::on(const evidence::NodeEvent& event) {
   message.entry_count = message.entries.size();
   replay::wire::for_each_entry(
       message, [&](replay::wire::Position at, const node::WireEntry& entry) {
-        if (message.is_sent && at.term == message.term && !entry.write.empty())
-          group.entries_of_write[entry.write].try_emplace(at, message.clue({}, event.node, {}));
+        const std::string& write = entry.write.empty() ? entry.digest : entry.write;
+        if (message.is_sent && at.term == message.term && !write.empty())
+          group.entries_of_write[write].try_emplace(at, message.clue({}, event.node, {}));
       });
   message.entries = std::vector<node::WireEntry>();
   message.state = server.shown;

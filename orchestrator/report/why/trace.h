@@ -64,7 +64,8 @@ struct Group {
   std::deque<Message> messages;
   std::map<NodeId, replay::wire::Server> servers;
   Time complete_from{};
-  // By the name of a client's write, the entries that leaders have made of it.
+  // By the name of a client's write, or else by its digest, the entries that leaders have made of
+  // it.
   std::map<std::string, std::map<replay::wire::Position, Clue>> entries_of_write;
 
   template <class Test>

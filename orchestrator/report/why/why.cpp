@@ -165,8 +165,8 @@ Clues explain_stall(const Stall& stall) {
 
 const Clue* most_telling(const Clues& clues) {
   constexpr std::string_view kCauses[] = {
-      "forgot",        "repeated_write", "ignores_term",       "rejects_match",
-      "late_snapshot", "other_entry",    "leader_lacks_write", "read"};
+      "forgot",      "repeated_write",     "ignores_term", "rejects_match", "late_snapshot",
+      "other_entry", "leader_lacks_write", "snapshot",     "read"};
   for (const std::string_view id : kCauses) {
     if (const auto found = std::ranges::find(clues, id, &Clue::id); found != clues.end())
       return &*found;
@@ -214,6 +214,8 @@ Clues clues_from_wire(const checks::Result& result, const std::filesystem::path&
   } else if (trace.groups.size() == 1) {
     const Group& group = trace.groups.begin()->second;
     clues = explain_missed_write(trace, group, check->lines);
+    if (!std::ranges::contains(clues, "snapshot", &Clue::id))
+      clues.append_range(explain_state_behind(trace, group, failure));
     std::ranges::move(explain_repeated_write(trace, group, check->lines),
                       std::back_inserter(clues));
   }

@@ -43,4 +43,7 @@ Clues explain_repeated_write(const Trace& trace, const Group& group,
 Clues explain_missed_write(const Trace& trace, const Group& group,
                            const std::vector<evidence::Where>& cited);
 
+// For any wrong answer: the last snapshot that its node had received.
+Clues explain_state_behind(const Trace& trace, const Group& group, evidence::Where answer);
+
 }  // namespace report::why
