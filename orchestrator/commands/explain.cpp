@@ -199,6 +199,13 @@ Articles points_explained() {
       articles.push_back({"points", entry});
     }
   }
+  for (const checks::Situation& cell :
+       checks::situations_and_cells().subspan(checks::kPointCount)) {
+    articles.push_back({std::string(cell.id),
+                        fmt::format("a coverage point from Figure 2's table of handlers\n\n{}\n"
+                                    "    points: [{}]\n",
+                                    report::indented(cell.text, 2), cell.id)});
+  }
   return articles;
 }
 

@@ -55,6 +55,7 @@ OnWire on_wire(Fields& f) {
               wire_message(f.nested("message"))};
   if (f.has("written")) wire.written = f.number("written");
   if (f.has("durable")) wire.durable = f.number("durable");
+  wire.is_after_close = f.has("after_close") && f.flag("after_close");
   return wire;
 }
 

@@ -197,6 +197,7 @@ struct OnWire {
   // See node::ChangeMarks. A request has the first, and a promise the second.
   std::optional<std::uint64_t> written{};
   std::optional<std::uint64_t> durable{};
+  bool is_after_close = false;  // the receiver had closed its side, or the connection was reset
 };
 struct LogSynced {
   std::uint64_t syncs = 0;  // of the node, in the whole run

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "orchestrator/policy/handlers.h"
 #include "orchestrator/policy/shared_rules.h"
 #include "raft/assert.h"
 
@@ -11,6 +12,7 @@ namespace {
 
 using enum Point;
 constexpr bool kSpecialCase = true;
+constexpr std::string_view kByHandlers = "The scenarios of builtin:handlers may.";
 
 const std::vector<RaftRule> kRaftRules{
     {"Election timeout",
@@ -31,7 +33,10 @@ const std::vector<RaftRule> kRaftRules{
      "follower\"",
      {{term_leader_yields, "term.leader_yields", "a leader learns of a newer term"},
       {term_candidate_yields, "term.candidate_yields",
-       "a candidate is asked for its vote in a newer term"}}},
+       "a candidate is asked for its vote in a newer term"}},
+     {},
+     kByHandlers,
+     Age::newer},
     {"Stale term",
      "Figure 2",
      "\"Reply false if term < currentTerm\"",
@@ -41,7 +46,9 @@ const std::vector<RaftRule> kRaftRules{
       {stale_entries, "stale.entries",
        "its entries would replace newer ones that the follower does not know to be committed",
        kSpecialCase}},
-     {&kTermFell}},
+     {&kTermFell},
+     kByHandlers,
+     Age::older},
     {"One vote per term",
      "Section 5.2",
      "\"Each server will vote for at most one candidate in a given term\"",
@@ -191,9 +198,35 @@ std::span<const Situation> all_situations() {
   return kAll;
 }
 
+std::span<const Situation> situations_and_cells() {
+  static const std::vector<Situation> kAll = [] {
+    std::vector<Situation> all(std::from_range, all_situations());
+    for (const Cell& cell : all_cells())
+      if (cell.can_occur()) all.push_back({cell.point, cell.id, cell.text});
+    return all;
+  }();
+  return kAll;
+}
+
+const Situation& situation_of(Point point) {
+  const auto found = std::ranges::find(situations_and_cells(), point, &Situation::point);
+  RAFT_ASSERT(found != situations_and_cells().end());
+  return *found;
+}
+
 std::optional<Point> find_point(std::string_view id) {
-  const auto found = std::ranges::find(all_situations(), id, &Situation::id);
-  return found == all_situations().end() ? std::nullopt : std::optional(found->point);
+  const auto found = std::ranges::find(situations_and_cells(), id, &Situation::id);
+  return found == situations_and_cells().end() ? std::nullopt : std::optional(found->point);
+}
+
+std::vector<Point> RaftRule::points() const {
+  std::vector<Point> all;
+  all.reserve(situations.size());
+  for (const Situation& situation : situations)
+    all.push_back(situation.point);
+  for (const Cell& cell : all_cells())
+    if (cell.age == cells) all.push_back(cell.point);
+  return all;
 }
 
 }  // namespace checks

@@ -61,6 +61,9 @@ enum class Point : std::uint8_t {
 inline constexpr std::size_t kPointCount =
     static_cast<std::size_t>(Point::transfer_timeout_now) + 1;
 
+// The cells of handlers.h are points too, and follow these.
+inline constexpr std::size_t kCellCount = 54;
+
 // How often each point was reached.
 class PointCounts {
  public:
@@ -70,7 +73,7 @@ class PointCounts {
   }
 
  private:
-  std::array<std::uint64_t, kPointCount> counts_{};
+  std::array<std::uint64_t, kPointCount + kCellCount> counts_{};
 };
 
 struct Situation {
@@ -82,6 +85,9 @@ struct Situation {
   bool is_special_case = false;
 };
 
+// Of a message's term, compared with that of its receiver.
+enum class Age : std::uint8_t { older, same, newer };
+
 struct RaftRule {
   std::string_view title;
   std::string_view source;
@@ -89,11 +95,19 @@ struct RaftRule {
   std::vector<Situation> situations;
   std::vector<const Rule*> violated_by{};  // the checks' rules whose violation proves one of this
   std::string_view how_to_reach = "More scenarios or other seeds may.";
+  // The rule is about these cells of handlers.h. Most such messages do no harm whatever a server
+  // does with them, so the rule has held only in the runs that aim at one, and then look for harm.
+  std::optional<Age> cells{};
+
+  std::vector<Point> points() const;  // of its situations and its cells
 };
 
 const std::vector<RaftRule>& raft_rules();
-// Indexed by Point.
+// Those of the rules, indexed by Point.
 std::span<const Situation> all_situations();
+// Those, and then the cells that can occur.
+std::span<const Situation> situations_and_cells();
+const Situation& situation_of(Point point);
 std::optional<Point> find_point(std::string_view id);
 
 }  // namespace checks

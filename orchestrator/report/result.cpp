@@ -337,7 +337,7 @@ void add_outage(proxy::JsonLine& line, const checks::Outage& outage) {
 
 void add_points(proxy::JsonLine& line, const checks::PointCounts& points) {
   line.begin_object("points");
-  for (const checks::Situation& situation : checks::all_situations())
+  for (const checks::Situation& situation : checks::situations_and_cells())
     if (points[situation.point] > 0) line.field(situation.id, points[situation.point]);
   line.end_object();
 }

@@ -15,6 +15,7 @@
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/text_check.h"
 #include "orchestrator/scenario/values.h"
+#include "proxy/wire/strings.h"
 
 namespace scenario {
 namespace {
@@ -158,6 +159,17 @@ void put_steps_in_place(YamlNode& node, const std::string& dimension, const Yaml
   }
 }
 
+// A point may depend on several parts, as `$message.$receiver` does.
+void put_name_in_points(YamlNode& root, const std::string& dimension, const YamlNode& part) {
+  const auto points = std::ranges::find(root.children, "points", &YamlNode::key);
+  if (points == root.children.end()) return;
+  for (YamlNode& point : points->children) {
+    point.text =
+        squall::replaced('.' + point.text + '.', ".$" + dimension + '.', '.' + part.key + '.');
+    point.text = point.text.substr(1, point.text.size() - 2);
+  }
+}
+
 // `chosen` has a part of each dimension, or null to leave that one out.
 YamlNode with_parts(YamlNode root, const YamlNode& parts,
                     const std::vector<const YamlNode*>& chosen) {
@@ -168,6 +180,7 @@ YamlNode with_parts(YamlNode root, const YamlNode& parts,
   for (std::size_t i = 0; i < chosen.size(); ++i) {
     const YamlNode& part = chosen[i] != nullptr ? *chosen[i] : none;
     put_steps_in_place(root, parts.children[i].key, part);
+    put_name_in_points(root, parts.children[i].key, part);
     for (const YamlNode& entry : part.children)
       if (entry.key != "steps") merge_key(root, entry);
   }

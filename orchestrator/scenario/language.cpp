@@ -212,7 +212,7 @@ Value needed_setting(std::string& field) {
 
 Value point_id(std::string& field) {
   std::vector<std::string_view> ids;
-  for (const checks::Situation& situation : checks::all_situations())
+  for (const checks::Situation& situation : checks::situations_and_cells())
     ids.push_back(situation.id);
   return word(field, ids);
 }

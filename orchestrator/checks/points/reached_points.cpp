@@ -34,6 +34,7 @@ void ReachedPoints::on_step(const replay::wire::Step& step) {
   group.voters[node].on_step(step, reached_);
   group.followers[node].on_step(step, reached_);
   count_leader_points(step, run_.wire(), reached_);
+  count_cell(step, group);
 
   // A leader announces a commit late, so the first acknowledgement in its term stands for that.
   const replay::wire::Shown& shown = step.server.shown;
@@ -51,6 +52,19 @@ void ReachedPoints::on_step(const replay::wire::Step& step) {
   // A point must be certain, and a leader may have read the news of its successor.
   const raft::Role role = shown.may_be_outranked() ? raft::Role::follower : shown.role;
   group.roles.note(node, {step.event.at, shown.term, role, has_committed});
+}
+
+void ReachedPoints::count_cell(const replay::wire::Step& step, Group& group) {
+  const node::WireMessage& message = step.message;
+  HandlerPoints& handlers = group.handlers[step.event.node];
+  if (step.wire.is_sent) {
+    if (message.replicates() || message.type == node::WireType::request_vote) handlers.on_claim();
+    return;
+  }
+  // A caller that has given up never reads the reply. But some close their side after each request.
+  if (message.answers_leader() && !step.wire.is_after_close) keeps_calls_open_ = true;
+  if (step.wire.is_after_close && keeps_calls_open_) return;
+  handlers.on_arrival(message.type, message.term, {step.before.term, step.before.role}, reached_);
 }
 
 void ReachedPoints::on_operation(const evidence::Operation& operation) {
@@ -97,8 +111,7 @@ std::optional<CheckResult> ReachedPoints::result_for(const std::vector<std::stri
     if (!point) {
       missed.push_back(fmt::format("{}, which this version of squall does not know", id));
     } else if (reached_[*point] == 0) {
-      const Situation& situation = all_situations()[static_cast<std::size_t>(*point)];
-      missed.push_back(fmt::format("{} ({})", id, situation.text));
+      missed.push_back(fmt::format("{} ({})", id, situation_of(*point).text));
     } else {
       counts.push_back(fmt::format("{} {}", id, evidence::count(reached_[*point], "time")));
     }

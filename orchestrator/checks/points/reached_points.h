@@ -14,6 +14,7 @@
 #include <optional>
 
 #include "orchestrator/checks/points/follower_points.h"
+#include "orchestrator/checks/points/handler_points.h"
 #include "orchestrator/checks/points/role_history.h"
 #include "orchestrator/checks/points/transition_points.h"
 #include "orchestrator/checks/points/voter_points.h"
@@ -43,10 +44,12 @@ class ReachedPoints {
   struct Group {
     std::map<raft::NodeId, VoterPoints> voters;
     std::map<raft::NodeId, FollowerPoints> followers;
+    std::map<raft::NodeId, HandlerPoints> handlers;
     RoleHistory roles;
   };
 
   void on_step(const replay::wire::Step& step);
+  void count_cell(const replay::wire::Step& step, Group& group);
   void settle(raft::Time until);
 
   const replay::Replay& run_;
@@ -55,6 +58,7 @@ class ReachedPoints {
   std::map<std::string, raft::Time> written_;  // by key: the start of its newest acknowledged write
   std::map<const replay::wire::Cluster*, Group> groups_;  // null: squall's own Raft
   TransitionPoints transitions_;
+  bool keeps_calls_open_ = false;  // the servers close no connection while they wait for a reply
 };
 
 }  // namespace checks

@@ -79,6 +79,12 @@ void RoleHistory::settle(raft::Time known, PointCounts& reached) {
     if (is_known(append) && next != growths.end() && *next < append.until)
       ++reached[Point::conflict_late_append];
   }
+  for (; !arrivals_.empty() && arrivals_.front().arrived < known; arrivals_.pop_front()) {
+    const Arrival& one = arrivals_.front();
+    const State receiver = state_at(one.dst, one.arrived - raft::Duration(1));
+    handlers_[one.dst].on_arrival(one.type, state_at(one.src, one.sent).term,
+                                  {receiver.term, receiver.role}, reached);
+  }
   std::erase_if(appends_, is_known);
   std::erase_if(reads_, is_known);
   std::erase_if(votes_, is_known);

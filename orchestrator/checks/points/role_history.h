@@ -11,7 +11,7 @@
 #include <map>
 #include <vector>
 
-#include "orchestrator/policy/points.h"
+#include "orchestrator/checks/points/handler_points.h"
 #include "raft/types.h"
 
 namespace checks {
@@ -43,6 +43,15 @@ class RoleHistory {
   void on_late_append(raft::NodeId node, raft::Time from, raft::Time until) {
     appends_.push_back({node, from, until});
   }
+  // The network's lines have no terms, so a message has the one of its sender.
+  struct Arrival {
+    node::WireType type{};
+    raft::NodeId src;
+    raft::NodeId dst;
+    raft::Time sent{};
+    raft::Time arrived{};
+  };
+  void on_arrival(const Arrival& arrival) { arrivals_.push_back(arrival); }
   // The nodes' lines are known up to this time.
   void settle(raft::Time known, PointCounts& reached);
 
@@ -63,6 +72,8 @@ class RoleHistory {
   std::vector<Span> reads_;
   std::vector<Span> votes_;
   std::vector<Span> appends_;
+  std::deque<Arrival> arrivals_;
+  std::map<raft::NodeId, HandlerPoints> handlers_;
 };
 
 }  // namespace checks

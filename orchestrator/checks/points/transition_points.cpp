@@ -143,6 +143,20 @@ class Transition {
   PointCounts& reached_;
 };
 
+std::optional<node::WireType> row_of(const evidence::MessageEvent& message) {
+  using enum node::WireType;
+  switch (message.type) {
+    case proxy::MessageType::request_vote:
+      return message.reply ? request_vote_reply : request_vote;
+    case proxy::MessageType::append_entries:
+      return message.reply ? append_entries_reply : append_entries;
+    case proxy::MessageType::install_snapshot:
+      return message.reply ? install_snapshot_reply : install_snapshot;
+    default:
+      return std::nullopt;
+  }
+}
+
 }  // namespace
 
 void TransitionPoints::on_node(const evidence::NodeEvent& event, const replay::Replay& run,
@@ -175,13 +189,19 @@ void TransitionPoints::on_message(const evidence::MessageEvent& message, raft::T
     }
     if (newest.size() > kKeptAppends) newest.erase(newest.begin());
   }
-  if (message.type != proxy::MessageType::request_vote || !message.reply) return;
+  const std::optional<node::WireType> type = row_of(message);
+  if (!type) return;
   if (message.fate == proxy::Fate::held || message.fate == proxy::Fate::delayed) {
-    kept_votes_.try_emplace({link, message.number}, at);
+    kept_.try_emplace({link, message.number}, at);
     return;
   }
-  const auto kept = kept_votes_.extract({link, message.number});
-  if (arrives && !kept.empty()) roles.on_late_vote(message.dst, kept.mapped(), at);
+  const auto kept = kept_.extract({link, message.number});
+  if (!arrives) return;
+  // The sender's term of a copy is not known.
+  if (message.copy == 0)
+    roles.on_arrival({*type, message.src, message.dst, kept.empty() ? at : kept.mapped(), at});
+  if (type == node::WireType::request_vote_reply && !kept.empty())
+    roles.on_late_vote(message.dst, kept.mapped(), at);
 }
 
 }  // namespace checks

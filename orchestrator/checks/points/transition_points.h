@@ -41,7 +41,7 @@ class TransitionPoints {
 
   replay::ByNode<Node> nodes_;
   std::map<Link, std::map<std::uint64_t, raft::Time>> newest_appends_;  // by number: its arrival
-  std::map<std::pair<Link, std::uint64_t>, raft::Time> kept_votes_;
+  std::map<std::pair<Link, std::uint64_t>, raft::Time> kept_;  // since when, by the network
 };
 
 }  // namespace checks

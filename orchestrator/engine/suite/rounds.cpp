@@ -16,6 +16,7 @@
 #include "orchestrator/engine/suite/service_meter.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
+#include "orchestrator/policy/handlers.h"
 #include "orchestrator/policy/ledger.h"
 #include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/report/result.h"
@@ -124,6 +125,8 @@ void sort_points(const checks::Result& result, const node::Promises& promises,
       (is_judged ? figures.reached : figures.unjudged)[one.point] = result.points[one.point];
     }
   }
+  for (const checks::Cell& cell : checks::all_cells())
+    figures.reached[cell.point] = result.points[cell.point];
 }
 
 // The scenario says that some correct servers can never get into its situation.
@@ -147,8 +150,13 @@ bool is_outrun_by_snapshots(const FinishedRun& run, const scenario::Scenario& sc
 
 // A violation that something may excuse is unknown too, but no later pass may replace it.
 bool has_missed_its_aim(const FinishedRun& run, const scenario::Scenario& scenario) {
-  // Such a premise may have been missed by chance, unlike one that the nodes have refused.
-  return run.exit_code == kUnknown && (!run.is_beyond_kind || may_be_avoided(scenario)) &&
+  // Such a premise may have been missed by chance, unlike one that the nodes have refused, or a
+  // message that their design does not send.
+  const bool aims_at_cell = std::ranges::any_of(checks::all_cells(), [&](const checks::Cell& cell) {
+    return std::ranges::contains(scenario.points, cell.id);
+  });
+  const bool may_be_chance = may_be_avoided(scenario) && !aims_at_cell;
+  return run.exit_code == kUnknown && (!run.is_beyond_kind || may_be_chance) &&
          !is_outrun_by_snapshots(run, scenario) &&
          std::ranges::none_of(run.result.checks, [](const checks::CheckResult& check) {
            return check.verdict == checks::Verdict::unknown && !check.excused.empty();

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -81,11 +82,17 @@ SuiteSummary::RuleRow row_of(const checks::RaftRule& rule, const RunRecords& run
   SuiteSummary::RuleRow row{&rule};
   for (const checks::Situation& situation : rule.situations)
     row.held += situation.is_special_case ? 0 : reached[situation.point];
-  const auto aims = [&rule](const RunRecord& run) {
-    return std::ranges::any_of(rule.situations, [&run](const checks::Situation& one) {
-      return run.figures.named[one.point] > 0;
-    });
+  const std::vector<checks::Point> points = rule.points();
+  const auto aims = [&points](const RunRecord& run) {
+    return std::ranges::any_of(points, [&run](auto point) { return run.figures.named[point] > 0; });
   };
+  if (rule.cells) {
+    const auto has_looked_for_harm = [&](const RunRecord& run) {
+      return aims(run) && run.passed();
+    };
+    row.unjudged = std::exchange(
+        row.held, static_cast<std::uint64_t>(std::ranges::count_if(runs, has_looked_for_harm)));
+  }
   // A stall that also stops the scenarios of other rules says nothing about this one.
   std::set<std::string_view> other_stalls;
   for (const RunRecord& run : runs)
@@ -175,6 +182,7 @@ SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScen
   if (!systems.empty()) system = systems.size() == 1 ? *systems.begin() : "several systems";
   for (const checks::RaftRule& rule : checks::raft_rules())
     if (has_points) rules.push_back(row_of(rule, runs, reached));
+  if (has_points) handlers = HandlerTable::of(runs);
   for (const std::string_view name : kTopics) {
     Topic topic{std::string(name)};
     for (const Case& one : cases) {

@@ -9,6 +9,7 @@
 
 #include "orchestrator/engine/suite/comparison.h"
 #include "orchestrator/engine/suite/failure_causes.h"
+#include "orchestrator/engine/suite/handler_table.h"
 #include "orchestrator/engine/suite/suite_report.h"
 #include "orchestrator/scenario/kinds/missing_lines.h"
 
@@ -81,6 +82,7 @@ struct SuiteSummary {
   std::vector<FailureCause> causes;
   checks::PointCounts reached;
   std::vector<RuleRow> rules;  // empty if the kind shows neither messages nor transitions
+  HandlerTable handlers;
   std::vector<Topic> topics;
   Counts totals{};
   std::size_t skipped_midway = 0;  // of totals[kSkipped]: these had a run

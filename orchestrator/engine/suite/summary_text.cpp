@@ -42,9 +42,11 @@ std::string label_of(const SuiteSummary::Case& one) {
                             : fmt::format("{}, {}", one.path, fmt::join(one.varied, ", "));
 }
 
-std::string comparison_in_markdown(const Comparison& comparison) {
+// The first row has the headings.
+std::string table_in_markdown(const std::vector<std::vector<std::string>>& rows,
+                              const std::string& note) {
   std::string text;
-  for (const std::vector<std::string>& row : comparison.rows) {
+  for (const std::vector<std::string>& row : rows) {
     const bool is_heading = text.empty();
     text += is_heading ? "\n|" : "|";
     for (const std::string& cell : row)
@@ -54,8 +56,7 @@ std::string comparison_in_markdown(const Comparison& comparison) {
       text +=
           fmt::format("|---|{}\n", fmt::join(std::vector<std::string>(row.size() - 1, "--:|"), ""));
   }
-  if (comparison.notes.empty()) return text;
-  return text + '\n' + markup_escaped(fmt::format("{}", fmt::join(comparison.notes, " "))) + '\n';
+  return note.empty() ? text : text + '\n' + markup_escaped(note) + '\n';
 }
 
 // The id stands for the rule's statement, which leaves the room to what happened.
@@ -124,7 +125,10 @@ std::string reasons_for(const SuiteSummary& summary, SuiteSummary::Outcome outco
 std::string skipped_midway_lines(const SuiteSummary& summary) {
   std::vector<std::string> names;
   for (const SuiteSummary::Case& one : summary.cases) {
-    if (one.has_run && one.outcome == SuiteSummary::kSkipped)
+    const bool is_in_table =
+        std::ranges::any_of(checks::all_cells(),
+                            [&one](const checks::Cell& cell) { return one.named[cell.point] > 0; });
+    if (one.has_run && one.outcome == SuiteSummary::kSkipped && !is_in_table)
       names.push_back(report::printable(one.name));
   }
   if (names.empty()) return {};
@@ -219,6 +223,7 @@ std::string summary_text(const SuiteSummary& summary, bool is_brief) {
   parts.push_back(reasons_for(summary, SuiteSummary::kNotReached));
   parts.push_back(skipped_midway_lines(summary));
   parts.push_back(rules_in_two_columns(summary.rules));
+  parts.push_back(summary.handlers.text());
   parts.push_back(skip_lines(summary.skips));
   // Whoever has a failure to fix needs no more of them yet.
   if (summary.causes.empty()) parts.push_back(scenario::text_of(summary.missing_lines));
@@ -238,12 +243,17 @@ std::string summary_markdown(const SuiteSummary& summary) {
   out += causes_in_markdown(summary.causes);
   if (!summary.run_failures.empty())
     out += "\n<pre>" + markup_escaped(summary.run_failures) + "</pre>\n";
-  out += comparison_in_markdown(summary.comparison);
+  out += table_in_markdown(summary.comparison.rows,
+                           fmt::format("{}", fmt::join(summary.comparison.notes, " ")));
   if (!summary.rules.empty()) out += "\n| rule | source | result |\n|---|---|---|\n";
   for (const SuiteSummary::RuleRow& row : summary.rules)
     out += fmt::format("| {} | {} | {} |\n", row.rule->title, row.rule->source, row.status());
   if (const std::string footnote = footnote_of(summary.rules); !footnote.empty())
     out += "\n\\" + footnote;
+  if (!summary.handlers.states.empty())
+    out +=
+        table_in_markdown(summary.handlers.rows(),
+                          fmt::format("{}: {}.", summary.handlers.score(), legend_of_handlers()));
   out += "\n| topic | passed | failed | unknown | skipped |\n|---|--:|--:|--:|--:|\n";
   out += topic_rows(summary, "| {} | {} | {} | {} | {} |\n");
   if (summary.totals[SuiteSummary::kPassed] < summary.cases.size())

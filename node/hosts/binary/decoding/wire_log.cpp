@@ -82,6 +82,7 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
         !is_sent && (message.type == WireType::request_vote || !message.entries.empty());
     if (syncs_ && asks_for_promise) line.field("written", marks.written);
     if (syncs_ && promises) line.field("durable", marks.durable);
+    if (!is_sent && news.is_closing) line.field("after_close", true);
     line.field("connection", news.connection).field("number", ++number).begin_object("message");
     append_fields(line, message);
     line.end_object().end_line();

@@ -53,6 +53,7 @@ WireTap::News WireTap::on_packet(const Packet& packet, std::string_view data, ra
   news.connection = is_to_server(packet) ? packet.src_port : packet.dst_port;
   news.earlier_messages = way.messages;
   news.bytes = data.size();
+  news.is_closing = connection.is_closing;
   try {
     if (connection.problem.empty()) decode(connection, packet, data, news);
   } catch (const decoders::Undecodable& error) {

@@ -19,6 +19,7 @@ class WireTap {
     std::uint16_t connection = 0;        // the port of its client
     std::uint64_t earlier_messages = 0;  // in this direction of the connection
     std::size_t bytes = 0;
+    bool is_closing = false;
     std::string problem;  // why they were not decoded; empty if they were
   };
 

@@ -30,10 +30,10 @@ std::string companion_items(std::string_view title,
 
 // The titles of those of Raft's rules that have one of the points.
 std::string rules_with(const checks::PointCounts& points) {
-  const auto is_among = [&points](const checks::Situation& one) { return points[one.point] > 0; };
+  const auto is_among = [&points](checks::Point point) { return points[point] > 0; };
   std::vector<std::string_view> titles;
   for (const checks::RaftRule& rule : checks::raft_rules())
-    if (std::ranges::any_of(rule.situations, is_among)) titles.push_back(rule.title);
+    if (std::ranges::any_of(rule.points(), is_among)) titles.push_back(rule.title);
   return markup_escaped(fmt::format("{}", fmt::join(titles, "; ")));
 }
 

@@ -118,6 +118,26 @@ Section rules_of(const SuiteSummary& summary) {
   return section;
 }
 
+Section handlers_of(const HandlerTable& handlers) {
+  Section section{"handlers", "Handlers", ""};
+  const std::vector<std::vector<std::string>> rows = handlers.rows();
+  if (rows.empty()) return section;
+  // By State.
+  constexpr std::array<std::string_view, 3> kStyles{"pass", "", "unknown"};
+  constexpr std::array<std::string_view, 3> kWords{"reached", "impossible", "not reached"};
+  std::string html;
+  for (std::size_t i = 0; i < handlers.states.size(); ++i) {
+    if (i % checks::kCellsInRow == 0)
+      html += "\n<tr><td>" + code(rows.at(1 + i / checks::kCellsInRow).front());
+    html += fmt::format(R"(<td title="{}">{})", checks::all_cells()[i].id,
+                        badge(kStyles.at(handlers.states[i]), kWords.at(handlers.states[i])));
+  }
+  section.html = table(rows.front(), html) +
+                 remarks({handlers.score() + ". A column is the receiver's role, and the message's "
+                                             "term compared with the receiver's."});
+  return section;
+}
+
 Section skips_of(const SuiteSummary& summary) {
   std::string rows;
   for (const auto& [keys, count] : summary.skips) {
@@ -152,6 +172,7 @@ std::string summary_page(const SuiteSummary& summary, const suite_page::Backgrou
   add(combination_grids(summary, background.combined, list));
   add(rules_of(summary));
   main += "</div>\n";
+  add(handlers_of(summary.handlers));
   add(survey_findings(background.servers));
   add(skips_of(summary));
   return fmt::format(kFrame, fmt::arg("title", title),

@@ -39,6 +39,22 @@ TEST(Points, a_voter_that_keeps_its_term_may_have_ignored_the_candidate) {
   });
 }
 
+TEST(Points, only_the_first_message_of_a_burst_meets_the_old_state) {
+  reaches(checks::find_point("install_snapshot.leader_newer").value(), [](Story& s, bool is_first) {
+    elect_n2(s);
+    if (!is_first) s.pass(1, 2, append(3, 2, 2, 1, {}));
+    s.pass(1, 2, {install_snapshot, 3, 9, 3});
+  });
+}
+
+TEST(Points, an_acknowledgement_has_the_cell_of_its_term) {
+  reaches(checks::find_point("append_entries_reply.leader_older").value(),
+          [](Story& s, bool is_late) {
+            elect_n2(s);
+            s.pass(1, 2, ack(is_late ? 1 : 2, 1));
+          });
+}
+
 TEST(Points, a_denied_pre_vote_counts_only_without_a_lease) {
   reaches(Point::log_older_term, [](Story& s, bool decides) {
     elect_n2(s);

@@ -48,6 +48,28 @@ TEST(SuiteSummary, stalls_with_one_clue_are_one_cause_and_follow_safety) {
   EXPECT_TRUE(row_with(SuiteSummary({runs[1]}, {}, kFail), Point::conflict_replaced).is_in_doubt());
 }
 
+TEST(SuiteSummary, a_stale_message_proves_its_rule_only_in_a_run_that_aims_at_it) {
+  const Point late = checks::find_point("append_entries_reply.leader_older").value();
+  RunRecords runs{run_that_breaks("a", {}), run_that_breaks("b", {})};
+  runs[0].figures.reached[Point::stale_append] = 8'000;
+  EXPECT_FALSE(row_with(SuiteSummary(runs, {}, kPass), Point::stale_append).has_held());
+  runs[1].figures.named[late] = runs[1].figures.reached[late] = 1;
+  EXPECT_EQ(row_with(SuiteSummary(runs, {}, kPass), Point::stale_append).held, 1);
+}
+
+TEST(SuiteSummary, a_cell_is_impossible_only_if_its_scenario_has_tried) {
+  RunRecord run = run_that_breaks("a", {});
+  const Point first = checks::all_cells()[0].point;
+  EXPECT_TRUE(HandlerTable::of({run}).states.empty());
+  run.figures.named[first] = 1;
+  EXPECT_EQ(HandlerTable::of({run}).states.at(0), HandlerTable::kNotReached);
+  run.figures.is_skipped = true;
+  EXPECT_EQ(HandlerTable::of({run}).states.at(0), HandlerTable::kImpossible);
+  EXPECT_EQ(HandlerTable::of({run}).states.at(1), HandlerTable::kNotReached);
+  run.figures.reached[first] = 1;
+  EXPECT_EQ(HandlerTable::of({run}).states.at(0), HandlerTable::kReached);
+}
+
 TEST(SuiteSummary, a_signal_takes_no_failure_away) {
   RunRecord run = run_that_breaks("a", {"election_safety.two_votes"});
   run.figures.exit_code = kSignalled + 2;
