@@ -16,5 +16,5 @@ steps:
   - elect: n2
   - get: {key: x, value: "", at: n2}
   - heal: all
-  - wait_for: {converged: true}
+  - agree: {nodes: 3}
   - expect: {voters: [n1, n2, n3]}

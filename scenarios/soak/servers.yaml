@@ -275,6 +275,31 @@ motifs:
       - heal: all
       - set: {rate: $usual_rate}
 
+  # As in handlers/: one link stalls at a message. Its receiver follows another leader, and may lead
+  # again, with entries that nobody acknowledges. Then the message arrives.
+  late_message:
+    weight: 6
+    let:
+      with:
+        one_of:
+          - {weight: 2, value: {from: old+1, to: old, late: [append_entries_reply, install_snapshot_reply, request_vote_reply]}}
+          - {from: old, to: old+1, late: [append_entries, install_snapshot]}
+          - {from: old+1, to: old+2, late: [request_vote, request_vote_reply]}
+    steps:
+      - {mark: old, nodes: leader}
+      - {fault: hold, id: late, src: $from, dst: $to, messages: $late}
+      - sleep: 1ms..0.3T
+      - {fault: hold, src: old, dst: {of: all, except: $to}, duration: 2T}
+      - sleep: 2.5T
+      - one_of:
+          - ~
+          - - {fault: pause, target: {of: leader, except: $to}, duration: 2T}
+            - sleep: 1T..2.5T
+      - {fault: hold, src: {of: all, except: $from}, dst: $to, duration: 0.6T}
+      - sleep: 0.2T
+      - heal: late
+      - sleep: 0.5T
+
   ask_the_deposed_leader_first:
     only_for: clerks
     weight: 2

@@ -272,6 +272,62 @@ class Situations(Designs):
                 self.simulate(FAIL, f"{design} BUG={bug}", path)
 
 
+class Handlers(Designs):
+    """Each bug needs a message that meets a state which it was not sent for."""
+    ONE_WAY = "PEERS=posts BATCH=lines SNAPSHOT=20"
+
+    def test_an_acknowledgement_of_an_earlier_term(self):
+        self.tells_apart(self.ONE_WAY, "counts_old_ack", "commit_safety.no_quorum",
+                         "guide/acknowledgement_from_an_old_term")
+
+    def test_a_reply_to_a_deposed_leader(self):
+        self.tells_apart("PEERS=http", "replies_revive", "election_safety.two_leaders",
+                         "handlers/late_reply/append_entries_reply-follower_older")
+
+    def test_an_old_snapshot_is_named_as_the_cause(self):
+        scenario = "handlers/late_request/install_snapshot-leader_older"
+        self.passes(self.ONE_WAY, scenario)
+        result = self.simulate(FAIL, f"{self.ONE_WAY} BUG=obeys_old_snapshot", scenario)
+        self.assertIn("snapshot", [clue["clue"] for clue in result["why"]])
+
+    def test_a_reply_after_its_callers_timeout_reaches_no_cell(self):
+        result = self.simulate(PASS, "PEERS=http", self.write("s.yaml", """version: 1
+name: s
+steps:
+  - wait_for: {leader: stable, as: first}
+  - {fault: hold, id: late, src: first+1, dst: first, messages: [append_entries_reply]}
+  - sleep: 100ms
+  - {fault: hold, src: first, messages: [append_entries]}
+  - wait_for: {role: follower, of: first}
+  - {name: the calls time out, sleep: 1s}
+  - heal: late
+  - sleep: 20ms
+"""))
+        logs = (self.folder / "runs/latest/nodes").glob("n?.jsonl")
+        self.assertTrue(any('"after_close":true' in log.read_text() for log in logs))
+        self.assertNotIn("append_entries_reply.follower_older", result["points"])
+
+    def test_a_wrong_order_names_the_retry(self):
+        kind = self.kind_of(f"{self.ONE_WAY} KIND=deletes,sessions BUG=forgets_requests")
+        self.squall(FAIL, "run", "--simulate", "--fail-fast", "--jobs=1", "--kind", kind,
+                    "sessions/retries")
+        result = json.loads((self.folder / "runs/latest/result.json").read_text())
+        self.assertIn("repeated_write", [clue["clue"] for clue in result["why"]])
+
+    def test_a_delete_is_marked_in_the_history(self):
+        self.passes("KIND=deletes", self.write(
+            "s.yaml", "version: 1\nname: s\nsteps: [put: {key: x}, delete: {key: x}]"))
+        lines = map(json.loads, (self.folder / "runs/latest/history.jsonl").open())
+        self.assertEqual([line.get("deletes", False) for line in lines
+                          if (line["event"], line["client"]) == ("ok", "clerk")], [False, True])
+
+    def test_a_stale_final_read_is_no_lost_write(self):
+        self.squall(FAIL, "run", "--simulate", "--kind", self.kind_of("SETUP=local_reads"), self.write(
+            "s.yaml", "version: 1\nname: s\npromises: all\nsteps: [put: {key: x}]"))
+        self.assertIn("no_stale_read", self.checks("fail"))
+        self.assertNotIn("acknowledged_writes_survive", self.checks("fail"))
+
+
 class Verify(Designs):
     def test_a_proposed_wire_can_be_pasted(self):
         keys = setups.kind("PEERS=jsonrpc")

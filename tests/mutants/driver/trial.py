@@ -54,9 +54,10 @@ def claims():
         if re.search("# Fails with the (plant|bug): ", path.read_text()):  # of tests/servers
             continue
         if not name.startswith(("soak/", "servers/")):  # grammars, and those for other kinds
-            lines = re.findall(r"^# Fails with: (.*)", path.read_text(), re.M)
-            mutants, _, combination = " ".join(lines).partition(", in ")  # of a file with parts
-            found[f"{name}/{combination}" if combination else name] = re.findall(r"\w+", mutants)
+            for line in re.findall(r"^# Fails with: (.*)", path.read_text(), re.M) or [""]:
+                mutants, _, combination = line.partition(", in ")  # of a file with parts
+                scenario = f"{name}/{combination}" if combination else name
+                found.setdefault(scenario, []).extend(re.findall(r"\w+", mutants))
     return found
 
 

@@ -114,6 +114,16 @@ var (
 	cutsAtDamage = newBug("55", "cuts_at_damage")
 )
 
+// Each of these needs a message that meets a state which it was not sent for.
+var (
+	// A leader counts an acknowledgement from one of its earlier terms.
+	countsOldAck = newBug("56", "counts_old_ack")
+	// A deposed leader goes on replicating when a reply arrives.
+	repliesRevive = newBug("57", "replies_revive")
+	// A snapshot of an older term replaces the values.
+	obeysOldSnapshot = newBug("58", "obeys_old_snapshot")
+)
+
 var tracing = os.Getenv("TRACE") == "1"
 
 type bug struct {

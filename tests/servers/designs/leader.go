@@ -79,6 +79,13 @@ func (n *Node) ask(p *peer, m Message, done func(*Message)) {
 	m.Term = n.term
 	round, sent := n.round, time.Now()
 	n.call(p, m, func(reply *Message) {
+		isLate := reply != nil && !n.leads(m.Term)
+		if isLate && n.role == leader && reply.Success && countsOldAck.strikes() {
+			n.matched(p, m.PrevLogIndex+len(m.Entries))
+		}
+		if isLate && n.role != leader && reply.Success && repliesRevive.strikes() {
+			n.sendAppend(p, n.last(), 0)
+		}
 		if !n.leads(m.Term) {
 			return
 		}

@@ -131,6 +131,8 @@ func (n *Node) onRequest(m Message) (reply Message) {
 	case m.Type == "PreVote" || m.Type == "RequestVote":
 		reply.VoteGranted = n.onVote(m)
 		reply.VotedFor, reply.DecidedAt, reply.DecidedIn = n.vote, n.commit, n.termAt(n.commit)
+	case m.Term < n.term && m.Type == "InstallSnapshot" && obeysOldSnapshot.strikes():
+		n.values = decodeValues(m.Data)
 	case m.Term >= n.term:
 		n.seeTerm(m.Term)
 		if n.role == candidate && forgetsVote.strikes() {

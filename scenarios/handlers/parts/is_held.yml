@@ -1,0 +1,1 @@
+- {wait_for: {affected: {by: $fault, at_least: 1}, timeout: 1500ms}, premise: true, skip_if_unmet: true}

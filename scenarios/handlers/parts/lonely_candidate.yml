@@ -1,0 +1,4 @@
+- include: nobody_leads.yml
+- {fault: loss, percent: 100, src: receiver, messages: [request_vote]}
+- {include: campaigns.yml, with: {who: receiver}}
+- sleep: 10ms

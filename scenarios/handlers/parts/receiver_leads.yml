@@ -1,0 +1,3 @@
+- {mark: receiver, nodes: first}
+- {mark: sender, nodes: first+1}
+- {mark: third, nodes: first+2}

@@ -1,0 +1,3 @@
+- {mark: sender, nodes: first}
+- {mark: receiver, nodes: first+1}
+- {mark: third, nodes: first+2}

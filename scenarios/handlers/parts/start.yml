@@ -1,0 +1,4 @@
+- wait_for: {leader: stable, as: first}
+- put: {key: x, value: old}
+- agree: {nodes: 3}
+- {fault: freeze_timers, target: [first+1, first+2]}

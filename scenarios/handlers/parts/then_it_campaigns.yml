@@ -1,0 +1,5 @@
+- {fault: freeze_timers, target: third}
+- {fault: kill, target: third}
+- restart: third
+- {fault: loss, percent: 100, src: receiver, dst: third, messages: [request_vote], may_not_match: true}
+- {include: campaigns.yml, with: {who: receiver}}
