@@ -19,7 +19,7 @@ steps:
   - {fault: hold, id: entries, src: n1, messages: [append_entries], may_not_match: true}
   - restart: all
   - {wait_for: {affected: {by: late, at_least: 1}}, premise: true}
-  - {fault: hold, src: n1, dst: n3, messages: [request_vote]}
+  - {fault: hold, src: n1, dst: n3, messages: [request_vote], may_not_match: true}
   - mark: voted
   - {when: {term_changed: voted}, fault: freeze_timers, id: quiet, target: n1, premise: true}
   - {fault: hold, src: n2, dst: n1, messages: [pre_vote, request_vote, append_entries]}

@@ -148,6 +148,8 @@ class ByValues : public Check {
   // Reports each write once that the value has twice, or although it had failed.
   void judge_extra_effects(const Metric& metric, std::string_view statement,
                            const evidence::Operation& read, const Parts& parts) {
+    constexpr const char* kHadFailed =
+        " that had failed. A reply after which a write may still commit is no refusal";
     std::set<const ValueWrite*> seen;
     for (const ValueWrite* write : parts.writes) {
       if ((seen.insert(write).second && !write->failed) || !repeated_.insert(write).second)
@@ -155,7 +157,7 @@ class ByValues : public Check {
       report(
           wrong_answer(metric, read,
                        fmt::format("{} {}, which has the write {}{}.", statement, answer_of(read),
-                                   write->name, write->failed ? " that had failed" : " twice"),
+                                   write->name, write->failed ? kHadFailed : " twice"),
                        {write->where}));
     }
   }

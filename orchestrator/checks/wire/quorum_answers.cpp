@@ -210,8 +210,10 @@ std::string QuorumAnswers::successor_text(const NamedWrite& write, const Answer&
           ? fmt::format("That append ends at index {}, and a follower must commit no further",
                         notice.end.index)
       : notice.is_empty
-          ? fmt::format("That append had no entries, and counts only if the log has {}",
-                        entry_text(notice.end))
+          ? fmt::format(
+                "That append had no entries, and counts only if the log has {}. If it "
+                "has, the committed entry {} is another one than the client's",
+                entry_text(notice.end), write.entry.index)
           : fmt::format("The committed entry {} may have been another one", write.entry.index);
   return fmt::format(" At {} {} had got the commit index {} from the leader of term {}. {}.",
                      clock(notice.at), node::node_name(author), commit.index, commit.term, why);

@@ -235,7 +235,8 @@ void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std:
         fmt::format("{} at {}, when a power loss would have left nothing that it had written since "
                     "the request arrived at {}. Its fsync came before the write, was of another "
                     "file, or missed bytes in a buffer. Or it has renamed the file into place, "
-                    "and has not synced the folder",
+                    "and has not synced the folder. `promises: {{survives: [failover]}}` leaves "
+                    "this rule for later",
                     deed, clock(step.event.at), clock(learned.at)),
         {learned.where});
   }

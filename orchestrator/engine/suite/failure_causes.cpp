@@ -54,8 +54,11 @@ std::vector<FailureCause> causes_among(const RunRecords& runs) {
     const std::vector<std::string> signatures = signatures_of(*run);
     auto cause = std::ranges::find_if(causes, [&](const FailureCause& one) {
       const std::string& clue = run->proof.clue;
-      const bool is_alike =
-          one.example.proof.clue == clue && (!clue.empty() || one.signature == signatures.front());
+      // Two checks of one wrong answer may see it in either order.
+      const bool has_same_rules =
+          one.signature == signatures.front() ||
+          std::ranges::is_permutation(signatures_of(one.example), signatures);
+      const bool is_alike = one.example.proof.clue == clue && (!clue.empty() || has_same_rules);
       return is_alike && one.is_known() == run->figures.is_known;
     });
     if (cause == causes.end()) cause = causes.insert(cause, {signatures.front(), *run});

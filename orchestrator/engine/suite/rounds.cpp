@@ -106,7 +106,10 @@ RunRecord::Proof proof_of(const FinishedRun& run) {
     return {clue->text + ' ' + check->message, run.reason.where, clue->id};
   const checks::Rule* rule = checks::find_rule(check->broken.front().rule);
   const bool is_stall = rule != nullptr && rule->rule_class == checks::Rule::timing;
-  return {check->message, run.reason.where, is_stall ? clue->id : "", clue->text};
+  const auto snapshot = std::ranges::find(result.why, "snapshot", &checks::Clue::id);
+  const bool follows_snapshot = clue->id == "read" && snapshot != result.why.end();
+  return {check->message, run.reason.where, is_stall ? clue->id : "",
+          follows_snapshot ? snapshot->text + ' ' + clue->text : clue->text};
 }
 
 // To reach a point shows that its rule held only if a violation would have failed the run.

@@ -66,7 +66,7 @@ std::string what_happened(const RunRecord& run) {
   if (const std::size_t at = rule != nullptr ? message.find(rule->statement) : std::string::npos;
       at != std::string::npos)
     message.erase(0, message.find_first_not_of(' ', at + rule->statement.size()));
-  return message.empty() ? run.proof.message : message;
+  return message.empty() || message.starts_with("But ") ? run.proof.message : message;
 }
 
 std::string companion_lines(std::string_view title,

@@ -166,13 +166,16 @@ Clues explain_stall(const Stall& stall) {
 const Clue* most_telling(const Clues& clues) {
   constexpr std::string_view kCauses[] = {
       "forgot",      "repeated_write",     "ignores_term", "rejects_match", "late_snapshot",
-      "other_entry", "leader_lacks_write", "snapshot",     "read"};
+      "other_entry", "leader_lacks_write", "read",         "snapshot"};
   for (const std::string_view id : kCauses) {
     if (const auto found = std::ranges::find(clues, id, &Clue::id); found != clues.end())
       return &*found;
   }
-  const auto first =
-      std::ranges::find_if(clues, [](const Clue& one) { return one.node != NodeId{}; });
+  // Terms rise after most partitions, whatever the bug.
+  const auto is_about_node = [](const Clue& one) { return one.node != NodeId{}; };
+  auto first = std::ranges::find_if(
+      clues, [&](const Clue& one) { return is_about_node(one) && one.id != "raises_term"; });
+  if (first == clues.end()) first = std::ranges::find_if(clues, is_about_node);
   return first == clues.end() ? nullptr : &*first;
 }
 
@@ -214,8 +217,7 @@ Clues clues_from_wire(const checks::Result& result, const std::filesystem::path&
   } else if (trace.groups.size() == 1) {
     const Group& group = trace.groups.begin()->second;
     clues = explain_missed_write(trace, group, check->lines);
-    if (!std::ranges::contains(clues, "snapshot", &Clue::id))
-      clues.append_range(explain_state_behind(trace, group, failure));
+    if (clues.empty()) clues = explain_state_behind(trace, group, failure);
     std::ranges::move(explain_repeated_write(trace, group, check->lines),
                       std::back_inserter(clues));
   }

@@ -39,7 +39,7 @@ std::vector<MissingLine> missing_lines(const NodeKind& kind) {
                                           "finds retries that take effect twice"});
   add_if(server.promises.survives_power_loss && !server.survives_posix,
          {posix, advice::posix_disks(), "if it syncs folders too",
-          "finds renames that a power loss undoes"});
+          "finds new files that a power loss takes away"});
   add_if(server.fixed.snapshot_threshold > 0,
          {threshold, first_of(advice::threshold_setting),
           "in place of the fixed one, if its command takes {snapshot_threshold}",

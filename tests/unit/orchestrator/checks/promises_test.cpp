@@ -269,7 +269,7 @@ TEST(Promises, the_finish_may_wait_for_its_probe_if_any_read_may_lag) {
   };
   EXPECT_THAT(findings({.fresh_set_reads = false}), ElementsAre());
   EXPECT_THAT(findings({.isolation = node::Isolation::serializable}), ElementsAre());
-  EXPECT_THAT(findings({}), Contains("acknowledged_writes_survive"));
+  EXPECT_THAT(findings({}), Contains("no_stale_read"));
 }
 
 TEST(Promises, a_failed_write_may_show_only_if_writes_are_at_least_once) {

@@ -70,6 +70,14 @@ TEST(SuiteSummary, a_cell_is_impossible_only_if_its_scenario_has_tried) {
   EXPECT_EQ(HandlerTable::of({run}).states.at(0), HandlerTable::kReached);
 }
 
+TEST(SuiteSummary, the_same_rules_in_another_order_are_one_cause) {
+  const std::string order = "linearizable.no_order";
+  const std::string twice = "only_written_values.repeated_write";
+  EXPECT_THAT(
+      causes_among({run_that_breaks("a", {order, twice}), run_that_breaks("b", {twice, order})}),
+      ElementsAre(Field(&FailureCause::count, 2)));
+}
+
 TEST(SuiteSummary, a_signal_takes_no_failure_away) {
   RunRecord run = run_that_breaks("a", {"election_safety.two_votes"});
   run.figures.exit_code = kSignalled + 2;
