@@ -1,4 +1,5 @@
 - wait_for: {leader: stable, as: first}
 - put: {key: x, value: old}
+- put: {key: y, value: old}
 - agree: {nodes: 3}
 - {fault: freeze_timers, target: [first+1, first+2]}
