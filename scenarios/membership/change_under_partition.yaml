@@ -14,7 +14,7 @@ steps:
   - remove: {nodes: first+1, wait: false}
   - wait_for: {leader: one, is_not: first}
   - heal: mute
-  - agree: {nodes: 5}
+  - wait_for: {converged: true}
   - {name: the change has no effect, expect: {voters: [n1, n2, n3, n4, n5]}}
 
   - {name: n1 and n2 are cut off, fault: partition, id: cut, groups: [[n1, n2]]}

@@ -16,5 +16,5 @@ steps:
   - elect: n2
   - get: {key: x, value: "", at: n2}
   - heal: all
-  - agree: {nodes: 3}
+  - wait_for: {converged: true}
   - expect: {voters: [n1, n2, n3]}

@@ -251,15 +251,28 @@ bool Faults::loses_everything() const {
   });
 }
 
-bool Faults::disturbs(raft::NodeId one, raft::NodeId other) const {
-  const auto covers = [](const proxy::Match& match, raft::NodeId from, raft::NodeId to) {
-    const proxy::Link link{static_cast<proxy::Address>(from.value),
-                           static_cast<proxy::Address>(to.value)};
-    const auto allows = [](const auto& all, const auto& it) {
-      return all.empty() || std::ranges::count(all, it) > 0;
-    };
-    return allows(match.src, link.src) && allows(match.dst, link.dst) && allows(match.links, link);
+static bool covers(const proxy::Match& match, raft::NodeId from, raft::NodeId to) {
+  const proxy::Link link{static_cast<proxy::Address>(from.value),
+                         static_cast<proxy::Address>(to.value)};
+  const auto allows = [](const auto& all, const auto& it) {
+    return all.empty() || std::ranges::count(all, it) > 0;
   };
+  return allows(match.src, link.src) && allows(match.dst, link.dst) && allows(match.links, link);
+}
+
+bool Faults::holds_all(const std::vector<proxy::MessageName>& messages, raft::NodeId from,
+                       raft::NodeId to) const {
+  return std::ranges::any_of(active_, [&](const auto& active) {
+    const std::optional<proxy::Rule>& rule = active.second.fault.rule;
+    if (!rule || !std::holds_alternative<proxy::Hold>(rule->fault)) return false;
+    const proxy::Selection& held = rule->match.selection;
+    const auto is_held = [&held](auto one) { return std::ranges::contains(held.messages, one); };
+    return covers(rule->match, from, to) && held == proxy::Selection{held.messages} &&
+           std::ranges::all_of(messages, is_held);
+  });
+}
+
+bool Faults::disturbs(raft::NodeId one, raft::NodeId other) const {
   return std::ranges::any_of(active_, [&](const auto& active) {
     const std::optional<proxy::Rule>& rule = active.second.fault.rule;
     return rule && (covers(rule->match, one, other) || covers(rule->match, other, one));

@@ -80,6 +80,9 @@ class Faults {
   bool loses_everything() const;
   // A fault may affect messages between the two nodes.
   bool disturbs(raft::NodeId one, raft::NodeId other) const;
+  // Whether one `hold` names all these types of message on that link.
+  bool holds_all(const std::vector<proxy::MessageName>& messages, raft::NodeId from,
+                 raft::NodeId to) const;
   // Ends all faults of machines without recording it, so that the nodes can stop in order.
   void abandon();
 

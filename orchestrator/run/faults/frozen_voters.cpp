@@ -17,18 +17,26 @@ std::string mute_of(raft::NodeId node) {
   return "freeze.mute." + node::node_name(node);
 }
 
-void mute(raft::NodeId node, Faults& faults) {
+// A loss breaks its connection, and so would lose what a scenario holds there. Such a link needs
+// none.
+void mute(raft::NodeId node, RunContext& context) {
+  Faults& faults = context.faults();
   if (faults.is_active(mute_of(node))) return;
-  scenario::LinkSelector requests{.src = scenario::Target{}};
+  scenario::LinkSelector requests{.src = scenario::Target{}, .dst = scenario::Target{}};
   requests.selection.messages = {proxy::MessageName::pre_vote, proxy::MessageName::request_vote};
-  const proxy::Rule rule{mute_of(node), match_of(requests, {{node}}), proxy::Loss{100}};
+  std::vector<raft::NodeId> peers = context.view().all();
+  const auto is_held = [&](raft::NodeId peer) {
+    return peer != node && faults.holds_all(requests.selection.messages, node, peer);
+  };
+  if (std::erase_if(peers, is_held) == 0) peers.clear();  // that means all
+  const proxy::Rule rule{mute_of(node), match_of(requests, {{node}, peers}), proxy::Loss{100}};
   faults.begin({rule.id, std::string(proxy::Loss::kName), {}, rule, true}, {}, {});
 }
 
-void let_lease_expire(raft::NodeId node, Faults& faults) {
-  mute(node, faults);
-  if (faults.is_active(thaw_of(node))) return;
-  faults.begin_as_means(
+void let_lease_expire(raft::NodeId node, RunContext& context) {
+  mute(node, context);
+  if (context.faults().is_active(thaw_of(node))) return;
+  context.faults().begin_as_means(
       {thaw_of(node), std::string(node::SetClock::kName), {node}, {}, true, node::SetClock{}});
 }
 
@@ -66,7 +74,7 @@ void FrozenVoters::on_message(raft::NodeId node, const node::WireSeen& seen, Run
     if (!has_ignored_one || status.role != raft::Role::follower || !context.faults().freezes(node))
       return;
     voter.is_muted = true;
-    let_lease_expire(node, context.faults());
+    let_lease_expire(node, context);
   }
 }
 
@@ -82,7 +90,7 @@ void FrozenVoters::update(RunContext& context) {
     const bool awaits_leader = !view.up || (follows && !hears_leader);
     if (is_frozen && awaits_leader) {
       voter.is_muted = true;
-      mute(node, context.faults());
+      mute(node, context);
     } else if (!is_frozen && std::exchange(voter.is_muted, false)) {
       context.faults().heal(thaw_of(node));
       context.faults().heal(mute_of(node));
