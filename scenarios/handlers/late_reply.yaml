@@ -1,5 +1,7 @@
 # A reply is on its way while its receiver loses its role, follows another leader, and perhaps
 # campaigns or leads again. That takes it one or two terms further.
+# If the sender has run ahead, a leader that ignores candidates must learn of the third node's term
+# from a rejected heartbeat, or that node would pass the sender.
 # Fails with: stale_votes_counted, in request_vote_reply-candidate_older
 version: 1
 name: late reply
@@ -57,41 +59,51 @@ parts:
     follower_same:
       needs: [no_pre_vote]
       cluster: {profile: figure2}
+      variables: {silence: 0}
       steps:
         - {include: parts/sender_runs_ahead.yml, with: {terms: 1}}
         - include: parts/hold_the_reply.yml
         - include: parts/third_leads.yml
+        - {expect: {term_unchanged: ahead}, premise: true, skip_if_unmet: true}
     candidate_same:
       needs: [no_pre_vote]
       cluster: {profile: figure2}
+      variables: {silence: 0}
       steps:
         - {include: parts/sender_runs_ahead.yml, with: {terms: 2}}
         - include: parts/hold_the_reply.yml
         - include: parts/third_leads.yml
         - include: parts/then_it_campaigns.yml
+        - {expect: {term_unchanged: ahead}, premise: true, skip_if_unmet: true}
     follower_newer:
       needs: [no_pre_vote]
       cluster: {profile: figure2}
+      variables: {silence: 0}
       steps:
-        - {include: parts/sender_runs_ahead.yml, with: {terms: 3}}
+        - {include: parts/sender_runs_ahead.yml, with: {terms: 5}}
         - include: parts/hold_the_reply.yml
         - include: parts/third_leads.yml
+        - {expect: {term_unchanged: ahead}, premise: true, skip_if_unmet: true}
     candidate_newer:
       needs: [no_pre_vote]
       cluster: {profile: figure2}
+      variables: {silence: 0}
       steps:
-        - {include: parts/sender_runs_ahead.yml, with: {terms: 3}}
+        - {include: parts/sender_runs_ahead.yml, with: {terms: 5}}
         - include: parts/hold_the_reply.yml
         - include: parts/third_leads.yml
         - include: parts/then_it_campaigns.yml
+        - {expect: {term_unchanged: ahead}, premise: true, skip_if_unmet: true}
     leader_newer:
       needs: [no_pre_vote]
       cluster: {profile: figure2}
+      variables: {silence: 0}
       steps:
-        - {include: parts/sender_runs_ahead.yml, with: {terms: 3}}
+        - {include: parts/sender_runs_ahead.yml, with: {terms: 5}}
         - include: parts/hold_the_reply.yml
         - include: parts/third_leads.yml
         - include: parts/then_it_leads.yml
+        - {expect: {term_unchanged: ahead}, premise: true, skip_if_unmet: true}
 steps:
   - include: parts/start.yml
   - $message

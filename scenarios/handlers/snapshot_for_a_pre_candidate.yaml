@@ -14,7 +14,7 @@ steps:
   - {fault: hold, id: asks, src: first+1, messages: [pre_vote]}
   - {fault: loss, id: away, percent: 100, dst: first+1, messages: [append_entries, install_snapshot]}
   - put: {key: x, past_snapshot: true, at: first}
-  - {wait_for: {affected: {by: asks, at_least: 1}}, premise: true}
+  - {wait_for: {affected: {by: asks, at_least: 1}}, premise: true, skip_if_unmet: true}
   - {name: or TCP would deliver what was lost, fault: reset, target: first+1, may_not_match: true, if_supported: true}
   - heal: all
   - agree: {nodes: 3}

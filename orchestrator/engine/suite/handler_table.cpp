@@ -20,7 +20,7 @@ HandlerTable HandlerTable::of(const RunRecords& runs) {
       const bool aims = run.figures.named[cell.point] > 0;
       has_aimed = has_aimed || aims;
       is_reached = is_reached || run.figures.reached[cell.point] > 0;
-      is_avoided = is_avoided || (aims && run.figures.is_skipped);
+      is_avoided = is_avoided || (aims && run.figures.is_skipped && run.check == "points");
     }
     const State otherwise = is_avoided || !cell.can_occur() ? kImpossible : kNotReached;
     table.states.push_back(is_reached ? kReached : otherwise);

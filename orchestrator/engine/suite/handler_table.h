@@ -16,8 +16,8 @@ struct HandlerTable {
   static constexpr std::array<std::string_view, 3> kNames{"reached", "impossible for this design",
                                                           "not reached"};
 
-  // Empty unless a run has aimed at a cell. One is impossible if its scenario has set it up,
-  // and the message was never sent, or never arrived.
+  // Empty unless a run has aimed at a cell. One is impossible if its scenario has met all
+  // its premises, and yet the released message has not arrived in that state.
   static HandlerTable of(const RunRecords& runs);
 
   // "47 of 49 possible cases reached"

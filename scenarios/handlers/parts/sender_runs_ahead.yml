@@ -9,3 +9,4 @@
       - mark: behind
       - {wait_for: {term_changed: behind, timeout: 2s}, premise: true}
 - {fault: freeze_timers, target: sender}
+- mark: ahead

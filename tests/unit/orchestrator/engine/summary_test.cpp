@@ -64,6 +64,8 @@ TEST(SuiteSummary, a_cell_is_impossible_only_if_its_scenario_has_tried) {
   run.figures.named[first] = 1;
   EXPECT_EQ(HandlerTable::of({run}).states.at(0), HandlerTable::kNotReached);
   run.figures.is_skipped = true;
+  EXPECT_EQ(HandlerTable::of({run}).states.at(0), HandlerTable::kNotReached);
+  run.check = "points";
   EXPECT_EQ(HandlerTable::of({run}).states.at(0), HandlerTable::kImpossible);
   EXPECT_EQ(HandlerTable::of({run}).states.at(1), HandlerTable::kNotReached);
   run.figures.reached[first] = 1;
