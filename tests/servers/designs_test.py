@@ -322,7 +322,8 @@ steps:
                           if (line["event"], line["client"]) == ("ok", "clerk")], [False, True])
 
     def test_a_stale_final_read_is_no_lost_write(self):
-        self.squall(FAIL, "run", "--simulate", "--kind", self.kind_of("SETUP=local_reads"), self.write(
+        kind = self.kind_of("SETUP=local_reads")
+        self.squall(FAIL, "run", "--simulate", "--kind", kind, self.write(
             "s.yaml", "version: 1\nname: s\npromises: all\nsteps: [put: {key: x}]"))
         self.assertIn("no_stale_read", self.checks("fail"))
         self.assertNotIn("acknowledged_writes_survive", self.checks("fail"))
