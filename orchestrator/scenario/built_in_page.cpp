@@ -27,6 +27,9 @@ constexpr unsigned char kChecksPage[] = {
 constexpr unsigned char kKindsPage[] = {
 #embed "../../docs/reference/kinds.md"
 };
+constexpr unsigned char kGrammarsPage[] = {
+#embed "../../docs/reference/grammars.md"
+};
 constexpr unsigned char kConceptsPage[] = {
 #embed "../../docs/concepts.md"
 };
@@ -59,6 +62,10 @@ std::string_view built_in_checks_page() {
 
 std::string_view built_in_kinds_page() {
   return embedded_text(kKindsPage);
+}
+
+std::string_view built_in_grammars_page() {
+  return embedded_text(kGrammarsPage);
 }
 
 std::string_view built_in_glossary() {

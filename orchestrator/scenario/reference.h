@@ -30,6 +30,7 @@ using Reference = std::vector<Section>;
 std::string_view built_in_page();  // of scenarios
 std::string_view built_in_checks_page();
 std::string_view built_in_kinds_page();
+std::string_view built_in_grammars_page();
 std::string_view built_in_glossary();  // a Markdown table of terms and their meanings
 
 // The sections with the keys, values and defaults that the page itself states.
@@ -38,7 +39,8 @@ Reference as_written(std::string_view page);
 Reference reference_of(std::string_view page, const Listing& listing);
 Reference reference_of(std::string_view page);  // with the words of scenarios
 std::string page_of(const Reference& reference);
-// A JSON Schema (draft 7). It accepts every valid scenario. It knows no rule between two keys.
+// A JSON Schema (draft 7). It accepts every valid scenario, kind file and grammar. It knows no rule
+// between two keys.
 std::string schema_of(const Reference& reference);
 // Without the marks of links, code and emphasis.
 std::string plain_text(std::string_view markdown);

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The JSON Schema. A Sampler is asked for a value of each kind that the language has; this one
 // answers with the schema of all such values, as JSON in the text of a node.
+#include <ranges>
+#include <sstream>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/reference.h"
 
@@ -25,14 +29,24 @@ std::string reference_to(std::string_view name) {
   return fmt::format(R"({{"$ref": "#/definitions/{}"}})", name);
 }
 
+enum class Demands : std::uint8_t {
+  keys_and_values,
+  keys,    // the reader of kinds accepts more forms of a value than it can describe
+  nothing  // any part of a grammar may be a template
+};
+
 class SchemaSampler final : public Sampler {
  public:
-  explicit SchemaSampler(const Reference& reference) {
+  SchemaSampler() { definitions_["variable"] = pattern("[$]").text; }
+
+  // The keys that follow have these meanings.
+  void turn_to(const Reference& reference, Demands demands) {
+    demands_ = demands;
+    meanings_.clear();
     for (const Section& section : reference) {
       for (const Key& key : section.keys)
         meanings_[key.word.key + key.word.expected].insert(plain_text(key.meaning));
     }
-    definitions_["variable"] = pattern("^[$]").text;
   }
 
   YamlNode text(std::size_t longest) override {
@@ -90,6 +104,7 @@ class SchemaSampler final : public Sampler {
     }
   }
 
+  Demands demands() const { return demands_; }
   const std::map<std::string, std::string>& definitions() const { return definitions_; }
 
  private:
@@ -97,21 +112,45 @@ class SchemaSampler final : public Sampler {
     return {.text = fmt::format(R"({{"type": "string", "pattern": "{}"}})", expression)};
   }
   std::string or_variable(const Value& value) {
+    if (demands_ != Demands::keys_and_values) return suggestions_for(value);
     return fmt::format(R"("anyOf": [{}, {}])", value.sample(*this).text, reference_to("variable"));
   }
 
+  std::string suggestions_for(const Value& value) {
+    if (value.sample) {
+      return fmt::format(
+          R"("anyOf": [{}, {}])", value.sample(*this).text,
+          value.list && demands_ == Demands::keys ? R"({"not": {"type": "object"}})" : "{}");
+    }
+    // A map from names to maps, or a value with a reader of its own.
+    Listing inside;
+    if (value.list) value.list(inside);
+    std::map<std::string, std::string> keys;
+    for (const Word& word : inside.words) {
+      keys[word.key] = fmt::format("{}: {}", json_text(word.key),
+                                   property(word.key, Value{.expected = word.expected}));
+    }
+    return fmt::format(R"("additionalProperties": {{"properties": {{{}}}}})",
+                       fmt::join(std::views::values(keys), ", "));
+  }
+
+  Demands demands_ = Demands::keys_and_values;
   std::map<std::string, std::set<std::string>> meanings_;  // by key and expected value
   std::map<std::string, std::string> definitions_;
 };
 
 // A map with alternatives has one shape for each. Every shape lists all its keys, because draft 7
-// cannot forbid unknown keys otherwise.
+// cannot forbid unknown keys otherwise. Editors suggest only what the closest shapes allow, so the
+// words that choose a shape are listed once more beside them.
 class SchemaForm final : public Form {
  public:
   explicit SchemaForm(SchemaSampler& sampler) : sampler_(sampler) {}
 
   void required(std::string_view key, const Value& value) override {
-    add(key, sampler_.property(std::string(key), value), true);
+    // A scenario's tests may take the steps.
+    const bool is_required =
+        sampler_.demands() == Demands::keys_and_values && !(may_include_ && key == "steps");
+    add(key, sampler_.property(std::string(key), value), is_required);
   }
   void optional(std::string_view key, const Value& value) override {
     may_include_ = may_include_ || key == "include";
@@ -127,6 +166,8 @@ class SchemaForm final : public Form {
       if (!key.empty()) branch.add(key, sampler_.word({one.word}).text, true);
       one.fields(branch, true);
       all.insert(all.end(), branch.shapes_.begin(), branch.shapes_.end());
+      words_ = std::move(branch.words_);
+      if (!key.empty()) words_[std::string(key)].push_back(one.word);
     }
     shapes_ = std::move(all);
   }
@@ -134,6 +175,11 @@ class SchemaForm final : public Form {
   std::string schema() const {
     Jsons all;
     for (const MapShape& shape : shapes_) {
+      if (sampler_.demands() == Demands::nothing) {
+        all.push_back(
+            fmt::format(R"({{"properties": {{{}}}}})", fmt::join(shape.properties, ", ")));
+        continue;
+      }
       std::string keys = fmt::format(R"("required": [{}])", fmt::join(shape.required, ", "));
       // An included file may have the required keys.
       if (may_include_)
@@ -143,7 +189,11 @@ class SchemaForm final : public Form {
           fmt::join(shape.properties, ", ")));
     }
     if (all.size() == 1) return all.front();
-    return fmt::format("{{\"anyOf\": [\n      {}]}}", fmt::join(all, ",\n      "));
+    Jsons choices;
+    for (const auto& [key, words] : words_)
+      choices.push_back(fmt::format("{}: {}", json_text(key), sampler_.word(words).text));
+    return fmt::format("{{\"properties\": {{{}}}, \"anyOf\": [\n      {}]}}",
+                       fmt::join(choices, ", "), fmt::join(all, ",\n      "));
   }
 
  private:
@@ -161,6 +211,7 @@ class SchemaForm final : public Form {
 
   SchemaSampler& sampler_;
   std::vector<MapShape> shapes_{MapShape{}};
+  std::map<std::string, std::vector<std::string_view>> words_;  // by key
   bool may_include_ = false;
 };
 
@@ -170,19 +221,87 @@ YamlNode SchemaSampler::map(const std::function<void(Form&)>& fields) {
   return {.text = form.schema()};
 }
 
+std::string if_it_has(std::string_view key, std::string_view value, const std::string& then,
+                      const std::string& otherwise) {
+  return fmt::format(
+      R"({{"if": {{"required": ["{0}"], "properties": {{"{0}": {1}}}}}, "then": {2}, "else": {3}}})",
+      key, value, then, otherwise);
+}
+
+// `speaks` decides which keys a kind has.
+std::string schema_of_kinds(SchemaSampler& sampler) {
+  sampler.turn_to(as_written(built_in_kinds_page()), Demands::keys);
+  std::string schema = "{}";
+  for (const node::WayIn& way : node::kWaysIn) {
+    NodeKind kind{.speaks = way};
+    const auto keys = [&kind](Sampler& s) {
+      return s.map([&kind](Form& f) { kind_fields(f, kind); });
+    };
+    schema = if_it_has("speaks", sampler.word({way.name}).text,
+                       sampler.named(fmt::format("kind.{}", way.name), keys).text, schema);
+  }
+  return schema;
+}
+
+// Any value of a grammar may be a template, so the schema suggests scenario words and demands none.
+std::string schema_of_grammars(SchemaSampler& sampler) {
+  Scenario any;
+  const auto suggesting = [](std::string_view schema) {
+    return fmt::format(R"("anyOf": [{}, {{}}])", schema);
+  };
+  const std::string steps = fmt::format(R"("items": {{{}}})", suggesting(reference_to("step")));
+  const std::map<std::string, std::string, std::less<>> values{
+      {"most_down", R"("enum": ["minority", "all"])"},
+      {"extends", suggesting(R"({"enum": ["gentle", "default", "programs", "services", )"
+                             R"("blackbox", "servers", "brutal"]})")},
+      {"scenario", suggesting(scenario_value(any).sample(sampler).text)},
+      {"first", steps},
+      {"between", steps},
+      {"last", steps},
+      {"upgrade",
+       fmt::format(R"("properties": {{"before": {{{0}}}, "node": {{{0}}}, "after": {{{0}}}}})",
+                   steps)},
+      {"motifs", fmt::format(R"("additionalProperties": {{"properties": {{"steps": {{{}}}, )"
+                             R"("weight": {{}}, "let": {{}}, "only_for": {{}}}}}})",
+                             steps)}};
+  Jsons properties;
+  const std::string_view page = built_in_grammars_page();
+  std::istringstream rows{std::string(page.substr(page.find("\n| `grammar`") + 1))};
+  for (std::string row; std::getline(rows, row) && row.starts_with('|');) {
+    const std::size_t bar = row.find(" | ");
+    const std::string meaning = plain_text(row.substr(bar + 3, row.rfind(" |") - bar - 3));
+    std::istringstream keys(row.substr(0, bar));
+    for (std::string key; std::getline(keys, key, '`') && std::getline(keys, key, '`');) {
+      properties.push_back(fmt::format(R"("{}": {{"description": {}{}}})", key, json_text(meaning),
+                                       values.contains(key) ? ", " + values.at(key) : ""));
+    }
+  }
+  return fmt::format(R"({{"additionalProperties": false, "properties": {{{}}}}})",
+                     fmt::join(properties, ",\n      "));
+}
+
 }  // namespace
 
 std::string schema_of(const Reference& reference) {
-  SchemaSampler sampler(reference);
+  SchemaSampler sampler;
+  sampler.turn_to(reference, Demands::keys_and_values);
   Scenario any;
-  const std::string root = sampler.named("scenario", scenario_value(any).sample).text;
+  const std::string scenario = sampler.named("scenario", scenario_value(any).sample).text;
+  sampler.turn_to(reference, Demands::nothing);
+  const std::string grammar = schema_of_grammars(sampler);
+  std::vector<std::string_view> ways(node::kWaysIn.size());
+  std::ranges::transform(node::kWaysIn, ways.begin(), &node::WayIn::name);
+  const std::string kind = fmt::format(R"({{"properties": {{"speaks": {}}}, "allOf": [{}]}})",
+                                       sampler.word(ways).text, schema_of_kinds(sampler));
+  const std::string root =
+      if_it_has("grammar", "{}", grammar, if_it_has("speaks", "{}", kind, scenario));
   Jsons definitions;
   for (const auto& [name, schema] : sampler.definitions())
     definitions.push_back(fmt::format("    {}: {}", json_text(name), schema));
   return fmt::format(R"({{
   "$schema": "http://json-schema.org/draft-07/schema#",
   "$comment": "Generated by squall explain --schema.",
-  "title": "squall scenario",
+  "title": "a scenario, kind or grammar of squall",
   "allOf": [{}],
   "definitions": {{
 {}

@@ -23,10 +23,10 @@ class Schema(unittest.TestCase):
 
     def test_accepts_the_shipped_scenarios(self):
         files = {path: yaml.safe_load(path.read_text())
-                 for path in ROOT.glob("scenarios/**/*.yaml")}
+                 for folder in ["scenarios", "node/adapters", "docs/example"]
+                 for path in ROOT.glob(folder + "/**/*.yaml") if path.parent.name != "traces"}
         self.assertGreater(len(files), 100)
-        refused = [path.name for path, content in files.items()
-                   if "grammar" not in content and not VALIDATOR.is_valid(content)]
+        refused = [path.name for path, content in files.items() if not VALIDATOR.is_valid(content)]
         self.assertEqual(refused, [])
 
     def test_rejects_mistakes(self):
@@ -35,6 +35,9 @@ class Schema(unittest.TestCase):
                      "{fault: loss, percent: 101}", "expect: {leader: three}",
                      "serial: [{fault: kill, target: n1, percent: 5}]"]:
             self.assertFalse(is_valid(step), step)
+        for file in ["{name: k, speaks: ip, comand: [a]}", "{name: k, speaks: ip, ready: {prot: 1}}",
+                     "{name: k, speaks: pi}", "{grammar: g, motives: {}}"]:
+            self.assertFalse(VALIDATOR.is_valid(yaml.safe_load(file)), file)
 
 
 if __name__ == "__main__":

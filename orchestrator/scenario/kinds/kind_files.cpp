@@ -372,20 +372,19 @@ std::string missing_program(const NodeKind& kind) {
 
 void fixed_settings_field(Form& f, NodeKind& k) {
   FixedSettings& fixed = k.as_server().fixed;
-  f.optional("fixed", map("fixed", [&fixed](Form& inside) {
-               inside.optional("snapshot_threshold",
-                               nonzero_number(fixed.snapshot_threshold, 1,
-                                              FixedSettings::kMaxSnapshotThreshold));
-               inside.optional("pre_vote", flag(fixed.pre_vote));
-               inside.optional(
-                   "election_tick",
-                   without_default(duration(fixed.election_tick, std::chrono::milliseconds(1),
-                                            std::chrono::minutes(1))));
-               inside.optional("nodes", nonzero_number(fixed.nodes, 1, kMaxNodes));
-               // A value begins with the name of its write.
-               inside.optional("max_value_size",
-                               nonzero_number(fixed.max_value_size, 32, node::kMaxValueOfServer));
-             }));
+  f.optional(
+      "fixed", map("fixed", [&fixed](Form& inside) {
+        inside.optional("snapshot_threshold", nonzero_number(fixed.snapshot_threshold, 1,
+                                                             FixedSettings::kMaxSnapshotThreshold));
+        inside.optional("pre_vote", flag(fixed.pre_vote));
+        inside.optional("election_tick",
+                        without_default(duration(fixed.election_tick, std::chrono::milliseconds(1),
+                                                 std::chrono::minutes(1))));
+        inside.optional("nodes", nonzero_number(fixed.nodes, 1, kMaxNodes));
+        // A value begins with the name of its write.
+        inside.optional("max_value_size",
+                        nonzero_number(fixed.max_value_size, 32, node::kMaxValueOfServer));
+      }));
   for (const auto& [key, is_fixed] : {std::pair("snapshot_threshold", fixed.snapshot_threshold > 0),
                                       {"pre_vote", fixed.pre_vote}}) {
     f.check(!is_fixed || !can::lists(k.settings, key), {"fixed"},
@@ -605,8 +604,10 @@ Value kind_value(OptionalKind& field) {
                     .quoted = true};
   };
   value.sample = [](Sampler& sampler) {
-    return sampler.edited(R"({"type": "string"})",
-                          [](Sampler& s) { return s.word({"squall-node"}); });
+    const std::string schema =
+        fmt::format(R"({{"anyOf": [{{"enum": ["{}"]}}, {{"type": "string"}}]}})",
+                    fmt::join(shipped_kinds(), R"(", ")"));
+    return sampler.edited(schema, [](Sampler& s) { return s.word({"squall-node"}); });
   };
   return value;
 }
