@@ -311,6 +311,10 @@ std::vector<std::string> known_words(const scenario::Reference& reference) {
 
 }  // namespace
 
+std::vector<std::string> explained_words() {
+  return known_words(scenario::reference_of(scenario::built_in_page()));
+}
+
 int explain(const ExplainOptions& options, std::ostream& out, std::ostream& errors) {
   const scenario::Reference reference = scenario::reference_of(scenario::built_in_page());
   std::string text = options.schema         ? scenario::schema_of(reference)

@@ -4,6 +4,7 @@
 
 #include <iostream>
 #include <string>
+#include <vector>
 
 namespace commands {
 
@@ -11,6 +12,9 @@ struct ExplainOptions {
   std::string word{};   // empty: list the words
   bool schema = false;  // print the JSON Schema instead
 };
+
+// All that it can explain.
+std::vector<std::string> explained_words();
 
 // Returns 0, or 4 for an unknown word.
 int explain(const ExplainOptions& options, std::ostream& out = std::cout,

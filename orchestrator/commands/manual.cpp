@@ -4,7 +4,9 @@
 #include <string_view>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "orchestrator/commands/completed_values.h"
 #include "orchestrator/engine/output/run_again.h"
 
 namespace commands {
@@ -66,19 +68,50 @@ std::string zsh_field(std::string_view text) {
   return out;
 }
 
+// An array _squall_NAME for each list. Both shells read this form.
+std::string value_arrays() {
+  std::string out;
+  for (const auto& [name, values] : completed_values()) {
+    out += fmt::format("_squall_{}=(", name);
+    for (const std::string& value : values)
+      out += ' ' + engine::shell_quoted(value);
+    out += " )\n";
+  }
+  return out;
+}
+
+// The cases for "COMMAND OPTION". An argument is the option `*`, which must come last.
+std::string bash_value_cases(const CommandHelp& command) {
+  std::string of_options;
+  std::string of_argument;
+  for (const OptionHelp& option : command.options) {
+    const std::string list = list_of(command, option);
+    if (option.positional() && !list.empty())
+      of_argument = fmt::format("    '{} '*) list={} ;;\n", command.name, list);
+    if (!option.value.empty())
+      of_options +=
+          fmt::format("    '{} {}') list={} ;;\n", command.name, option.names.back(), list);
+  }
+  return of_options + of_argument;
+}
+
 std::string zsh_options(const CommandHelp& command) {
   std::string out;
+  std::string of_argument = "_files";
   for (const OptionHelp& option : command.options) {
+    const std::string list = list_of(command, option);
+    if (option.positional() && !list.empty()) of_argument = "{_squall_values " + list + '}';
     if (option.positional()) continue;
+    const std::string action = !list.empty()           ? "{_squall_values " + list + '}'
+                               : option.value == "DIR" ? "_files"
+                                                       : " ";
     for (const std::string& name : option.names) {
       std::string spec = name + '[' + zsh_field(option.text) + ']';
-      if (!option.value.empty()) {
-        spec += ':' + zsh_field(option.value) + ':' + (option.value == "DIR" ? "_files" : " ");
-      }
+      if (!option.value.empty()) spec += ':' + zsh_field(option.value) + ':' + action;
       out += " \\\n        " + engine::shell_quoted(spec);
     }
   }
-  return out + " \\\n        '*:file:_files'";
+  return out + " \\\n        " + engine::shell_quoted("*:file:" + of_argument);
 }
 
 }  // namespace
@@ -105,15 +138,27 @@ std::string man_page(const CommandHelp& program, const std::vector<CommandHelp>&
 std::string bash_completion(const CommandHelp& program, const std::vector<CommandHelp>& commands) {
   std::string names = option_words(program);
   std::string cases;
+  std::string value_cases;
   for (const CommandHelp& command : commands) {
     names += ' ' + command.name;
+    value_cases += bash_value_cases(command);
     cases += fmt::format("    {}) words={} ;;\n", command.name,
                          engine::shell_quoted(option_words(command)));
   }
   // Without a match, `-o default` completes file names.
   return fmt::format(R"(# bash completion for squall
+{}
+_squall_values() {{
+  local list=$1 typed=$2 kept=${{3-}} value
+  local -n values=_squall_$list
+  if [[ $typed == *,* ]]; then kept=${{typed%,*}}, typed=${{typed##*,}}; fi
+  for value in "${{values[@]}}"; do
+    # Scenarios complete folder by folder.
+    if [[ $value == "$typed"* && ${{value#"$typed"}} != */* ]]; then COMPREPLY+=("$kept$value"); fi
+  done
+}}
 _squall() {{
-  local current=${{COMP_WORDS[COMP_CWORD]}} command='' words=''
+  local current=${{COMP_WORDS[COMP_CWORD]}} command='' words='' list='' at=$COMP_CWORD files
   COMPREPLY=()
   if ((COMP_CWORD > 1)); then command=${{COMP_WORDS[1]}}; fi
   case $command in
@@ -121,11 +166,31 @@ _squall() {{
 {}  esac
   if [[ -z $command || $current == -* ]]; then
     mapfile -t COMPREPLY < <(compgen -W "$words" -- "$current")
+    return
+  fi
+  # bash makes a word of the = in --kind=etcd, and of the colon in builtin:all.
+  if [[ $current == [=:] ]]; then
+    current=''
+  elif [[ ${{COMP_WORDS[at - 1]}} == [=:] ]]; then
+    at=$((at - 1))
+  fi
+  case "$command ${{COMP_WORDS[at - 1]}}" in
+{}  esac
+  if [[ $list == scenarios && ${{COMP_WORDS[at - 1]}}${{COMP_WORDS[at]}} == builtin: ]]; then
+    if [[ all == "$current"* ]]; then COMPREPLY=(all); fi
+    _squall_values scenarios "$current"
+  elif [[ -n $list && ${{COMP_WORDS[at]}} != : ]]; then
+    _squall_values "$list" "$current"
+    if [[ $list == scenarios && builtin:all == "$current"* ]]; then COMPREPLY+=(builtin:all); fi
+    if [[ $list == scenarios || $list == kinds ]] && ((${{#COMPREPLY[@]}} > 0)); then
+      mapfile -t files < <(compgen -f -- "$current")
+      COMPREPLY+=("${{files[@]}}")
+    fi
   fi
 }}
 complete -o default -F _squall squall
 )",
-                     engine::shell_quoted(names), cases);
+                     value_arrays(), engine::shell_quoted(names), cases, value_cases);
 }
 
 std::string zsh_completion(const CommandHelp& program, const std::vector<CommandHelp>& commands) {
@@ -136,6 +201,17 @@ std::string zsh_completion(const CommandHelp& program, const std::vector<Command
     cases += fmt::format("    {})\n      _arguments{} ;;\n", command.name, zsh_options(command));
   }
   return fmt::format(R"(#compdef squall
+{}
+_squall_values() {{
+  compset -P '*,'
+  if [[ $1 == scenarios ]] && compset -P 'builtin:'; then
+    compadd all $_squall_scenarios
+    return
+  fi
+  compadd -a _squall_$1
+  if [[ $1 == scenarios ]]; then compadd builtin:all; fi
+  if [[ $1 == scenarios || $1 == kinds ]]; then _files; fi
+}}
 _squall() {{
   local -a commands
   commands=(
@@ -155,7 +231,7 @@ _squall() {{
 }}
 _squall "$@"
 )",
-                     names, zsh_options(program), cases);
+                     value_arrays(), names, zsh_options(program), cases);
 }
 
 }  // namespace commands

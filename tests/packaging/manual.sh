@@ -40,5 +40,18 @@ for command in $commands; do
 done
 
 [[ $(complete_line squall run --unt) == --until-fail ]] || complain "bash does not complete --unt"
+offers() {
+  grep -qxF -- "$1" <<<"$(complete_line squall "${@:2}")" || complain "bash: no $1 after ${*:2}"
+}
+offers etcd run --kind ''
+offers etcd soak --kind = et
+offers etcd kinds ''
+offers kill,pause soak --faults kill,pa
+offers snapshots run --tag sna
+offers partition explain par
+offers first_light run fir
+offers lab/backup run --simulate builtin : lab/ba
+offers all run builtin :
+[[ ! $(complete_line squall run --seed '') ]] || complain "bash offers values for --seed"
 if type -P zsh >/dev/null; then zsh -n <<<"$zsh_words" || complain "zsh: syntax error"; fi
 exit $failed
