@@ -5,7 +5,7 @@
 function(squall_part name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "PCH" "HEADERS;PUBLIC;PRIVATE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
-  list(FILTER sources EXCLUDE REGEX "/commands/[a-z_]*options\\.cpp$|/supervisor/cpu/")
+  list(FILTER sources EXCLUDE REGEX "/commands/([a-z_]*options|step)\\.cpp$|/supervisor/cpu/")
   if(NOT arg_PCH)
     set(arg_PCH standard_pch)
   endif()
@@ -106,12 +106,27 @@ if(MIMALLOC_LIBRARY AND NOT SQUALL_SANITIZE)
   set_source_files_properties(throwing_new.cpp PROPERTIES ${small_source})
 endif()
 target_compile_definitions(squall PRIVATE SQUALL_VERSION="${PROJECT_VERSION}")
-add_dependencies(squall ask_for_the_commit squall-node squall-proxy squall-client)
+add_dependencies(squall ask_for_the_commit squall-node squall-proxy squall-client squall-step)
+
+add_library(step_command STATIC commands/step.cpp)
+target_include_directories(step_command PUBLIC ${CMAKE_SOURCE_DIR})
+target_link_libraries(step_command PUBLIC squall_options PRIVATE nlohmann_json::nlohmann_json)
+add_executable(squall-step step_main.cpp)
+target_link_libraries(squall-step PRIVATE step_command)
+target_link_libraries(squall PRIVATE step_command)
+# Loading the C++ library would take most of a step's time.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -static-libstdc++ HAS_STATIC_LIBSTDCXX)
+if(HAS_STATIC_LIBSTDCXX AND NOT SQUALL_SANITIZE)
+  target_link_options(squall-step PRIVATE -static-libstdc++ -static-libgcc LINKER:--as-needed)
+endif()
+file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/lib/squall/for_tests)
+file(CREATE_LINK ../../../bin/squall-step ${CMAKE_BINARY_DIR}/lib/squall/for_tests/squall SYMBOLIC)
 
 squall_use_pch(model_pch squall)
 squall_optimize("${SQUALL_COLD}" node_process node_output node_decoders node_rpc node_client
   node_hosts node_loop text policy workloads scenario supervisor inspect run traces report engine
-  debugging search web commands squall squall-client squall-node squall-proxy)
+  debugging search web commands squall step_command squall-step squall-client squall-node squall-proxy)
 squall_optimize(-O1 history)
 
 # squall looks for the shipped scenarios in ../share/squall, seen from its program.

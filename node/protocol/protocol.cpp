@@ -244,6 +244,7 @@ struct MessageFields {
     io.field("command", order.command);
     io.field("states", order.states);
     io.field("timeout_us", order.timeout);
+    if_set("answer", order.answer);
   }
 
   void operator()(Ref<Ready> ready) const {
@@ -344,7 +345,8 @@ struct MessageFields {
   }
   void operator()(Ref<TestReport> report) const {
     io.field("id", report.id);
-    io.word("what", report.what, TestNews::case_ended);
+    io.word("what", report.what, TestNews::step_abandoned);
+    io.field("ticket", report.ticket);
     io.field("name", report.test.name);
     io.word("outcome", report.test.outcome, TestCase::Outcome::failed);
     io.field("output", report.test.output);

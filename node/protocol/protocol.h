@@ -237,6 +237,8 @@ struct Maintain {
   std::vector<std::string> command{};
   std::vector<raft::NodeId> states{};  // a word with {states} is repeated for each of these nodes
   raft::Duration timeout{};            // then the command is killed
+  // For the client host: the reply to a test's step, whose ticket is the id. See squall_step.h.
+  std::optional<std::string> answer{};
 };
 struct Maintained {
   enum class Outcome : std::uint8_t {
@@ -263,10 +265,14 @@ enum class TestNews : std::uint8_t {
   sometimes_held,
   unreadable_assertion,
   overwritten_assertions,  // several of its programs have used the same file for them
-  unmodelled,  // the supervisor has shown the client host a behaviour that Linux does not have
-  case_ended,  // one test of its suite has a result
+  unmodelled,      // the supervisor has shown the client host a behaviour that Linux does not have
+  case_ended,      // one test of its suite has a result
+  step,            // a test asks for the step in the text. Without one, that test has ended
+  step_failed,     // the cluster has not done what the step expects
+  step_refused,    // the step is invalid or impossible, which says nothing about the cluster
+  step_abandoned,  // the test no longer waits for it
 };
-constexpr std::array<std::string_view, 12> words_of(TestNews) {
+constexpr std::array<std::string_view, 16> words_of(TestNews) {
   return {"started",
           "passed",
           "failed",
@@ -278,11 +284,18 @@ constexpr std::array<std::string_view, 12> words_of(TestNews) {
           "unreadable_assertion",
           "overwritten_assertions",
           "unmodelled",
-          "case_ended"};
+          "case_ended",
+          "step",
+          "step_failed",
+          "step_refused",
+          "step_abandoned"};
 }
 const char* name_of(TestNews news);
 constexpr bool ends_test(TestNews news) {
   return news >= TestNews::passed && news <= TestNews::unfinished;
+}
+constexpr bool is_about_step(TestNews news) {
+  return news >= TestNews::step;
 }
 struct TestReport {
   std::uint64_t id = 0;
@@ -290,8 +303,9 @@ struct TestReport {
   std::string assertion{};       // its message
   std::string text{};            // how the command ended, or the place and details of the assertion
   bool reached_no_node = false;  // while a command that has passed ran, no server answered the host
-  TestCase test{};               // with case_ended
+  TestCase test{};               // with case_ended. The news of a step has only its name
   std::uint64_t idle_us = 0;     // before it passed, the host had had no traffic for so long
+  std::uint64_t ticket = 0;      // of a step
 };
 
 // Begins a fault of the node's machine, replaces one of the same type, or ends it.

@@ -15,6 +15,7 @@
 #include "orchestrator/commands/options.h"
 #include "orchestrator/commands/report.h"
 #include "orchestrator/commands/shrink.h"
+#include "orchestrator/commands/step.h"
 #include "orchestrator/commands/test.h"
 #include "orchestrator/commands/validate.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
@@ -87,7 +88,8 @@ Command declare_explain(CLI::App& explain) {
   auto options = std::make_shared<commands::ExplainOptions>();
   explain.add_option("WORD", options->word,
                      "a step, fault, condition, key or check; default: list them");
-  explain.add_flag("--schema", options->schema, "print the JSON Schema of scenarios, for editors");
+  explain.add_flag("--schema", options->schema,
+                   "print the JSON Schema of scenarios, kinds and grammars");
   explain.footer("Exit codes: 0, or 4 for an unknown word.");
   return [options] { return commands::explain(*options); };
 }
@@ -211,6 +213,16 @@ Command declare_kinds(CLI::App& kinds) {
       [=] { return commands::kinds(*sources, verify->count() > 0, *nodes, simulate->count() > 0); };
 }
 
+Command declare_step(CLI::App& step) {
+  auto o = std::make_shared<commands::StepOptions>();
+  CLI::Option* text =
+      step.add_option("STEP", o->step, "a step of a scenario, or a list of them, in YAML");
+  step.add_flag("--end", o->ends_test, "the test $SQUALL_TEST has ended: heal its faults")
+      ->excludes(text);
+  step.add_flag("--json", o->json, "print the nodes, the leader and what was observed as JSON");
+  return [o] { return commands::step(*o); };
+}
+
 Command declare_test(CLI::App& test) {
   auto options = std::make_shared<commands::TestOptions>();
   test.add_flag("--all", options->all,
@@ -248,6 +260,7 @@ Command add_commands(CLI::App& app, const std::vector<std::string>& after_dashes
   add("report", "write an HTML report of a run", declare_report);
   add("serve", "browse and compare runs in a browser", declare_serve);
   add("play", "inject faults interactively from a browser", declare_play);
+  add("step", "take a step from inside a test that `run --test` has started", declare_step);
   add("ls", "list scenarios with their tags and expected time, or runs", declare_ls);
   add("kinds", "list the implementations that squall can test", declare_kinds);
   add("test", "run squall's own tests", declare_test);

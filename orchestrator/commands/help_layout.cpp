@@ -49,6 +49,8 @@ constexpr auto kHelpExamples = std::to_array<std::string_view>({
     "serve --port 8080 runs",
     "play",
     "play --simulate --nodes 5",
+    "step '{fault: kill, target: leader}'",
+    "step --json 'wait_for: {leader: stable}'",
     "ls",
     "ls runs",
     "kinds",
@@ -60,7 +62,8 @@ constexpr auto kHelpExamples = std::to_array<std::string_view>({
 
 constexpr auto kOptionGroups = std::to_array<OptionGroup>({
     {"Common options", " kind simulate faults seeds for length fail-fast "},
-    {"What to test", " filter tag set race upgrade-from time-scale fails-over encoded start-date "},
+    {"What to test",
+     " filter tag list set race upgrade-from time-scale fails-over encoded start-date "},
     {"How long", " seed repeat until-fail grace time-limit jobs resume shard "},
     {"Faults and load",
      " fault-interval max-down down-for without disk-faults workload nodes rate checks guided "

@@ -250,6 +250,24 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
 
 }  // namespace
 
+int list_chosen(const engine::RunOptions& options) {
+  std::vector<engine::SkippedScenario> skipped;
+  const auto files = engine::read_scenarios(options, skipped);
+  if (!files) {
+    report::standard_error().print(files.error());
+    return engine::kUsage;
+  }
+  std::set<std::string_view> paths;
+  for (const engine::ScenarioFile& file : *files)
+    paths.insert(file.path);
+  // A scenario of the user must not drop out of a list of tests. Run alone, it says what it lacks.
+  for (const engine::SkippedScenario& one : skipped)
+    if (!scenario::is_shipped(one.path)) paths.insert(one.path);
+  for (const std::string_view path : paths)
+    report::standard_output().print(fmt::format("{}\n", path));
+  return paths.empty() ? engine::kNothingMatched : engine::kPass;
+}
+
 int run(engine::RunOptions options) {
   const auto began = std::chrono::system_clock::now();
   const report::ConsoleStyle style = report::console_style(options.no_color, options.json);

@@ -8,5 +8,7 @@ namespace commands {
 
 // Returns the exit code of the worst run.
 int run(engine::RunOptions options);
+// Prints the path of each scenario but for built-in ones that would be skipped.
+int list_chosen(const engine::RunOptions& options);
 
 }  // namespace commands

@@ -39,9 +39,9 @@ void add_suite_options(CLI::App& run, engine::RunOptions& options) {
 Command declare_run(CLI::App& run) {
   auto options = std::make_shared<engine::RunOptions>();
   run.add_option("SCENARIO", options->paths,
-                 "scenario files, folders with .yaml files, or names of built-in scenarios")
-      ->transform(or_shipped())
-      ->required();
+                 "scenario files, folders with .yaml files, or names of built-in scenarios. "
+                 "A --test that takes steps needs none")
+      ->transform(or_shipped());
   run.add_option("--filter", options->filter,
                  "only scenarios whose path or name has a word starting with TEXT")
       ->type_name("TEXT");
@@ -65,10 +65,15 @@ Command declare_run(CLI::App& run) {
   add_suite_options(run, *options);
   add_known(run, options->known);
   add_simulate_and_output(run, *options);
-  return [options, tests] {
+  const CLI::Option* list =
+      run.add_flag("--list")->description("print the path of each chosen scenario, and run none");
+  run.callback([options, tests] {
+    if (options->paths.empty() && tests->commands.empty()) throw CLI::RequiredError("SCENARIO");
+  });
+  return [options, tests, list] {
     if (!tests->commands.empty())
       options->overrides.push_back("tests=" + scenario::write_inline(tests->tree()));
-    return commands::run(*options);
+    return list->count() > 0 ? commands::list_chosen(*options) : commands::run(*options);
   };
 }
 

@@ -55,7 +55,8 @@ std::unique_ptr<cluster::Cluster> make_cluster(const scenario::Scenario& scenari
         memory);
   }
   return std::make_unique<cluster::ProcessCluster>(
-      scenario, folder, cluster::ProcessCluster::beside_this_program(), options.player != nullptr);
+      scenario, folder, cluster::ProcessCluster::beside_this_program(),
+      options.player != nullptr || scenario::is_led_by_tests(scenario));
 }
 
 run::Origin origin_of(const ResolvedScenario& resolved, const ScenarioRunOptions& options) {

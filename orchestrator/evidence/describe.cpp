@@ -100,8 +100,9 @@ std::string failure_of(const node::TestCase& test) {
 
 std::string sentence_of(const TestEvent& event) {
   using News = node::TestNews;
-  const std::string test = "the test " + event.command;
   const node::TestReport& report = event.report;
+  const bool has_own_name = node::is_about_step(report.what) && !report.test.name.empty();
+  const std::string test = "the test " + (has_own_name ? report.test.name : event.command);
   switch (report.what) {
     case News::started:
       return test + " starts";
@@ -129,6 +130,15 @@ std::string sentence_of(const TestEvent& event) {
              " ran several programs that may have overwritten each other's assertions. Give each "
              "its own "
              "ANTITHESIS_SDK_LOCAL_OUTPUT, a .jsonl file in $ANTITHESIS_OUTPUT_DIR";
+    case News::step:
+      return report.text.empty() ? test + " has ended, so squall heals its faults"
+                                 : fmt::format("{} takes a step: {}", test, report.text);
+    case News::step_failed:
+      return fmt::format("a step of {} failed: {}", test, report.text);
+    case News::step_refused:
+      return fmt::format("squall refused a step of {}: {}", test, report.text);
+    case News::step_abandoned:
+      return test + " stopped waiting for its step, so squall cancels that";
     case News::unmodelled:
       break;
   }

@@ -332,6 +332,7 @@ void list_fields(auto& line, MaybeConst<TestEvent> auto& e) {
     line.required("outcome", e.report.test.outcome);
     line.required("output", e.report.test.output);
   }
+  if (node::is_about_step(e.report.what)) line.unless_default("name", e.report.test.name);
   if (ends_case || kIsWriter<decltype(line)>) {
     line.unless_default("took_us", e.report.test.took_us);
     line.unless_default("ended_us", e.report.test.ended_us);

@@ -381,6 +381,7 @@ ConsoleLog::Line ConsoleLog::line_for(const evidence::TestEvent& test) {
   using News = node::TestNews;
   const News what = test.report.what;
   if (what == News::case_ended) return {};
+  if (what == News::step) return {evidence::sentence_of(test)};
   // The verdict has the details of a failure.
   std::string text = what == News::failed ? fmt::format("the test {} failed", test.command)
                                           : evidence::sentence_of(test);

@@ -167,8 +167,9 @@ std::optional<raft::Time> Interpreter::wake_at() const {
   std::optional<raft::Time> earliest = earlier(context_.wake_at(), context_.clients_wake_at());
   if (context_.now() < next_steps_at_) {
     earliest = earlier(earliest, next_steps_at_);
-  } else if (running_) {
-    earliest = earlier(earliest, running_->wake_at());
+  } else {
+    if (running_) earliest = earlier(earliest, running_->wake_at());
+    if (context_.tests()) earliest = earlier(earliest, context_.tests()->steps().wake_at());
   }
   for (const auto& [node, since] : starting_)
     earliest = earlier(earliest, since + ready_timeout_);
@@ -229,6 +230,9 @@ void Interpreter::on_node_message(const cluster::NodeMessage& event) {
     context_.view().events().on_logged(event.node, *logged);
   } else if (const auto* answer = std::get_if<node::Answer>(&event.message)) {
     if (running_) running_->on_answer(event.node, *answer, context_);
+    if (context_.tests() == nullptr) return;
+    for (RunningStep* step : context_.tests()->steps().running())
+      step->on_answer(event.node, *answer, context_);
   } else if (const auto* changed = std::get_if<node::MachineChanged>(&event.message)) {
     context_.faults().on_confirmed(changed->id);
   } else if (const auto* sampled = std::get_if<node::Sampled>(&event.message)) {
@@ -326,6 +330,9 @@ void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& re
       context_.view().on_acknowledged(node, context_.now());
   });
   if (running_) running_->on_reply(node, reply, context_);
+  if (context_.tests() == nullptr) return;
+  for (RunningStep* step : context_.tests()->steps().running())
+    step->on_reply(node, reply, context_);
 }
 
 void Interpreter::on_node_exited(const cluster::NodeExited& event) {
@@ -566,9 +573,13 @@ void Interpreter::begin_stepping() {
 
 bool Interpreter::advance_step() {
   context_.measurements().look(context_.view(), context_.now());
+  if (context_.tests()) context_.tests()->steps().advance();
   if (running_ && !running_->advance(context_)) return false;
   const Running over = std::move(running_);
   if (over && over->outcome) conclude(*over->outcome);
+  if (phase_ == Phase::stepping && context_.tests() && !finishes_at_once_ &&
+      context_.tests()->awaits_steps())
+    return false;
   if (phase_ == Phase::stepping && open_) {
     idle_since_ = idle_since_.value_or(context_.now());
     return false;
@@ -576,6 +587,7 @@ bool Interpreter::advance_step() {
   if (phase_ == Phase::stepping) {
     if (!finishes_at_once_ && awaits_timed_faults()) return false;
     phase_ = Phase::draining;
+    if (context_.tests()) context_.tests()->end_steps();
     context_.latest_step = nullptr;
     // The finish runs even after a missed threshold: it may show a violation of safety.
     if (!has_missed_premise_) {
@@ -634,6 +646,7 @@ void Interpreter::end(RunEnded::Reason reason) {
   if (context_.probe()) context_.probe()->set_active(false);
   if (running_) running_->give_up(context_);
   running_.reset();
+  if (context_.tests()) context_.tests()->end_steps();
   starting_.clear();
   context_.faults().abandon();
   if (context_.workload()) context_.workload()->pause(context_.now());

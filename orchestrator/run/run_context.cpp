@@ -43,6 +43,10 @@ RunContext::RunContext(const scenario::Scenario& scenario)
       scenario::is_steered_by_wire(scenario) || scenario::finds_leader_on_wire(scenario);
   RAFT_ASSERT(wire_ || !relies_on_wire_);
   if (scenario.tests) tests_.emplace(*this, *scenario.tests, scenario.seed);
+  if (scenario::is_led_by_tests(scenario)) {
+    measurements_.set_needed();
+    failed_operations_.set_needed();
+  }
   if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
     if (kind->server().has_client) unclear_replies_.emplace();
@@ -80,6 +84,8 @@ void RunContext::record(RunEvent event) {
     fault_kinds_[fault->id] = fault->fault;
     if (workload_ && !view_.leaders().empty()) workload_->end_start_up(now_);
   }
+  if (const auto* outcome = tests_ ? get_event<Expectation>(event) : nullptr)
+    tests_->steps().on_observed(outcome->number, outcome->observed);
   measurements_.on_event(event, now_);
   out_.actions.push_back(Record{std::move(event)});
 }
@@ -365,6 +371,7 @@ bool RunContext::all_answered(std::uint64_t request) const {
 
 std::vector<raft::NodeId> RunContext::resolve(const scenario::Target& target, int step) {
   std::vector<raft::NodeId> nodes = run::resolve(target, view_, remembered_, random());
+  if (tests_) tests_->steps().on_resolved(step, nodes);
   if (target.kind == scenario::Target::Kind::nodes ||
       target.kind == scenario::Target::Kind::clients)
     return nodes;

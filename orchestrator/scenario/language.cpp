@@ -276,7 +276,12 @@ Value scenario_value(Scenario& s) {
     f.optional("cluster", cluster_value(s.cluster));
     f.optional("workload", maybe<WorkloadSpec>(
                                s.workload, [&s](WorkloadSpec& w) { return workload_value(w, s); }));
-    f.required("steps", steps_value(s.steps));
+    // Without steps, the tests take them.
+    if (f.reading() != nullptr ? f.has("tests") : s.tests.has_value()) {
+      f.optional("steps", steps_value(s.steps));
+    } else {
+      f.required("steps", steps_value(s.steps));
+    }
     const auto is_misplaced = [&s](const Step* step) {
       return runs_while_starting(*step) && step != s.steps.data();
     };

@@ -172,6 +172,8 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
 
 ReadResult read_file(const std::filesystem::path& path, const Overrides& overrides,
                      Purpose of_combination) {
+  if (path.empty())
+    return read(parse_yaml("{version: 1, name: tests}", "--test"), "--test", overrides);
   if (const auto file = file_with_parts_of(path)) {
     Document document = parse_yaml_file(*file);
     if (!document.errors.empty()) return document.errors;

@@ -19,6 +19,7 @@ inline constexpr std::size_t kMaxErrors = 20;
 
 using ReadResult = std::variant<Scenario, Errors>;
 
+// The empty path is a scenario that has nothing but its overrides.
 ReadResult read_scenario(const std::filesystem::path& path, const Overrides& overrides = {});
 // The same, but a combination may have a part that its own kind lacks.
 ReadResult read_for_listing(const std::filesystem::path& path);

@@ -422,6 +422,10 @@ Scenario in_real_time(const Scenario& scenario);
 
 // Whether the kind's own clients perform the operations, in place of squall's.
 bool has_clerks(const Scenario& scenario);
+// Its tests take all the steps, so its run must be ready for any.
+inline bool is_led_by_tests(const Scenario& scenario) {
+  return scenario.tests && scenario.steps.empty();
+}
 
 // Whether the clients of the workload send their requests through the proxy.
 inline bool has_remote_clients(const Scenario& scenario) {

@@ -5,24 +5,10 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/run/conditions/watched.h"
+#include "orchestrator/run/late_steps.h"
 #include "orchestrator/scenario/reader.h"
 
 namespace web {
-namespace {
-
-bool measures_times(const scenario::Scenario& played) {
-  for (const scenario::Step* step : scenario::all_steps(played.steps)) {
-    for (const scenario::Condition* condition : scenario::conditions_of(*step)) {
-      if (std::holds_alternative<scenario::LatencyCondition>(*condition)) return true;
-      if (std::holds_alternative<scenario::GapCondition>(*condition)) return true;
-    }
-  }
-  return false;
-}
-
-}  // namespace
-
 PlayScript::PlayScript(const PlayOptions& options)
     : text_(fmt::format("version: 1\nname: play\nseed: {}\ncluster: {{nodes: {}}}\n", options.seed,
                         options.nodes)) {
@@ -48,10 +34,8 @@ squall::Result<scenario::Step> PlayScript::add(const std::string& step) {
   longer.text_ += "  - " + step + '\n';
   squall::Result<scenario::Scenario> whole = longer.read();
   if (!whole) return squall::Error{whole.error()};
-  // A run decides at its start which events the nodes report, and whether it measures latencies.
-  if (run::watched_by(*whole) || measures_times(*whole)) {
-    return squall::Error{"only a scenario file can have conditions on events, latencies and gaps"};
-  }
+  if (std::string why = run::why_too_late(*read(), {whole->steps.back()}); !why.empty())
+    return squall::Error{std::move(why)};
   // A fault that meets nobody, such as a second kill of n1, must not end the run.
   const auto* fault = std::get_if<scenario::FaultStep>(&whole->steps.back().action);
   if (fault && step.ends_with('}') && step.find("may_not_match") == std::string::npos) {

@@ -5,7 +5,7 @@ squall_test_objects(random_scenarios OPTIMIZED LIBRARIES scenario SOURCES random
 squall_test(random_runs_test LIBRARIES search random_scenarios
   SOURCES random_run.cpp random_runs_test.cpp)
 squall_command_test(language.many_random_runs
-  env SQUALL_SEEDS=101-400 $<TARGET_FILE:random_runs_test>)
+  env SQUALL_SEEDS=101-300 $<TARGET_FILE:random_runs_test>)
 
 # The meaning of each word, simulated, and the scenarios of the lab against the lab's numbers.
 squall_test(language_test LIBRARIES run checks

@@ -7,7 +7,7 @@ build=$(realpath "$2")
 rm -rf "$3"
 "$1" --install "$2" --prefix "$3" >/dev/null
 cd "$3"
-for file in bin/squall-node bin/squall-proxy bin/squall-client \
+for file in bin/squall-node bin/squall-proxy bin/squall-client lib/squall/for_tests/squall \
   share/man/man1/squall.1 share/doc/squall/copyright \
   share/bash-completion/completions/squall share/zsh/vendor-completions/_squall; do
   [[ -s $file ]] || { echo "not installed: $file" >&2; exit 1; }
@@ -19,7 +19,7 @@ for program in bin/*; do
   [[ ! $search_path || $search_path == "\$ORIGIN/../lib/squall/runtime" ]] ||
     { echo "$program looks for libraries in $search_path" >&2; exit 1; }
   type -P dpkg-query >/dev/null || continue
-  for library in $(ldd "$program" | awk '/libstdc\+\+|libgcc_s/ {print $3}' | xargs realpath); do
+  for library in $(ldd "$program" | awk '/libstdc\+\+|libgcc_s/ {print $3}' | xargs -r realpath); do
     [[ $library == "$(pwd -P)"/* ]] ||
       [[ $(dpkg-query --search "$library" "${library#/usr}" 2>/dev/null) ]] ||
       { echo "$program loads $library, which is in no package" >&2; exit 1; }

@@ -28,7 +28,7 @@ class ClientHost final : public Host {
         commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits,
                   forwarder_.addresses(), why_no_host_names_),
         tests_(
-            commands_, folder_.config(), poller_, kTestsBit,
+            commands_, folder_.config(), forwarder_.descriptor(), poller_, kTestsBit,
             [this](std::string_view text, std::size_t prefix) {
               log_output(transcript_, text, prefix);
             },
@@ -64,6 +64,7 @@ class ClientHost final : public Host {
   void on_go() override {}
   void on_requests(std::vector<ClientRequest>& /*requests*/) override {}
   void on_maintain(const Maintain& order) override {
+    if (order.answer) return tests_.answer_step(order.id, *order.answer);
     if (order.command.empty()) return tests_.give_up(order.id, now_.mono);
     forwarder_.follow_moves(now_);
     tests_.start(order);

@@ -7,6 +7,8 @@
 //   one of its tests fails, and then the runner hangs       tests.exit_code
 //   all commands have passed before the first fault         unknown
 //   they pass, but none reaches a node after that fault     unknown
+//   a test fails after squall has refused one of its steps  unknown
+//   a test passes although one of its steps has failed      unknown
 #include <map>
 #include <set>
 #include <utility>
@@ -35,8 +37,10 @@ class TestsPass final : public Check {
     if (const auto* test = std::get_if<evidence::TestEvent>(&event.detail)) on_test(event, *test);
     if (const auto* ended = std::get_if<evidence::RunEnded>(&event.detail))
       is_complete_ = ended->reason == evidence::RunEnded::Reason::completed;
-    if (!has_faults_ && std::holds_alternative<evidence::StepFired>(event.detail))
-      calm_until_ = event.at;
+    if (std::holds_alternative<evidence::StepFired>(event.detail)) {
+      has_steps_ = true;
+      if (!has_faults_) calm_until_ = event.at;
+    }
     const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
     if (fault != nullptr || std::holds_alternative<evidence::NodeKilled>(event.detail)) {
       has_faults_ = true;
@@ -88,7 +92,7 @@ class TestsPass final : public Check {
         if (!report.reached_no_node) last_contact_ = event.at - raft::Duration(report.idle_us);
         return;
       case News::failed:
-        if (!failed_cases_[report.id].empty()) return;
+        if (!failed_cases_[report.id].empty() || refused_.contains(report.id)) return;
         return found(kTestExit, test.command, event, test);
       case News::case_ended:
         return on_case(event, test);
@@ -104,6 +108,17 @@ class TestsPass final : public Check {
       case News::overwritten_assertions:
         if (unjudged_.empty()) unjudged_ = evidence::sentence_of(test);
         return;
+      case News::step:
+        tests_take_steps_ = true;
+        return;
+      case News::step_refused:
+        refused_[report.id].insert(report.test.name);
+        [[fallthrough]];
+      case News::step_failed:
+        if (unjudged_.empty()) unjudged_ = evidence::sentence_of(test);
+        return;
+      case News::step_abandoned:
+        return;
       case News::unmodelled:
         unmodelled_ = evidence::sentence_of(test);
         return;
@@ -118,13 +133,22 @@ class TestsPass final : public Check {
     if (!has_failed && !test.is_retry) return;
     std::vector<Failure>& failures = failed_cases_[news.report.id];
     std::erase_if(failures, [&](const Failure& one) { return one.detail == test.name; });
-    if (!has_failed) return;
+    if (!has_failed || had_step_refused(news.report.id, test.name)) return;
     failures.push_back({.rule = &kTestExit,
                         .detail = test.name,
                         .account = evidence::failure_of(test),
                         .where = event.where,
                         .at = event.at});
     if (test.ended_us > 0) failures.back().ended = raft::Time(test.ended_us);
+  }
+
+  // A step without the name of its test may belong to any test of the command.
+  bool had_step_refused(std::uint64_t id, const std::string& test) const {
+    const auto names = refused_.find(id);
+    if (names == refused_.end()) return false;
+    // Go's results have the package before the name that a test knows.
+    return std::ranges::any_of(names->second,
+                               [&](const std::string& name) { return test.ends_with(name); });
   }
 
   bool precedes_faults(const Failure& failure) const {
@@ -140,7 +164,9 @@ class TestsPass final : public Check {
   }
 
   // A change of the members disturbs clients too, though it is no fault.
-  bool is_calm() const { return !has_faults_ && !run().incidents().promises().members_may_change; }
+  bool is_calm() const {
+    return !has_faults_ && !(has_steps_ && run().incidents().promises().members_may_change);
+  }
 
   void found(const Rule& rule, const std::string& detail, const evidence::FaultEvent& event,
              const evidence::TestEvent& test) {
@@ -200,6 +226,8 @@ class TestsPass final : public Check {
       return fmt::format("the run ended before the test {} did", running_.begin()->second);
     if (!is_complete_) return "the run ended before all tests had their turn";
     if (are_all_skipped()) return "the suite skipped all its tests";
+    // A test that takes steps chooses when it meets the cluster, as a scenario does.
+    if (tests_take_steps_) return {};
     const Disturbances faults = disturbances();
     RAFT_ASSERT(faults.met <= faults.begun);
     if (faults.met == 0 && faults.begun > 0) {
@@ -232,6 +260,10 @@ class TestsPass final : public Check {
   std::map<std::string, node::TestCase::Outcome> highest_outcomes_;  // by command
   raft::Time calm_until_{};  // when the step of the first fault began
   bool has_faults_ = false;
+  bool has_steps_ = false;
+  bool tests_take_steps_ = false;
+  std::map<std::uint64_t, std::set<std::string>>
+      refused_;  // names of tests, by their command's run
   std::vector<Failure> unreported_;
   std::map<std::uint64_t, std::vector<Failure>> failed_cases_;  // by the run of their command
   Disturbances faults_;

@@ -29,7 +29,9 @@ raft::Duration max_hold_for(const scenario::Step& step) {
 }  // namespace
 
 raft::Duration max_hold_in(const scenario::Scenario& scenario, raft::Duration election_timeout) {
-  if (scenario.thresholds.judge_times() || scenario::is_steered_by_wire(scenario)) return {};
+  if (scenario.thresholds.judge_times() || scenario::is_steered_by_wire(scenario) ||
+      scenario::is_led_by_tests(scenario))
+    return {};
   // A time scale may come from a slow recovery, and says nothing about the server's shortest timer.
   const bool takes_timeout = std::ranges::all_of(
       scenario::kinds_of(scenario),

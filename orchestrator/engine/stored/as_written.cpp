@@ -85,8 +85,9 @@ bool has_effect_of(const scenario::FaultStep& step, const evidence::FaultStarted
          std::holds_alternative<node::SetClock>(*started.machine);
 }
 
-// Each logged step is one of the scenario. If the run reached its finish, it took each outermost
-// step once, and each expectation among them has its outcome, and each fault its start.
+// Each logged step is one of the scenario, or of a test. If the run reached its finish, it took
+// each outermost step once, and each expectation among them has its outcome, and each fault its
+// start.
 std::string contradiction_in_steps(const scenario::Scenario& scenario,
                                    evidence::EventReader<evidence::FaultEvent>& faults,
                                    evidence::Format format) {
@@ -98,10 +99,14 @@ std::string contradiction_in_steps(const scenario::Scenario& scenario,
   std::map<const scenario::Step*, std::uint64_t> taken;
   std::set<const scenario::Step*> judged;
   std::multimap<std::string, const scenario::Step*> begun;  // faults, by id
+  bool tests_take_steps = false;
   const evidence::FaultEvent* event = faults.next();
   for (; event && !std::holds_alternative<evidence::Finishing>(event->detail);
        event = faults.next()) {
-    if (const auto* fired = std::get_if<evidence::StepFired>(&event->detail)) {
+    if (const auto* test = std::get_if<evidence::TestEvent>(&event->detail)) {
+      tests_take_steps = tests_take_steps || test->report.what == node::TestNews::step;
+    } else if (const auto* fired = std::get_if<evidence::StepFired>(&event->detail)) {
+      if (tests_take_steps && fired->number > std::ssize(steps)) continue;
       const scenario::Step* step = step_of(fired->number);
       const bool same_words = format.records(evidence::Fact::step_words);
       if (!step || (same_words && run::describe(*step) != fired->text)) {

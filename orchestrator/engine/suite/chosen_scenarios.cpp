@@ -235,7 +235,8 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
                                                          std::vector<SkippedScenario>& skipped) {
   const squall::Result<std::vector<Variant>> variants = variants_of(options.overrides);
   if (!variants) return squall::Error{variants.error()};
-  const std::vector<fs::path> paths = scenario::scenario_files(options.paths);
+  const std::vector<fs::path> paths =
+      options.paths.empty() ? std::vector<fs::path>(1) : scenario::scenario_files(options.paths);
   std::vector<ScenarioFile> files;
   std::string errors;
   for (std::size_t number = 0; number < variants->size(); ++number) {

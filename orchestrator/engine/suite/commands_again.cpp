@@ -34,6 +34,7 @@ std::string command_with(const RunOptions& options, const std::string& choice,
 
 // "lab/rejoin" for a shipped scenario, whose whole path would fill a line.
 std::string shortest_word_for(const std::filesystem::path& file) {
+  if (file.empty()) return {};
   const std::string name = file.parent_path().filename() / file.stem();
   return shell_quoted_path(scenario::or_shipped(name) == file.string() ? name : file.string());
 }
@@ -51,7 +52,8 @@ std::string seed_flags(const RunOptions& options, const std::set<std::uint64_t>&
 std::string command_for(const RunOptions& options, const ScenarioFile& file, std::uint64_t seed) {
   RunOptions of_variant = options;
   of_variant.overrides = file.variant.overrides;
-  return command_with(of_variant, fmt::format("{} --seed {}", shell_quoted_path(file.path), seed),
+  const std::string path = file.path.empty() ? "" : shell_quoted_path(file.path) + ' ';
+  return command_with(of_variant, fmt::format("{}--seed {}", path, seed),
                       options.simulate ? date_for_now(file.scenario) : std::nullopt);
 }
 

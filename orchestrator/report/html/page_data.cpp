@@ -246,6 +246,7 @@ void PageData::on(const evidence::FaultEvent& event) {
   if (const auto* news = std::get_if<evidence::TestEvent>(&event.detail)) {
     const node::TestCase& test = news->report.test;
     mark.field("number", news->report.id).field("what", name_of(news->report.what));
+    if (node::is_about_step(news->report.what)) mark.field("name", printable(test.name));
     if (news->report.what == node::TestNews::case_ended)
       mark.field("name", printable(test.name))
           .field("outcome", name_of(test.outcome))

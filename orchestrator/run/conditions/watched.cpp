@@ -49,6 +49,10 @@ std::optional<node::Watch> watched_by(const scenario::Scenario& scenario) {
     for (const scenario::Condition* condition : scenario::conditions_of(*step))
       add(*condition, step->when && condition == &step->when->condition, watch);
   }
+  if (scenario::is_led_by_tests(scenario)) {
+    watch.events = {std::string(node::kPrinted)};
+    watch.progress = true;
+  }
   const bool aims_by_wire =
       scenario::has_roles_only_on_wire(scenario) &&
       std::ranges::any_of(scenario::all_steps(scenario.steps), may_aim_at_role);

@@ -37,6 +37,8 @@ inline StepResult impossible(std::string text, std::string observed) {
   return {false, std::move(text), std::move(observed), Expectation::About::scenario};
 }
 
+// A step that has missed what the wire may have failed to show says nothing about the cluster.
+StepResult excused_by_wire(StepResult outcome, RunContext& context);
 // Returns whether the outcome is a premise that the run has not reached.
 bool record_outcome(const StepResult& outcome, RunContext& context);
 

@@ -441,18 +441,19 @@ bool lacks_commit_index(const scenario::NodeKind& kind) {
 
 }  // namespace
 
-bool record_outcome(const StepResult& result, RunContext& context) {
-  StepResult outcome = result;
-  // squall steers a server only by its clock and its connections, so any step may prove impossible.
-  bool is_premise = !outcome.met && outcome.about == Expectation::About::scenario &&
-                    outcome.step != nullptr && !outcome.is_undecided &&
-                    (outcome.is_premise || scenario::is_steered_by_wire(context.scenario()));
+namespace {
+
+bool may_hide_leader(RunContext& context) {
+  return scenario::finds_leader_on_wire(context.scenario()) && !context.wire()->is_complete();
+}
+
+}  // namespace
+
+StepResult excused_by_wire(StepResult outcome, RunContext& context) {
   // A leader whose messages were not decoded looks like none.
-  if (!outcome.met && scenario::finds_leader_on_wire(context.scenario()) &&
-      !context.wire()->is_complete()) {
+  if (!outcome.met && may_hide_leader(context)) {
     outcome.about = Expectation::About::scenario;
     outcome.observed += "; but only the wire shows the leader, and it was not decoded in full";
-    is_premise = false;
   }
   // So does an entry whose acknowledgement was not.
   if (!outcome.met && outcome.about == Expectation::About::time && context.wire() != nullptr &&
@@ -467,6 +468,16 @@ bool record_outcome(const StepResult& result, RunContext& context) {
     outcome.observed +=
         "; but the kind's `mapping` has no `commit_index`, which shows what is applied";
   }
+  return outcome;
+}
+
+bool record_outcome(const StepResult& result, RunContext& context) {
+  // squall steers a server only by its clock and its connections, so any step may prove impossible.
+  const bool is_premise = !result.met && result.about == Expectation::About::scenario &&
+                          result.step != nullptr && !result.is_undecided &&
+                          (result.is_premise || scenario::is_steered_by_wire(context.scenario())) &&
+                          !may_hide_leader(context);
+  const StepResult outcome = excused_by_wire(result, context);
   context.record(Expectation{context.number_of(outcome.step),
                              outcome.step ? outcome.step->line : 0,
                              outcome.text,

@@ -23,8 +23,24 @@ void TestRunner::begin_first() {
 
 void TestRunner::begin_drivers() {
   enter(Stage::drivers);
+  takes_steps_ = true;
   composer_.begin_drivers();
   run_due();
+}
+
+bool TestRunner::awaits_steps() {
+  if (!scenario::is_led_by_tests(run_.scenario()) && !steps_.has_taken_any()) return false;
+  if (stage_ == Stage::drivers) {
+    enter(Stage::stepping);
+    composer_.wind_down();
+  }
+  run_due();
+  return !is_stage_over();
+}
+
+void TestRunner::end_steps() {
+  takes_steps_ = false;
+  steps_.give_up();
 }
 
 void TestRunner::begin_closing() {
@@ -33,7 +49,8 @@ void TestRunner::begin_closing() {
 }
 
 bool TestRunner::is_stage_over() const {
-  return has_given_up_ || (is_host_ready_ && stage_ != Stage::closing && composer_.is_idle());
+  return has_given_up_ ||
+         (is_host_ready_ && stage_ != Stage::closing && composer_.is_idle() && !steps_.is_busy());
 }
 
 void TestRunner::on_message(const node::FromNode& message) {
@@ -61,6 +78,8 @@ void TestRunner::run_due() {
     enter(Stage::last);
     composer_.begin_last();
   }
+  // The next command must not meet the faults of the last one.
+  if (running_.empty() && steps_.is_busy()) return;
   while (const std::optional<std::size_t> next = composer_.start_next(run_.now())) {
     const scenario::TestCommand& command = tests_.commands.at(*next);
     running_[++last_id_] = {*next, run_.now()};
@@ -71,7 +90,8 @@ void TestRunner::run_due() {
 
 std::optional<raft::Time> TestRunner::wake_at() const {
   if (!is_host_ready_ || has_given_up_) return std::nullopt;
-  std::optional<raft::Time> next = composer_.wake_at();
+  std::optional<raft::Time> next =
+      running_.empty() && steps_.is_busy() ? std::nullopt : composer_.wake_at();
   for (const auto& [id, one] : running_) {
     if (has_deadlines()) next = earlier(next, deadline_of(one));
   }
@@ -101,18 +121,25 @@ void TestRunner::on_report(const node::TestReport& report) {
   if (one == running_.end()) return;  // its time was up
   const std::size_t command = one->second.command;
   evidence::TestEvent event{tests_.commands.at(command).name(), report};
+  const bool ends_one_test = report.what == node::TestNews::step && report.text.empty();
+  if (ends_one_test && stage_ == Stage::stepping) one->second.since = run_.now();
+  if (report.what == node::TestNews::step) return steps_.on_request(event, takes_steps_);
+  if (report.what == node::TestNews::step_abandoned) return steps_.on_abandoned(report.ticket);
   if (one->second.is_overdue && report.what == node::TestNews::unfinished) {
-    event.report.text =
-        fmt::format("it still ran after {} without faults; --test-timeout gives it more time",
-                    scenario::duration_text(tests_.timeout));
+    event.report.text = fmt::format("it still ran after {}{}; --test-timeout gives it more time",
+                                    scenario::duration_text(tests_.timeout),
+                                    stage_ == Stage::stepping ? "" : " without faults");
   }
   run_.record(std::move(event));
-  has_failed_ = has_failed_ || report.what == node::TestNews::failed ||
+  // A refused step may be the whole cause, and then the run must go on to judge the cluster.
+  const bool is_excused = steps_.has_refused_one_of(report.id);
+  has_failed_ = has_failed_ || (report.what == node::TestNews::failed && !is_excused) ||
                 report.what == node::TestNews::assertion_failed;
   if (!node::ends_test(report.what)) return;
   has_given_up_ = has_given_up_ || report.what != node::TestNews::passed;
   running_.erase(one);
   composer_.on_ended(command);
+  if (!has_failed_ && takes_steps_) steps_.on_command_ended(report.id);
 }
 
 }  // namespace run

@@ -32,6 +32,7 @@ KillFault::Address change_of_address(const Step& step) {
 }  // namespace
 
 bool has_dynamic_addresses(const Scenario& scenario) {
+  if (is_led_by_tests(scenario)) return true;
   return std::ranges::any_of(all_steps(scenario.steps), [](const Step* step) {
     const auto* machine = fault_in<MachineFault>(*step);
     const bool hits_names =
@@ -73,6 +74,7 @@ node::Promises promises_of(const Scenario& scenario) {
     weakest.own_election_timeout = own_election_timeout_of(kinds) * scenario.time_scale;
     weakest.members_may_change =
         first_configuration(scenario.cluster).voters.size() != scenario.cluster.nodes ||
+        (is_led_by_tests(scenario) && offers(scenario, can::kMembers)) ||
         std::ranges::any_of(all_steps(scenario.steps), [](const Step* step) {
           return std::holds_alternative<MembersStep>(step->action) ||
                  std::holds_alternative<RecoverStep>(step->action);

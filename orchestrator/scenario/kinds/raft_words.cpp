@@ -44,7 +44,7 @@ bool controls_timers(const Step& step) {
 
 bool is_steered_by_wire(const Scenario& scenario) {
   return kind_of(scenario.cluster.settings).has_wire() && offers(scenario, can::kWire) &&
-         (!scenario.thresholds.election_duration.empty() ||
+         (!scenario.thresholds.election_duration.empty() || is_led_by_tests(scenario) ||
           std::ranges::any_of(all_steps(scenario.steps), speaks_of_raft));
 }
 
@@ -56,6 +56,7 @@ bool is_steered_by_status(const Scenario& scenario) {
 }
 
 bool has_premise(const Scenario& scenario) {
+  if (is_led_by_tests(scenario)) return !scenario.points.empty();
   return is_steered_by_wire(scenario) || is_steered_by_status(scenario) ||
          !scenario.points.empty() ||
          std::ranges::any_of(all_steps(scenario.steps), &Step::is_premise);

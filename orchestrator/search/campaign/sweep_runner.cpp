@@ -91,6 +91,10 @@ class Sweep {
 
   // Runs the scenario as it is. Returns its exit code.
   int find_points() {
+    if (scenario::is_led_by_tests(scenario_)) {
+      console_.warn("a sweep needs a scenario with steps");
+      return engine::kUsage;
+    }
     if (scenario::runs_while_starting(scenario_.steps.at(0))) {
       console_.warn("A sweep begins when the cluster has formed: remove the step while_starting.");
       return engine::kUsage;

@@ -33,16 +33,16 @@ scenario::Scenario without_steps(scenario::Scenario scenario, std::uint64_t seed
   return scenario;
 }
 
-bool lacks_a_program(const std::string& folder) {
-  bool lacks = false;
-  if (folder.empty()) return lacks;
+bool has_news(const std::string& folder, node::TestNews news) {
+  bool has = false;
+  if (folder.empty()) return has;
   evidence::each_event<evidence::FaultEvent>(
       folder, evidence::Where::kFaults, [&](const evidence::FaultEvent& event) {
         const auto* test = std::get_if<evidence::TestEvent>(&event.detail);
-        lacks = test != nullptr && test->report.what == node::TestNews::not_loaded;
-        return !lacks;
+        has = test != nullptr && test->report.what == news;
+        return !has;
       });
-  return lacks;
+  return has;
 }
 
 std::string finding_of(TrialVerdict verdict) {
@@ -79,7 +79,9 @@ Baseline stop_after(const Trial& trial, std::uint64_t seed, bool simulate,
                               engine::shell_quoted_path(folder.node_output(node::kClientHost)),
                               command));
   }
-  Baseline baseline{lacks_a_program(trial.folder) ? engine::kUsage : exit_code_of(trial.verdict),
+  Baseline baseline{has_news(trial.folder, node::TestNews::not_loaded)
+                        ? engine::kUsage
+                        : exit_code_of(trial.verdict),
                     record_of(seed, trial, command), soaked_json(seed, trial), finding};
   baseline.record.name = "the tests without faults";
   return baseline;
@@ -94,6 +96,7 @@ Baseline run_tests_without_faults(const scenario::Scenario& scenario,
   options.keep = engine::Keep::failed;
   options.is_latest = false;
   Baseline baseline;
+  bool takes_steps = false;
   TrialSeries series;
   series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
     if (place >= turns) return std::nullopt;
@@ -107,13 +110,16 @@ Baseline run_tests_without_faults(const scenario::Scenario& scenario,
     if (trial.verdict != TrialVerdict::harness_error &&
         std::ranges::none_of(trial.signatures, is_of_tests))
       return true;
+    // Such a test brings its own faults, so its failure here says nothing about one without.
+    takes_steps = has_news(trial.folder, node::TestNews::step);
+    if (takes_steps) return false;
     baseline = stop_after(trial, scenario.seed + place, options.simulate, console);
     if (trial.verdict == TrialVerdict::fail) console.prose(advice_on_folder(*scenario.tests));
     return false;
   };
   console.prose("The tests run without faults first.\n");
   if (const int signal = run_trials(series)) return {engine::kSignalled + signal};
-  if (baseline.exit_code != engine::kPass) return baseline;
+  if (baseline.exit_code != engine::kPass || takes_steps) return baseline;
   console.prose(report::indented(
       turns == 1
           ? "They pass."

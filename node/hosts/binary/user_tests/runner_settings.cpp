@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <fstream>
 
+#include <fmt/format.h>
+
 #include "node/protocol/test_command.h"
 #include "proxy/wire/strings.h"
 
@@ -48,6 +50,10 @@ void set_up_runner(WatchedProcess::Plan& plan, const std::filesystem::path& resu
   Variables& environment = plan.options.environment;
   // Any script would leave a __pycache__ beside each module that it imports.
   environment.try_emplace("PYTHONDONTWRITEBYTECODE", "1");
+  environment.try_emplace("GTEST_OUTPUT", fmt::format("xml:{}/", results.native()));
+  // That folder has only `squall`, for `squall step`.
+  const auto prefix = std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path();
+  environment["PATH"].insert(0, (prefix / "lib/squall/for_tests:").native());
   const std::string runner = test_runner_of(plan.command);
   if (runner.empty()) return;
   environment.merge(toolchain_variables(exported));

@@ -1,13 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
 """A plugin for pytest that reports each result at once, as an event of `go test -json`.
 
-pytest writes its own report only at its end, which a test that hangs would prevent."""
+pytest writes its own report only at its end, which a test that hangs would prevent.
+The plugin also names the test for `squall step`, and has its faults healed when it ends."""
 import json
 import os
+import socket
 from typing import Any
 
 # A pytest that a test starts is not the suite, and xdist's workers report to their controller.
 EVENTS = os.environ.pop("SQUALL_PYTEST_EVENTS", "")
+STEPS = os.environ.get("SQUALL_STEP_SOCKET", "")
+IS_INSIDE_A_TEST = "SQUALL_TEST" in os.environ
+# A test may still have replaced these with mocks when it ends.
+new_socket, connect = socket.socket, socket.socket.connect
 
 
 def name_in_junit(node_id: str) -> str:
@@ -15,6 +21,26 @@ def name_in_junit(node_id: str) -> str:
     path, *names = address.split("::")
     module = path[:-3] if path.endswith(".py") else path
     return ".".join([module.replace("/", "."), *names]) + bracket + parameters
+
+
+def pytest_runtest_setup(item: Any) -> None:
+    if not IS_INSIDE_A_TEST:
+        os.environ["SQUALL_TEST"] = name_in_junit(item.nodeid)
+
+
+def pytest_runtest_makereport(item: Any, call: Any) -> None:
+    """Heals before the fixtures clean up, since they may need the cluster, and again after."""
+    if call.when == "setup" or IS_INSIDE_A_TEST or not os.path.exists(STEPS):
+        return
+    folder = os.open(os.path.dirname(STEPS), os.O_PATH)
+    try:
+        with new_socket(socket.AF_UNIX) as steps:
+            steps.settimeout(None)
+            connect(steps, "/proc/self/fd/%d/%s" % (folder, os.path.basename(STEPS)))
+            steps.sendall(name_in_junit(item.nodeid).encode(errors="replace") + b"\0\0")
+            steps.recv(4096)
+    finally:
+        os.close(folder)
 
 
 def pytest_runtest_logreport(report: Any) -> None:

@@ -2,6 +2,7 @@
 #include "node/hosts/binary/user_tests/test_processes.h"
 
 #include <stdexcept>
+#include <system_error>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -64,7 +65,21 @@ void TestProcesses::start(const Maintain& order) {
   environment["ANTITHESIS_SDK_LOCAL_OUTPUT"] = file;
   environment["ANTITHESIS_OUTPUT_DIR"] = file.parent_path();
   plan.options.grace_seconds = 0;  // the host forwards no packets while it waits for the end
-  running_.emplace_back(order, file, plan, poller_, bit_);
+  std::unique_ptr<StepSocket> steps;
+  environment["SQUALL_STEP_SOCKET"] = file.parent_path() / "steps";
+  try {
+    steps =
+        std::make_unique<StepSocket>(environment["SQUALL_STEP_SOCKET"], network_, poller_, bit_);
+  } catch (const std::system_error& error) {
+    // Some file systems have no sockets, and most tests need none.
+    commands_.site().print(fmt::format("the tests cannot take steps: {}\n", error.what()));
+  }
+  running_.emplace_back(order, file, plan, poller_, bit_).steps = std::move(steps);
+}
+
+void TestProcesses::answer_step(std::uint64_t ticket, std::string_view text) {
+  for (const Running& one : running_)
+    if (one.steps) one.steps->answer(ticket, text);
 }
 
 void TestProcesses::move_into_project(WatchedProcess::Plan& plan, const std::string& project) {
@@ -133,6 +148,10 @@ bool TestProcesses::read_from(Running& one, raft::Time now) {
   }
   const std::optional<Program::End>& end = one.process.program().end();
   read_events(one, now);
+  for (TestReport& report : one.steps ? one.steps->read(last_ticket_) : std::vector<TestReport>{}) {
+    report.id = one.id;
+    report_(std::move(report));
+  }
   if (end) report_end(one, *end);
   return end.has_value();
 }

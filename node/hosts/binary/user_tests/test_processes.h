@@ -6,6 +6,7 @@
 #include <functional>
 #include <list>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -17,6 +18,7 @@
 #include "node/hosts/binary/user_tests/junit_files.h"
 #include "node/hosts/binary/user_tests/project_copy.h"
 #include "node/hosts/binary/user_tests/runner_settings.h"
+#include "node/hosts/binary/user_tests/step_socket.h"
 #include "node/hosts/binary/user_tests/suite_output.h"
 #include "node/protocol/protocol.h"
 #include "node/protocol/test_command.h"
@@ -29,11 +31,12 @@ class TestProcesses {
   using Report = std::function<void(TestReport report)>;
 
   // The commands write their assertions into `folder`. `bit` is in poller.readable() when read()
-  // has something to do.
-  TestProcesses(const ServerCommands& commands, std::filesystem::path folder, Poller& poller,
-                unsigned bit, Log log, Report report)
+  // has something to do. `network` is a socket in the namespace in which they run.
+  TestProcesses(const ServerCommands& commands, std::filesystem::path folder, int network,
+                Poller& poller, unsigned bit, Log log, Report report)
       : commands_(commands),
         folder_(std::move(folder)),
+        network_(network),
         poller_(poller),
         bit_(bit),
         log_(std::move(log)),
@@ -44,6 +47,7 @@ class TestProcesses {
   // `order.action` is the name of the command.
   void start(const Maintain& order);
   void read(raft::Time now);
+  void answer_step(std::uint64_t ticket, std::string_view text);
   // The command's time is up, and the run ends. Reports what all commands have found so far.
   void give_up(std::uint64_t id, raft::Time now);
   // A packet does not show its process, so it counts for all commands that run.
@@ -72,6 +76,7 @@ class TestProcesses {
     FollowedFile assertions;
     FollowedFile events;
     WatchedProcess process;
+    std::unique_ptr<StepSocket> steps;
     SuiteOutput suite;
     OutputTail tail;  // as people read it
     bool has_reached_node = false;
@@ -90,6 +95,7 @@ class TestProcesses {
 
   const ServerCommands& commands_;
   const std::filesystem::path folder_;
+  const int network_;
   Poller& poller_;
   const unsigned bit_;
   const Log log_;
@@ -98,6 +104,7 @@ class TestProcesses {
   AssertionFiles files_;
   std::map<std::string, ProjectCopy> projects_;
   std::list<Running> running_;
+  std::uint64_t last_ticket_ = 0;
   std::set<std::pair<TestNews, std::string>> reported_;  // with the message of the assertion
   JunitFiles reports_;
   // The command, the outcome and the test.
