@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-# `cmake --install build` installs the four programs, their man page and completions, the
+# `cmake --install build` installs the programs, their man page and completions, the
 # scenarios and the docs. `cpack --config build/CPackConfig.cmake` makes a Debian package of them.
 include(GNUInstallDirs)
 set(generated ${PROJECT_BINARY_DIR}/packaging)
 file(MAKE_DIRECTORY ${generated})
 
 # squall starts the other programs from its own folder.
-install(TARGETS squall squall-node squall-proxy squall-client
+install(TARGETS squall squall-node squall-proxy squall-client squall-step
   RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/squall)
 install(FILES ${PROJECT_SOURCE_DIR}/orchestrator/report/logs/lnav.json
@@ -21,13 +21,25 @@ install(CODE "set(bin ${CMAKE_INSTALL_BINDIR})\nset(search_path [[${CMAKE_INSTAL
 install(CODE [[
   cmake_path(ABSOLUTE_PATH bin BASE_DIRECTORY "${CMAKE_INSTALL_PREFIX}")
   file(GLOB kinds "$ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}/lib/squall/kinds/*.so")
-  foreach(program squall squall-node squall-proxy squall-client)
+  foreach(program squall squall-node squall-proxy squall-client squall-step)
     file(RPATH_SET FILE "$ENV{DESTDIR}${bin}/${program}" NEW_RPATH "${search_path}")
   endforeach()
   foreach(kind IN LISTS kinds)
     file(RPATH_REMOVE FILE "${kind}")
   endforeach()]])
-install(FILES ${PROJECT_SOURCE_DIR}/node/kind/squall_kind.h TYPE INCLUDE)
+install(FILES ${PROJECT_SOURCE_DIR}/node/kind/squall_kind.h
+  ${PROJECT_SOURCE_DIR}/node/kind/squall_step.h TYPE INCLUDE)
+include(CMakePackageConfigHelpers)
+set(package ${CMAKE_INSTALL_DATADIR}/cmake/squall)
+set(package_sources ${PROJECT_SOURCE_DIR}/orchestrator/cmake)
+configure_package_config_file(${package_sources}/squallConfig.cmake.in
+  ${generated}/squallConfig.cmake INSTALL_DESTINATION ${package}
+  PATH_VARS CMAKE_INSTALL_BINDIR CMAKE_INSTALL_INCLUDEDIR)
+write_basic_package_version_file(${generated}/squallConfigVersion.cmake
+  COMPATIBILITY AnyNewerVersion ARCH_INDEPENDENT)
+install(FILES ${generated}/squallConfig.cmake ${generated}/squallConfigVersion.cmake
+  ${package_sources}/add_tests.cmake ${package_sources}/discover.cmake
+  ${package_sources}/run_built_in.cmake DESTINATION ${package})
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CONTRIBUTING.md
   ${PROJECT_SOURCE_DIR}/CHANGELOG.md
   DESTINATION ${CMAKE_INSTALL_DOCDIR})
