@@ -39,7 +39,7 @@ write_basic_package_version_file(${generated}/squallConfigVersion.cmake
   COMPATIBILITY AnyNewerVersion ARCH_INDEPENDENT)
 install(FILES ${generated}/squallConfig.cmake ${generated}/squallConfigVersion.cmake
   ${package_sources}/add_tests.cmake ${package_sources}/discover.cmake
-  ${package_sources}/run_built_in.cmake DESTINATION ${package})
+  ${package_sources}/run_or_skip.cmake DESTINATION ${package})
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CONTRIBUTING.md
   ${PROJECT_SOURCE_DIR}/CHANGELOG.md
   DESTINATION ${CMAKE_INSTALL_DOCDIR})

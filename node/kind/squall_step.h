@@ -28,6 +28,7 @@ namespace testing {
 class UnitTest;
 class EmptyTestEventListener;
 class TestInfo;
+class TestSuite;
 }  // namespace testing
 
 namespace squall {
@@ -135,16 +136,20 @@ inline StepResult take(const std::string& test, std::string_view step) {
 }
 
 // Templates, so that a program without GoogleTest need not have these classes.
-template <class Info>
+template <class Dependent, class Info>
 std::string name_of(const Info* test) {
   return test != nullptr ? std::string(test->test_suite_name()) + '.' + test->name() : "";
 }
 
-template <class Listener, class Info>
+// The steps of SetUpTestSuite() have no name, and last as long as their suite.
+template <class Listener>
 class Healer final : public Listener {
-  void OnTestEnd(const Info& test) override {
+  void OnTestEnd(const testing::TestInfo& test) override { end(name_of<Listener>(&test)); }
+  void OnTestSuiteEnd(const testing::TestSuite& /*suite*/) override { end(""); }
+
+  static void end(const std::string& test) {
     try {
-      ask(name_of(&test), "");
+      ask(test, "");
     } catch (const StepError&) {
       return;  // the run records that itself, and a listener must not throw
     }
@@ -167,8 +172,8 @@ template <class Unit = testing::UnitTest, class Listener = testing::EmptyTestEve
 StepResult step(std::string_view yaml) {
   Unit& unit = *Unit::GetInstance();
   [[maybe_unused]] static const bool is_listening =
-      (unit.listeners().Append(new step_detail::Healer<Listener, testing::TestInfo>), true);
-  return step_detail::take(step_detail::name_of(unit.current_test_info()), yaml);
+      (unit.listeners().Append(new step_detail::Healer<Listener>), true);
+  return step_detail::take(step_detail::name_of<Unit>(unit.current_test_info()), yaml);
 }
 
 // For other frameworks: heals what the test has left behind, and waits until the cluster is whole.

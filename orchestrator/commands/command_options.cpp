@@ -260,7 +260,7 @@ Command add_commands(CLI::App& app, const std::vector<std::string>& after_dashes
   add("report", "write an HTML report of a run", declare_report);
   add("serve", "browse and compare runs in a browser", declare_serve);
   add("play", "inject faults interactively from a browser", declare_play);
-  add("step", "take a step from inside a test that `run --test` has started", declare_step);
+  add("step", "take a step from inside one of your tests", declare_step);
   add("ls", "list scenarios with their tags and expected time, or runs", declare_ls);
   add("kinds", "list the implementations that squall can test", declare_kinds);
   add("test", "run squall's own tests", declare_test);

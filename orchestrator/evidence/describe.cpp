@@ -94,8 +94,14 @@ std::string failure_of(const node::TestCase& test) {
   constexpr std::size_t kMaxQuotedBytes = 300;
   std::string_view first = test.output;
   first.remove_prefix(std::min(first.find_first_not_of(" \t\n#-"), first.size()));
-  first = squall::first_bytes(first.substr(0, first.find('\n')), kMaxQuotedBytes);
-  return fmt::format("the test {} failed{}{}.", test.name, first.empty() ? "" : ": ", first);
+  // GoogleTest begins with a line of its own for the place, and ends each failure with a blank one.
+  const std::string_view line = first.substr(0, first.find('\n'));
+  const bool is_place =
+      !line.contains(": ") && line.contains(':') && '0' <= line.back() && line.back() <= '9';
+  std::string text(
+      squall::first_bytes(is_place ? first.substr(0, first.find("\n\n")) : line, kMaxQuotedBytes));
+  std::ranges::replace(text, '\n', ' ');
+  return fmt::format("the test {} failed{}{}.", test.name, text.empty() ? "" : ": ", text);
 }
 
 std::string sentence_of(const TestEvent& event) {

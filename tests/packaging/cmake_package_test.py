@@ -13,6 +13,10 @@ NOT_JUDGED = """version: 1
 name: not_judged
 steps: [{fault: kill, target: n1}, {fault: kill, target: n1}]
 """
+ODD_TESTS = """
+TEST(Odd, IsSkipped) { GTEST_SKIP(); }
+TEST(Odd, ExitsEarly) { squall::step("sleep: 1ms"); std::exit(0); }
+"""
 
 
 @needs_namespaces
@@ -33,7 +37,8 @@ class Package(Case):
         return {case.get("name"): case.get("status") for case in report.iter("testcase")}
 
     def run_all_tests(self):
-        subprocess.run(["../prefix/bin/squall", "run", "--simulate", "--test", "./store_test",
+        subprocess.run(["../prefix/bin/squall", "run", "--simulate",
+                        "--test", "./store_test --gtest_filter=Store.*",
                         "--kind", "../my project/store.yaml:./server"],
                        cwd=self.folder / "my build", capture_output=True, check=False)
         run = self.folder / "my build/runs/latest"
@@ -45,9 +50,13 @@ class Package(Case):
         self.call("cmake", "--install", pathlib.Path(SQUALL).parents[1], "--prefix", "prefix")
         shutil.copytree(ROOT / "docs/example", self.folder / "my project")
         self.write("my project/scenarios/not_judged.yaml", NOT_JUDGED)
+        tests = self.folder / "my project/store_test.cpp"
+        tests.write_text(tests.read_text() + ODD_TESTS)
         self.build()
-        outcomes = self.outcomes()
+        outcomes = self.outcomes("^[^p]|processes.Store")
         self.assertEqual(outcomes.pop("scenario.not_judged"), "fail")
+        self.assertEqual(outcomes.pop("simulated.Odd.IsSkipped"), "notrun")
+        self.assertEqual(outcomes.pop("simulated.Odd.ExitsEarly"), "fail")
         self.assertEqual(set(outcomes.values()), {"run"}, outcomes)
         self.assertLessEqual({"simulated." + FAILOVER, "processes." + FAILOVER, "scenario.power_loss",
                               "suite.availability/goes_on_after_a_crash"}, outcomes.keys())

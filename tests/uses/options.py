@@ -71,6 +71,8 @@ NOT_DRAWN = {
     "--race": "it needs a solution of the labs, and Go's race detector",
     "--port": "`serve` and `play` run until they are stopped",
     "--all": "`squall test` runs this test",
+    "--end": "a test calls it, inside a run",
+    "--list": "it runs nothing",
     "--as": "no system here writes another tool's trace",
     **dict.fromkeys(["request.grpc", "request.redis", "request.frame", "request.command",
                      "client.proto", "wire.proto", "wire.messages", "wire.protocol",

@@ -77,12 +77,11 @@ void TestSteps::cancel(const std::function<bool(const Taken&)>& is_meant) {
   });
 }
 
-// Without a name, it concerns all tests of the command. Steps without a name, such as those of a
-// suite's setup, count as part of every test.
+// Without a name, it concerns all tests of the command.
 void TestSteps::heal_after(std::uint64_t command, const std::optional<std::string>& name,
                            std::uint64_t ticket) {
   const auto has_ended = [&](const Test& test) {
-    return test.first == command && (!name || test.second.empty() || test.second == *name);
+    return test.first == command && (!name || test.second == *name);
   };
   cancel([&](const Taken& one) {
     return has_ended({one.request.report.id, one.request.report.test.name});
@@ -108,7 +107,10 @@ void TestSteps::heal_after(std::uint64_t command, const std::optional<std::strin
 
 // The faults of the scenario and of other tests must go on.
 std::string TestSteps::steps_against(const Leftovers& left) const {
-  const bool is_alone = scenario::is_led_by_tests(run_.scenario()) && leftovers_.empty();
+  const bool is_alone = scenario::is_led_by_tests(run_.scenario()) &&
+                        std::ranges::all_of(leftovers_, [](const auto& other) {
+                          return other.second.faults.empty() && !other.second.has_unnamed_fault;
+                        });
   std::string steps;
   for (const std::string& id : is_alone ? std::set<std::string>{} : left.faults)
     if (!run_.faults().rounds_of(id).empty()) steps += fmt::format("- heal: {}\n", id);
@@ -202,7 +204,8 @@ void TestSteps::on_resolved(int number, const std::vector<raft::NodeId>& nodes) 
   for (const raft::NodeId node : nodes) {
     if (node == node::kClientHost) continue;
     taken->nodes.insert(node);
-    if (left != leftovers_.end()) left->second.nodes.insert(node);
+    // A node that the test has only looked at may be down for somebody else.
+    if (left != leftovers_.end() && !left->second.faults.empty()) left->second.nodes.insert(node);
   }
 }
 

@@ -106,6 +106,10 @@ void take_the_steps(InvestigationContext& inquiry, scenario::Scenario scenario) 
 
 int investigate(const scenario::Scenario& scenario, const Trial& failure,
                 const SearchOptions& options, report::ConsoleLog& console) {
+  if (scenario::is_led_by_tests(scenario)) {
+    console.prose("Nothing to shrink: the tests take all the steps.\n");
+    return 0;
+  }
   try {
     InvestigationContext inquiry(failure, options, console);
     take_the_steps(inquiry, scenario);

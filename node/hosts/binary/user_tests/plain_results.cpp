@@ -41,6 +41,8 @@ std::optional<TestCase> ctest_test_in(std::string_view line) {
 
 // These lines may come long after their tests.
 std::string failure_named_in(std::string_view line) {
+  if (line.starts_with("[  FAILED  ] ") && line.ends_with(" ms)"))
+    return text_between(line, "] ", " (");
   if (line.contains(".py::")) return text_between(line, "FAILED ", " - ");
   if (line.starts_with("FAIL: test") && line.ends_with(')'))
     return text_between(line, "FAIL: ", "\n");

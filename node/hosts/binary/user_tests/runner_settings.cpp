@@ -51,6 +51,7 @@ void set_up_runner(WatchedProcess::Plan& plan, const std::filesystem::path& resu
   // Any script would leave a __pycache__ beside each module that it imports.
   environment.try_emplace("PYTHONDONTWRITEBYTECODE", "1");
   environment.try_emplace("GTEST_OUTPUT", fmt::format("xml:{}/", results.native()));
+  environment["TEST_PREMATURE_EXIT_FILE"] = results / kPrematureExit;
   // That folder has only `squall`, for `squall step`.
   const auto prefix = std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path();
   environment["PATH"].insert(0, (prefix / "lib/squall/for_tests:").native());

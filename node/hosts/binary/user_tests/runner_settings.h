@@ -10,6 +10,8 @@ namespace node {
 
 // The file in `results` to which pytest appends the result of each test.
 inline constexpr const char* kPytestEvents = "pytest.events";
+// GoogleTest creates this file there when its tests begin, and removes it when they are over.
+inline constexpr const char* kPrematureExit = "premature_exit";
 
 // Makes the runner report each test, and keep its caches out of the user's tree. It may write to
 // `results`. `exported` is the user's environment.

@@ -23,14 +23,22 @@ def name_in_junit(node_id: str) -> str:
     return ".".join([module.replace("/", "."), *names]) + bracket + parameters
 
 
-def pytest_runtest_setup(item: Any) -> None:
+def name_steps(test: str) -> None:
     if not IS_INSIDE_A_TEST:
-        os.environ["SQUALL_TEST"] = name_in_junit(item.nodeid)
+        os.environ["SQUALL_TEST"] = test
+
+
+def pytest_fixture_setup(fixturedef: Any, request: Any) -> None:
+    """The faults of a fixture that several tests share belong to none of them."""
+    name_steps(name_in_junit(request.node.nodeid) if fixturedef.scope == "function" else "")
+
+
+def pytest_runtest_call(item: Any) -> None:
+    name_steps(name_in_junit(item.nodeid))
 
 
 def pytest_runtest_makereport(item: Any, call: Any) -> None:
-    """Heals before the fixtures clean up, since they may need the cluster, and again after."""
-    if call.when == "setup" or IS_INSIDE_A_TEST or not os.path.exists(STEPS):
+    if call.when != "teardown" or IS_INSIDE_A_TEST or not os.path.exists(STEPS):
         return
     folder = os.open(os.path.dirname(STEPS), os.O_PATH)
     try:

@@ -170,6 +170,8 @@ std::string TestProcesses::end_suite(Running& one, SuiteOutput::End end) {
 // Of a command that has exited with 0; empty if it passes.
 std::string TestProcesses::why_no_pass(const Running& one) {
   if (one.suite.is_incomplete()) return "its TAP output does not have the tests of its plan";
+  if (std::filesystem::exists(one.assertions.path().parent_path() / kPrematureExit))
+    return "it exited with 0 in the middle of its tests";
   const bool may_hide_exit_code = one.runner.empty() || one.runner == "make" || one.runner == "npm";
   if (!may_hide_exit_code || one.suite.doubtful_test().empty()) return {};
   return fmt::format(

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# cmake -P run_built_in.cmake -- SQUALL run ...
-# A built-in scenario may never reach its situation on a correct server. That is no failure in a
-# suite, and no pass either, so it exits with the code for a skipped test.
+# cmake -P run_or_skip.cmake -- SQUALL run ...
+# Exits with the code for a skipped test if GoogleTest has skipped the test, or if a built-in scenario
+# has not reached its situation. That is no failure in a suite, and no pass either.
 cmake_policy(VERSION 4.4)
 
 set(command "")
@@ -24,6 +24,14 @@ while(lines MATCHES "^([^\n]*)\n(.*)$")
   string(JSON verdict ERROR_VARIABLE absent GET "${line}" verdict)
   string(JSON not_reached ERROR_VARIABLE absent GET "${line}" not_reached)
   string(JSON skipped ERROR_VARIABLE absent GET "${line}" skipped)
+  string(JSON folder ERROR_VARIABLE absent GET "${line}" folder)
+  if(verdict STREQUAL "unknown" AND EXISTS "${folder}/result.json")
+    file(READ "${folder}/result.json" result)
+    string(JSON outcome ERROR_VARIABLE absent GET "${result}" tests 0 outcome)
+    if(outcome STREQUAL "skipped")
+      set(skipped TRUE)
+    endif()
+  endif()
   if(not_reached OR skipped)
     set(is_skipped TRUE)
   elseif(NOT verdict STREQUAL "pass")
