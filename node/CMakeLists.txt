@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # One library per folder. Each may use the ones before it: encoding, disk, process and output;
 # protocol and storage; server; the hosts of other kinds; the event loop of squall-node.
-function(node_part name)
+function(node_part folder)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "FOLDERS;PUBLIC;PRIVATE")
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
-  squall_library(node_${name} FOLDERS node/${name} ${arg_FOLDERS} SOURCES ${sources}
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.cpp)
+  cmake_path(GET folder FILENAME name)
+  squall_library(node_${name} FOLDERS node/${folder} ${arg_FOLDERS} SOURCES ${sources}
     PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})
 endfunction()
 
@@ -17,13 +18,14 @@ node_part(protocol PUBLIC node_encoding node_disk
   PRIVATE cereal::cereal nlohmann_json::nlohmann_json)
 node_part(storage PUBLIC node_encoding node_disk proxy_edge)
 node_part(server PUBLIC node_protocol node_storage PRIVATE nlohmann_json::nlohmann_json)
-node_part(decoders PUBLIC node_protocol PRIVATE wire_parsers http_parsing)
-node_part(rpc PUBLIC node_decoders PRIVATE wire_parsers PkgConfig::NGHTTP2 PkgConfig::PROTOBUF)
+node_part(wire/decoders PUBLIC node_protocol PRIVATE wire_parsers http_parsing)
+node_part(wire/rpc PUBLIC node_decoders PRIVATE wire_parsers PkgConfig::NGHTTP2 PkgConfig::PROTOBUF)
 node_part(client PUBLIC node_rpc node_process PRIVATE wire_parsers PkgConfig::NGHTTP2)
-node_part(hosts FOLDERS node/kind
+node_part(hosts FOLDERS node/kind node/wire/tap
   PUBLIC node_server node_process node_output node_rpc
   PRIVATE Threads::Threads nlohmann_json::nlohmann_json PkgConfig::EXPAT PkgConfig::MNL)
-target_sources(node_hosts PRIVATE adapters/squall/squall_raft.cpp)
+file(GLOB tap CONFIGURE_DEPENDS wire/tap/*.cpp)
+target_sources(node_hosts PRIVATE adapters/squall/squall_raft.cpp ${tap})
 
 squall_library(node_loop FOLDERS node SOURCES disk_thread.cpp loop.cpp
   PUBLIC node_hosts proxy_edge PRIVATE Threads::Threads)

@@ -13,7 +13,7 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/lifecycle/shared_memory.h"
+#include "node/hosts/server/lifecycle/shared_memory.h"
 #include "node/loop.h"
 #include "node/process/debugging.h"
 #include "node/server/exit_codes.h"

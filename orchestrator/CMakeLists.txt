@@ -61,8 +61,11 @@ squall_part(checks PUBLIC workloads PRIVATE scenario node_server)
 squall_part(traces PCH model_pch PUBLIC checks json scenario PRIVATE text)
 squall_part(report PCH model_pch PUBLIC checks run history text scenario PRIVATE json ZLIB::ZLIB)
 
-squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster inspect supervisor
-  node_client cereal::cereal PkgConfig::PROTOBUF Threads::Threads)
+# A survey consists of runs, and a run needs the survey of its kind, so they are one library.
+squall_part(engine PCH model_pch HEADERS orchestrator/survey PUBLIC report
+  PRIVATE cluster inspect supervisor node_client cereal::cereal PkgConfig::PROTOBUF Threads::Threads)
+file(GLOB survey CONFIGURE_DEPENDS survey/*.cpp)
+target_sources(engine PRIVATE ${survey})
 
 squall_part(debugging PCH model_pch PUBLIC engine inspect PRIVATE cluster)
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "node/rpc/mapping/vocabulary.h"
+#include "node/wire/rpc/mapping/vocabulary.h"
 #include "raft/assert.h"
 
 namespace node::client {

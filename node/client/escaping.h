@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/rpc/tree.h"
+#include "node/wire/rpc/tree.h"
 
 namespace node::client {
 

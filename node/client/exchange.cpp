@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/client/exchange.h"
 
-#include "node/decoders/http_stream.h"
+#include "node/wire/decoders/http_stream.h"
 #include "proxy/wire/numbers.h"
 #include "proxy/wire/strings.h"
 #include "raft/assert.h"

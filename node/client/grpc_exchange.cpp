@@ -5,7 +5,7 @@
 #include <nghttp2/nghttp2.h>
 
 #include "node/client/exchange.h"
-#include "node/rpc/framings/grpc.h"
+#include "node/wire/rpc/framings/grpc.h"
 
 namespace node::client {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "node/protocol/protocol.h"
-#include "node/rpc/mapping/vocabulary.h"
+#include "node/wire/rpc/mapping/vocabulary.h"
 #include "raft/assert.h"
 
 namespace node::client {

@@ -9,7 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "node/client/keyed_reply.h"
-#include "node/rpc/mapping/vocabulary.h"
+#include "node/wire/rpc/mapping/vocabulary.h"
 #include "proxy/wire/base64.h"
 #include "proxy/wire/strings.h"
 #include "proxy/wire/utf8.h"

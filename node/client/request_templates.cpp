@@ -8,7 +8,7 @@
 
 #include "node/client/scripts.h"
 #include "node/protocol/server_spec.h"
-#include "node/rpc/framings/grpc.h"
+#include "node/wire/rpc/framings/grpc.h"
 #include "proxy/wire/base64.h"
 #include "proxy/wire/numbers.h"
 #include "proxy/wire/strings.h"

@@ -9,7 +9,7 @@
 #include "node/client/escaping.h"
 #include "node/protocol/client_config.h"
 #include "node/protocol/node_layout.h"
-#include "node/rpc/encodings/protobuf.h"
+#include "node/wire/rpc/encodings/protobuf.h"
 
 namespace node::client {
 

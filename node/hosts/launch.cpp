@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/launch.h"
 
-#include "node/hosts/binary/server_host.h"
 #include "node/hosts/library/library_host.h"
 #include "node/hosts/program/program_host.h"
+#include "node/hosts/server/server_host.h"
 #include "node/storage/wal.h"
 
 namespace node {

@@ -9,10 +9,10 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/lifecycle/server_machine.h"
-#include "node/hosts/binary/packets/host_names.h"
-#include "node/hosts/binary/packets/network_namespace.h"
 #include "node/hosts/program/keeper.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
+#include "node/hosts/server/packets/host_names.h"
+#include "node/hosts/server/packets/network_namespace.h"
 
 namespace node {
 namespace {

@@ -14,10 +14,10 @@
 
 #include <sys/types.h>
 
-#include "node/hosts/binary/lifecycle/listeners.h"
-#include "node/hosts/binary/packets/host_names.h"
-#include "node/hosts/binary/packets/network_namespace.h"
 #include "node/hosts/program/environment.h"
+#include "node/hosts/server/lifecycle/listeners.h"
+#include "node/hosts/server/packets/host_names.h"
+#include "node/hosts/server/packets/network_namespace.h"
 #include "proxy/edge/descriptor.h"
 #include "raft/types.h"
 

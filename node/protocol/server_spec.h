@@ -79,7 +79,7 @@ struct ConfirmedReplies {
   friend bool operator==(const ConfirmedReplies&, const ConfirmedReplies&) = default;
 };
 
-// A Raft on a common RPC layer (node/rpc/). A survey fills in what the kind file leaves empty.
+// A Raft on a common RPC layer (node/wire/rpc/). A survey fills in what the kind file leaves empty.
 struct RpcSpec {
   // By the type of a message, and then by one of kRoles: where a call has that.
   using Mapping = std::map<std::string, std::map<std::string, std::string>>;
@@ -149,7 +149,7 @@ struct ServerSpec {
 
   std::map<std::string, std::string> environment{};  // of all commands, and of the driver
   std::map<std::string, std::string> files{};        // by name; written to {config} at each start
-  std::vector<std::string> private_dirs{};           // see hosts/binary/lifecycle/private_dirs.h
+  std::vector<std::string> private_dirs{};           // see hosts/server/lifecycle/private_dirs.h
   std::vector<Command> setup{};                      // before the first start on an empty disk
   std::vector<Command> setup_of_first{};             // if not empty, in its place on n1
   std::vector<Command> initiate{};  // once in a run, on the first member, when all nodes are ready
@@ -187,7 +187,7 @@ struct ServerSpec {
 
   bool has_tests = false;      // the run has a client host
   bool has_template = false;   // with a test template, so that any failed assertion counts
-  bool watches_dials = false;  // see hosts/binary/packets/dial_watch.h
+  bool watches_dials = false;  // see hosts/server/packets/dial_watch.h
   friend bool operator==(const ServerSpec&, const ServerSpec&) = default;
 };
 

@@ -15,7 +15,7 @@ enum class HostType : std::uint8_t {
   none,     // the implementation has the sockets and logs of squall-node itself
   library,  // node/hosts/library/
   program,  // node/hosts/program/
-  server,   // node/hosts/binary/
+  server,   // node/hosts/server/
 };
 
 // Within the state folder of a node.

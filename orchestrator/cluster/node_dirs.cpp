@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "node/hosts/binary/lifecycle/server_machine.h"
-#include "node/hosts/binary/user_tests/runner_settings.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
+#include "node/hosts/server/user_tests/runner_settings.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the hosts of a scenario see of the machine (node/hosts/binary/lifecycle/private_dirs.h).
+// What the hosts of a scenario see of the machine (node/hosts/server/lifecycle/private_dirs.h).
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "node/hosts/binary/lifecycle/private_dirs.h"
+#include "node/hosts/server/lifecycle/private_dirs.h"
 #include "orchestrator/scenario/scenario.h"
 
 namespace cluster {

@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 #include <sys/resource.h>
 
-#include "node/hosts/binary/packets/address_file.h"
+#include "node/hosts/server/packets/address_file.h"
 #include "node/process/descendants.h"
 #include "node/protocol/exit_codes.h"
 #include "node/server/remote_clients.h"

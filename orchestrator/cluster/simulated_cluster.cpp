@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "node/hosts/binary/packets/address_file.h"
 #include "node/hosts/program/step_watchdog.h"
+#include "node/hosts/server/packets/address_file.h"
 #include "node/protocol/exit_codes.h"
 #include "node/protocol/message_codec.h"
 #include "node/server/server.h"

@@ -3,7 +3,7 @@
 
 #include <stdexcept>
 
-#include "node/hosts/binary/packets/packet.h"
+#include "node/hosts/server/packets/packet.h"
 #include "orchestrator/cluster/scheduled/scheduled_node.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 

@@ -6,13 +6,13 @@
 #include "orchestrator/debugging/guardian.h"
 #include "orchestrator/debugging/session.h"
 #include "orchestrator/engine/kinds/resolve.h"
-#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/inspect/gdb.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/campaign/search_options.h"
+#include "orchestrator/survey/surveyed_kind.h"
 #include "orchestrator/text/printable.h"
 
 namespace commands {

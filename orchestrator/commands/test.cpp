@@ -13,8 +13,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/lifecycle/server_machine.h"
 #include "node/hosts/program/keeper.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
 #include "node/process/spawn.h"
 #include "orchestrator/commands/test_progress.h"
 #include "orchestrator/engine/exit_codes.h"

@@ -6,7 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/packets/packet.h"
+#include "node/hosts/server/packets/packet.h"
 
 namespace debugging {
 namespace {

@@ -13,8 +13,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/lifecycle/server_machine.h"
-#include "node/hosts/binary/packets/address_file.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
+#include "node/hosts/server/packets/address_file.h"
 #include "node/process/cpu_use.h"
 #include "node/process/descendants.h"
 #include "node/process/spawn.h"

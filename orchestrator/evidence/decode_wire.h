@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the lines that node/hosts/binary/decoding/wire_log.cpp writes.
+// Reads the lines that node/wire/tap/wire_log.cpp writes.
 #pragma once
 
 #include "orchestrator/evidence/events.h"

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/lifecycle/server_machine.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
 #include "node/process/spawn.h"
 #include "orchestrator/cluster/interrupts.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The traffic of one connection: a byte for the protocol, and then pieces, each with a byte for its
 // side and one for its size.
-#include "node/decoders/decoder.h"
+#include "node/wire/decoders/decoder.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace {

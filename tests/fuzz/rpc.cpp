@@ -4,8 +4,8 @@
 // a schema, and as a reply to each kind of client.
 #include "node/client/exchange.h"
 #include "node/client/outcome.h"
-#include "node/rpc/rpc_decoder.h"
-#include "node/rpc/survey.h"
+#include "node/wire/rpc/rpc_decoder.h"
+#include "node/wire/rpc/survey.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace {

@@ -12,8 +12,8 @@
 #include <sys/resource.h>
 #include <sys/wait.h>
 
-#include "node/hosts/binary/lifecycle/server_machine.h"
 #include "node/hosts/program/other_user.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
 #include "node/process/debugging.h"
 #include "node/process/descendants.h"
 #include "node/process/spawn.h"

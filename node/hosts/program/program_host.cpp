@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "node/hosts/binary/lifecycle/server_machine.h"
 #include "node/hosts/program/lockstep.h"
 #include "node/hosts/program/maelstrom.h"
 #include "node/hosts/program/numbering.h"
@@ -17,6 +16,7 @@
 #include "node/hosts/program/rpc_watch.h"
 #include "node/hosts/program/step_watchdog.h"
 #include "node/hosts/program/transcript.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
 #include "node/process/debugging.h"
 #include "node/protocol/clerk_calls.h"
 #include "node/server/exit_codes.h"

@@ -95,7 +95,7 @@ void WireCheck::report_found() {
   }
 }
 
-// See engine/kinds/experiments.h.
+// See survey/experiments.h.
 void WireCheck::report_if_decided(Violation violation) {
   const node::Promises& promises = run().incidents().promises();
   const Rule& rule = *violation.broken.rule;

@@ -17,12 +17,12 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/lifecycle/moved_paths.h"
-#include "node/hosts/binary/lifecycle/server_machine.h"
-#include "node/hosts/binary/packets/address_file.h"
-#include "node/hosts/binary/packets/host_names.h"
-#include "node/hosts/binary/packets/network_namespace.h"
 #include "node/hosts/program/other_user.h"
+#include "node/hosts/server/lifecycle/moved_paths.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
+#include "node/hosts/server/packets/address_file.h"
+#include "node/hosts/server/packets/host_names.h"
+#include "node/hosts/server/packets/network_namespace.h"
 #include "node/process/spawn.h"
 #include "node/protocol/protocol.h"
 #include "node/protocol/way_in.h"

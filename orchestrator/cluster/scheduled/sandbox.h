@@ -10,7 +10,7 @@
 
 #include <sys/types.h>
 
-#include "node/hosts/binary/lifecycle/private_dirs.h"
+#include "node/hosts/server/lifecycle/private_dirs.h"
 #include "node/hosts/site.h"
 #include "node/process/machine_lacks.h"
 #include "orchestrator/cluster/scheduled/light_process.h"

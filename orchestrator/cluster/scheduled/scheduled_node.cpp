@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "node/hosts/binary/packets/packet.h"
+#include "node/hosts/server/packets/packet.h"
 #include "orchestrator/cluster/log_syncs.h"
 #include "orchestrator/cluster/node_dirs.h"
 #include "orchestrator/cluster/scheduled/max_hold.h"

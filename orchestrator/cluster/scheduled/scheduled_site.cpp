@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "node/hosts/binary/lifecycle/moved_paths.h"
-#include "node/hosts/binary/lifecycle/server_machine.h"
+#include "node/hosts/server/lifecycle/moved_paths.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "proxy/edge/diagnostics.h"
 #include "proxy/wire/strings.h"

@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "node/hosts/binary/lifecycle/listeners.h"
+#include "node/hosts/server/lifecycle/listeners.h"
 #include "node/hosts/site.h"
 #include "orchestrator/cluster/scheduled/fork_server.h"
 #include "orchestrator/cluster/scheduled/sandbox.h"

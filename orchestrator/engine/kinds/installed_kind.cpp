@@ -18,8 +18,8 @@
 #include <xxhash.h>
 
 #include "node/encoding/digest.h"
-#include "node/hosts/binary/lifecycle/server_machine.h"
 #include "node/hosts/program/program.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/scenario/kinds/kinds.h"

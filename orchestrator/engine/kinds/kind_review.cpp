@@ -6,11 +6,11 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/kinds/proto_files.h"
-#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
+#include "orchestrator/survey/proto_files.h"
+#include "orchestrator/survey/surveyed_kind.h"
 
 namespace engine {
 namespace {

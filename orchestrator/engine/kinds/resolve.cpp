@@ -5,13 +5,13 @@
 
 #include <fmt/format.h>
 
-#include "node/hosts/binary/packets/network_namespace.h"
+#include "node/hosts/server/packets/network_namespace.h"
 #include "orchestrator/cluster/scheduled/sandbox.h"
-#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/supervisor/cpu/cpu.h"
 #include "orchestrator/supervisor/supervisor.h"
+#include "orchestrator/survey/surveyed_kind.h"
 
 namespace engine {
 namespace {

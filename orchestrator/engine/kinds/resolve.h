@@ -9,11 +9,11 @@
 #include <string>
 #include <vector>
 
-#include "node/hosts/binary/lifecycle/moved_paths.h"
-#include "orchestrator/engine/kinds/surveyed_kind.h"
+#include "node/hosts/server/lifecycle/moved_paths.h"
 #include "orchestrator/evidence/provenance.h"
 #include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/scenario/scenario.h"
+#include "orchestrator/survey/surveyed_kind.h"
 #include "proxy/wire/result.h"
 
 namespace engine {

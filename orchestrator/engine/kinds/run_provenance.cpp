@@ -8,7 +8,7 @@
 #include <fmt/ranges.h>
 #include <sys/utsname.h>
 
-#include "node/hosts/binary/lifecycle/server_machine.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
 #include "orchestrator/engine/kinds/ignored_variables.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/known_secrets.h"

@@ -8,7 +8,6 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/kinds/resolve.h"
-#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/report/wrap.h"
@@ -16,6 +15,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/values.h"
+#include "orchestrator/survey/surveyed_kind.h"
 #include "orchestrator/text/printable.h"
 
 namespace engine {

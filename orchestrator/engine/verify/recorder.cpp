@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "node/hosts/binary/lifecycle/private_dirs.h"
+#include "node/hosts/server/lifecycle/private_dirs.h"
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/report/wrap.h"
 

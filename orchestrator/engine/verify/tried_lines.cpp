@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "node/rpc/tree.h"
+#include "node/wire/rpc/tree.h"
 #include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/kinds/kinds.h"

@@ -5,8 +5,8 @@
 #include <memory>
 #include <vector>
 
-#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/scenario/kinds/missing_lines.h"
+#include "orchestrator/survey/surveyed_kind.h"
 
 namespace engine {
 

@@ -5,10 +5,10 @@
 #include <optional>
 #include <string>
 
-#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/verify/recorder.h"
 #include "orchestrator/engine/verify/verify_steps.h"
+#include "orchestrator/survey/surveyed_kind.h"
 
 namespace engine {
 

@@ -8,11 +8,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "node/rpc/survey.h"
+#include "node/wire/rpc/survey.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/explanation.h"
-#include "orchestrator/engine/kinds/baseline_run.h"
-#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/output/scratch_folder.h"
 #include "orchestrator/engine/run_scenario.h"
@@ -23,6 +21,8 @@
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
+#include "orchestrator/survey/baseline_run.h"
+#include "orchestrator/survey/surveyed_kind.h"
 
 namespace engine {
 namespace {

@@ -93,7 +93,7 @@ struct FixedSettings {
   friend bool operator==(const FixedSettings&, const FixedSettings&) = default;
 };
 
-// The ids of rules that a server seems to break routinely. See engine/kinds/experiments.h.
+// The ids of rules that a server seems to break routinely. See survey/experiments.h.
 struct ExperimentResults {
   std::vector<std::string> harmless{};
   std::vector<std::string> undecided{};

@@ -5,9 +5,9 @@
 
 #include "orchestrator/engine/kinds/ignored_keys.h"
 #include "orchestrator/engine/kinds/resolve.h"
-#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
+#include "orchestrator/survey/surveyed_kind.h"
 
 namespace search {
 namespace {

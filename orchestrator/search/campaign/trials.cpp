@@ -15,10 +15,10 @@
 #include <unistd.h>
 
 #include "orchestrator/engine/kinds/resolve.h"
-#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/suite/workers.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/load_meter.h"
+#include "orchestrator/survey/surveyed_kind.h"
 #include "proxy/wire/seconds.h"
 
 namespace search {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/hosts/binary/packets/connect_attempts.h"
+#include "node/hosts/server/packets/connect_attempts.h"
 
 #include <gtest/gtest.h>
 
-#include "node/hosts/binary/packets/packet.h"
+#include "node/hosts/server/packets/packet.h"
 
 namespace node {
 namespace {

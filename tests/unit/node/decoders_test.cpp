@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "node/hosts/binary/decoding/wire_tap.h"
+#include "node/wire/tap/wire_tap.h"
 
 namespace node::decoders {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/hosts/binary/drivers/driver_protocol.h"
+#include "node/hosts/server/drivers/driver_protocol.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/hosts/binary/packets/flows.h"
+#include "node/hosts/server/packets/flows.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "node/hosts/binary/lifecycle/server_machine.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
 #include "tests/unit/node/temporary_folder.h"
 
 namespace node {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // llhttp and http-parser must read the same messages from a stream.
-#include "node/decoders/http_stream.h"
+#include "node/wire/decoders/http_stream.h"
 
 #include <string>
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "node/decoders/decoder.h"
+#include "node/wire/decoders/decoder.h"
 
 namespace node::decoders {
 namespace {

@@ -8,9 +8,9 @@
 #include <sched.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/packets/flows.h"
-#include "node/hosts/binary/packets/network_namespace.h"
-#include "node/hosts/binary/packets/packet_socket.h"
+#include "node/hosts/server/packets/flows.h"
+#include "node/hosts/server/packets/network_namespace.h"
+#include "node/hosts/server/packets/packet_socket.h"
 
 namespace node {
 namespace {

@@ -6,8 +6,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "node/rpc/rpc_decoder.h"
-#include "node/rpc/survey.h"
+#include "node/wire/rpc/rpc_decoder.h"
+#include "node/wire/rpc/survey.h"
 
 namespace node::rpc {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <gtest/gtest.h>
 
-#include "node/hosts/binary/lifecycle/placeholders.h"
-#include "node/hosts/binary/packets/loopback_peers.h"
-#include "node/hosts/binary/packets/name_server.h"
-#include "node/hosts/binary/packets/name_streams.h"
+#include "node/hosts/server/lifecycle/placeholders.h"
+#include "node/hosts/server/packets/loopback_peers.h"
+#include "node/hosts/server/packets/name_server.h"
+#include "node/hosts/server/packets/name_streams.h"
 
 namespace node {
 namespace {

@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "node/rpc/calls.h"
-#include "node/rpc/framings/grpc.h"
+#include "node/wire/rpc/calls.h"
+#include "node/wire/rpc/framings/grpc.h"
 #include "proxy/wire/base64.h"
 #include "tests/unit/node/allocation_meter.h"
 

@@ -4,11 +4,11 @@
 
 #include <gmock/gmock.h>
 
-#include "node/hosts/binary/lifecycle/output_limit.h"
-#include "node/hosts/binary/lifecycle/output_tail.h"
-#include "node/hosts/binary/lifecycle/placeholders.h"
-#include "node/hosts/binary/lifecycle/server_machine.h"
-#include "node/hosts/binary/packets/capture.h"
+#include "node/hosts/server/lifecycle/output_limit.h"
+#include "node/hosts/server/lifecycle/output_tail.h"
+#include "node/hosts/server/lifecycle/placeholders.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
+#include "node/hosts/server/packets/capture.h"
 #include "tests/unit/node/temporary_folder.h"
 
 namespace node {

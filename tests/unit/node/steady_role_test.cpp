@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/hosts/binary/decoding/steady_role.h"
+#include "node/wire/tap/steady_role.h"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/hosts/binary/user_tests/suite_output.h"
+#include "node/hosts/server/user_tests/suite_output.h"
 
 #include <sstream>
 
 #include <gtest/gtest.h>
 
-#include "node/hosts/binary/user_tests/junit_report.h"
+#include "node/hosts/server/user_tests/junit_report.h"
 
 namespace node {
 namespace {

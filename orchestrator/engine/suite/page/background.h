@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/engine/kinds/surveyed_kind.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
+#include "orchestrator/survey/surveyed_kind.h"
 
 namespace engine::suite_page {
 

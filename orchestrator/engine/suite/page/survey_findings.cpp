@@ -11,7 +11,7 @@
 
 #include "node/client/connection_trial.h"
 #include "node/client/reply_shapes.h"
-#include "node/rpc/survey.h"
+#include "node/wire/rpc/survey.h"
 
 namespace engine::suite_page {
 namespace {

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "node/hosts/binary/lifecycle/placeholders.h"
-#include "node/hosts/binary/packets/packet.h"
+#include "node/hosts/server/lifecycle/placeholders.h"
+#include "node/hosts/server/packets/packet.h"
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/known_secrets.h"

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "node/hosts/binary/lifecycle/placeholders.h"
+#include "node/hosts/server/lifecycle/placeholders.h"
 #include "orchestrator/policy/verdict.h"
 #include "orchestrator/search/grammar/tree.h"
 #include "orchestrator/search/shrink/reruns.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/kinds/connectivity.h"
+#include "orchestrator/survey/connectivity.h"
 
 #include <gmock/gmock.h>
 

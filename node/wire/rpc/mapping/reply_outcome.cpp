@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/wire/rpc/mapping/reply_outcome.h"
+
+#include <algorithm>
+
+#include "raft/assert.h"
+
+namespace node::rpc {
+namespace {
+
+// Not `reject == false`, which holds for any body that lacks the field.
+bool states_yes(const Selector& success, const Tree& body) {
+  const Tree* field = body.find(success.path);
+  const bool is_set = field != nullptr && !field->is_zero();
+  return is_set && !success.is_negated && success.holds(body);
+}
+
+// No run without faults shows the words for a rejection, and success may have a second one.
+bool is_unknown_word(const Selector& success, const Tree& body, const ConfirmedReplies& confirmed) {
+  // Figure 2's reasons to reject.
+  constexpr std::array kReasons{"stale",     "outdated", "alreadyvoted",
+                                "inconsist", "mismatch", "conflict"};
+  const Tree* field = body.find(success.path);
+  if (!success.compared_with || field == nullptr || field->text.empty()) return false;
+  // Where a yes has no word, as in `error == false`, each word is a reason.
+  if (success.compared_with == "false" || confirmed.denials.contains(field->text)) return false;
+  const std::string letters = letters_of(field->text);
+  const auto is_reason = [&letters](std::string_view reason) { return letters.contains(reason); };
+  return yes_or_no_in(field->text) != YesOrNo::no && std::ranges::none_of(kReasons, is_reason);
+}
+
+// The field by which a request names its sender. Null if it has none.
+const Tree* candidate_in(const Tree& request) {
+  const std::vector<NamedValue> fields = fields_of(request);
+  for (const std::string_view start : {"cand", "from", "src", "source", "sender", "node", "id"}) {
+    const auto found = std::ranges::find_if(fields, [start](const NamedValue& one) {
+      return letters_of(leaf_of(one.path)).starts_with(start) && !raft_name_of(one.path);
+    });
+    if (found != fields.end()) return found->value;
+  }
+  return nullptr;
+}
+
+// Nothing unless the reply names the node that has the vote, in place of a flag.
+std::optional<ReplyOutcome> outcome_by_name(const CallRule& rule, const Call& reply,
+                                            std::int64_t asked_in) {
+  const bool is_vote =
+      rule.type == WireType::request_vote_reply || rule.type == WireType::pre_vote_reply;
+  if (!is_vote || rule.success.compared_with || !names_the_chosen(rule.success.path))
+    return std::nullopt;
+  const Tree* chosen = reply.body.find(rule.success.path);
+  const bool may_be_flag = letters_of(leaf_of(rule.success.path)) == "vote" &&
+                           (chosen == nullptr || chosen->kind != Tree::Kind::text);
+  if (may_be_flag || (chosen != nullptr && chosen->kind == Tree::Kind::flag)) return std::nullopt;
+  const Tree* candidate = reply.request ? candidate_in(reply.request->body) : nullptr;
+  const std::int64_t answered_in = rule.term.number(reply.body);
+  if (asked_in == 0) return ReplyOutcome::unclear;
+  // A reply with a later term speaks of another election.
+  if (answered_in > asked_in) return ReplyOutcome::no;
+  // So does one with an earlier term: a sticky voter has ignored the request.
+  const bool is_real_vote = rule.type == WireType::request_vote_reply && !rule.pre_vote.is_mapped();
+  if (is_real_vote && answered_in > 0 && answered_in < asked_in) return ReplyOutcome::no;
+  if (candidate == nullptr) return ReplyOutcome::unclear;
+  const bool is_omitted_zero = chosen == nullptr && candidate->is_zero();
+  if (is_omitted_zero) return ReplyOutcome::unclear;
+  return chosen != nullptr && chosen->shown() == candidate->shown() ? ReplyOutcome::yes
+                                                                    : ReplyOutcome::no;
+}
+
+}  // namespace
+
+std::set<std::string> remarks_in(const Tree& body) {
+  std::set<std::string> paths;
+  for (const auto& [path, value] : fields_of(body)) {
+    const bool is_remark = value->kind == Tree::Kind::flag || value->kind == Tree::Kind::text;
+    if (is_remark && !value->is_zero() && !value->integer()) paths.insert(path);
+  }
+  return paths;
+}
+
+ReplyOutcome outcome_of(const CallRule& rule, const Call& reply, std::int64_t asked_in,
+                        const ConfirmedReplies& confirmed) {
+  RAFT_ASSERT(is_reply(rule.type) && reply.body.kind != Tree::Kind::null);
+  const Selector& success = rule.success;
+  const Tree& body = reply.body;
+  if (const auto by_name = reply.is_error ? std::nullopt : outcome_by_name(rule, reply, asked_in))
+    return *by_name;
+  if (success.is_mapped() && states_yes(success, body))
+    return reply.is_error ? ReplyOutcome::unclear : ReplyOutcome::yes;
+
+  const bool states_term = rule.term.raw(body) > 0;
+  // Some servers send a rejection with a status such as 409.
+  if (reply.is_error) return states_term ? ReplyOutcome::no : ReplyOutcome::nothing;
+  const bool has_outcome = success.is_constant() || body.find(success.path) != nullptr;
+  const bool has_term = body.find(rule.term.path) != nullptr;
+  const bool has_new_remark = !std::ranges::includes(confirmed.remarks, remarks_in(body));
+  if (has_new_remark && !has_outcome && !has_term) return ReplyOutcome::nothing;
+
+  // No survey has seen this reply say no, which it may do by any flag.
+  const bool has_unread_flag = rule.type == WireType::install_snapshot_reply &&
+                               (!success.is_mapped() || success.is_constant()) &&
+                               std::ranges::any_of(fields_of(body), [](const NamedValue& field) {
+                                 return field.value->kind == Tree::Kind::flag;
+                               });
+  if (!success.is_mapped() || success.holds(body)) {
+    if (has_unread_flag && !confirmed.stated.contains(std::string(name_of(rule.type))))
+      return ReplyOutcome::unclear;
+    const bool is_listed_word = success.is_negated && has_outcome;
+    return has_new_remark && !is_listed_word ? ReplyOutcome::unclear : ReplyOutcome::yes;
+  }
+  const bool is_guess = !confirmed.stated.contains(std::string(name_of(rule.type)));
+  return is_guess && is_unknown_word(success, body, confirmed) ? ReplyOutcome::unclear
+                                                               : ReplyOutcome::no;
+}
+
+}  // namespace node::rpc
