@@ -21,10 +21,12 @@ squall_part(json PRIVATE simdjson::simdjson)
 squall_part(linearizability PUBLIC proxy_wire PRIVATE text)
 squall_part(history PUBLIC linearizability PRIVATE text)
 squall_part(evidence PUBLIC node_server node_output json proxy PRIVATE zstd Threads::Threads)
-squall_part(replay PUBLIC evidence)
+squall_part(catalog PUBLIC node_protocol)
+squall_part(replay PUBLIC evidence catalog)
 squall_part(policy PUBLIC replay)
 squall_part(workloads PUBLIC policy history)
-squall_part(scenario PUBLIC workloads PRIVATE yaml-cpp::yaml-cpp)
+squall_part(scenario HEADERS node/wire/rpc/formats.h PUBLIC catalog proxy_faults
+  PRIVATE proxy_diagnostics yaml-cpp::yaml-cpp)
 squall_part(supervisor HEADERS orchestrator/evidence/harness_error.h PUBLIC node_server proxy_edge
   node_process PRIVATE raft_assert PkgConfig::SECCOMP zydis Threads::Threads)
 set(cpu other)
@@ -50,7 +52,7 @@ endif()
 squall_pch(model_pch HEADERS ${model_headers})
 target_include_directories(model_pch PRIVATE ${CMAKE_SOURCE_DIR})
 
-squall_part(cluster PCH model_pch PUBLIC scenario evidence node_hosts proxy
+squall_part(cluster PCH model_pch PUBLIC scenario workloads node_hosts proxy
   PRIVATE supervisor Threads::Threads)
 if(SQUALL_SANITIZE)
   target_compile_definitions(cluster PRIVATE SQUALL_SANITIZED)
@@ -128,7 +130,7 @@ file(CREATE_LINK ../../../bin/squall-step ${CMAKE_BINARY_DIR}/lib/squall/for_tes
 
 squall_use_pch(model_pch squall)
 squall_optimize("${SQUALL_COLD}" node_process node_output node_decoders node_rpc node_client
-  node_hosts node_loop text policy workloads scenario supervisor inspect run traces report engine
+  node_hosts node_loop text catalog policy workloads scenario supervisor inspect run traces report engine
   debugging search web commands squall step_command squall-step squall-client squall-node squall-proxy)
 squall_optimize(-O1 history)
 

@@ -6,12 +6,9 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/checks/checks.h"
-#include "orchestrator/checks/clients/from_clients.h"
 #include "orchestrator/checks/ruling.h"
-#include "orchestrator/checks/servers/from_servers.h"
-#include "orchestrator/checks/wire/wire_check.h"
-#include "orchestrator/scenario/check_names.h"
 #include "orchestrator/workloads/analysis.h"
 #include "orchestrator/workloads/workload.h"
 #include "raft/assert.h"
@@ -19,67 +16,20 @@
 namespace checks {
 namespace {
 
-namespace offer = evidence::offer;
-constexpr unsigned kAnyKind = 0;
-
-struct Maker {
-  const char* name = nullptr;
-  std::unique_ptr<Check> (*make)() = nullptr;
-  unsigned needs = 0;
-  bool rests_on_absence = false;
-  std::optional<evidence::Fact> relies_on{};
-};
-
 class DoesNotApply final : public Check {
   Conclusion conclude(const Ending&) override { return {{}, {}, false}; }
 };
 
-// Of the rows with one name, the first one whose evidence is offered judges.
-constexpr Maker kChecks[] = {
-    {"election_safety", election_safety, offer::kRoles},
-    {"log_matching", log_matching, offer::kCommits},
-    {"leader_completeness", leader_completeness, offer::kCommits},
-    {"state_machine_safety", state_machine_safety, offer::kApplied},
-    {"digests_recomputed", digests_recomputed, offer::kStore},
-    {"commit_safety", commit_safety, offer::kCommits},
-    {"configuration_changes", configuration_changes, offer::kCauses},
-    {"no_impossible_message", no_impossible_message, offer::kCauses},
-    {"messages_as_sent", messages_as_sent, offer::kCauses},
-    {"conformance", conformance, offer::kCauses},
-    {"acknowledged_when_durable", acknowledged_when_durable, offer::kCommits},
-    {"acknowledged_writes_survive", acknowledged_writes_survive, offer::kStore},
-    {"exactly_once", exactly_once, offer::kStore},
-    {"no_stale_read", no_stale_read, offer::kStore},
-    {"monotonic_sessions", monotonic_sessions, offer::kApplied},
-    {"linearizable", linearizable, offer::kRequests},
-    {"liveness", liveness, offer::kCauses, true, evidence::Fact::end_of_slowness},
-    {"convergence", convergence, offer::kStore, true},
-    {"no_crash", no_crash, kAnyKind},
-    {"within_limits", within_limits, offer::kCauses, true},
-    {"acknowledged_writes_survive", from_clients::acknowledged_writes_survive, offer::kRequests},
-    {"exactly_once", from_clients::exactly_once, offer::kSessions},
-    {"no_stale_read", from_clients::no_stale_read, offer::kRequests},
-    {"liveness", from_clients::liveness, offer::kRequests, true},
-    {"convergence", from_clients::convergence, offer::kRequests, true},
-    {"election_safety", from_wire::election_safety, offer::kTerms},
-    {"election_safety", from_wire::election_safety, offer::kWire},
-    {"log_matching", from_wire::log_matching, offer::kWire},
-    {"leader_completeness", from_wire::leader_completeness, offer::kWire},
-    {"commit_safety", from_wire::commit_safety, offer::kWire},
-    {"configuration_changes", from_wire::configuration_changes, offer::kWire},
-    {"acknowledged_when_durable", from_wire::acknowledged_when_durable, offer::kWire},
-    {"conformance", from_wire::conformance, offer::kWire},
-    {"state_machine_safety", from_servers::state_machine_safety, offer::kReplicas},
-};
-
-constexpr bool has_maker(std::string_view name) {
-  return std::ranges::any_of(kChecks, [name](const Maker& maker) { return maker.name == name; });
+constexpr bool has_maker(const CheckTraits& check) {
+  const bool is_made_by_judge = check.runs >= CheckTraits::on_own_store;
+  return is_made_by_judge != std::ranges::contains(kCheckMakers, check.name, &CheckMaker::name);
 }
-constexpr bool has_known_name(const Maker& maker) {
-  return std::ranges::count(scenario::kCheckNames, std::string_view(maker.name)) == 1;
+constexpr bool has_traits(const CheckMaker& maker) {
+  return std::ranges::count(kCheckTraits, maker.name, &CheckTraits::name) == 1;
 }
-static_assert(std::ranges::all_of(scenario::kCheckNames, has_maker), "a check has no row here");
-static_assert(std::ranges::all_of(kChecks, has_known_name), "scenarios cannot name a check");
+static_assert(std::ranges::all_of(kCheckTraits, has_maker), "a check has no row in checks.h");
+static_assert(std::ranges::all_of(kCheckMakers, has_traits),
+              "a check has no row in check_traits.h");
 
 // It never stops a run, since only the whole run tells how much was lost.
 class OfWorkload final : public Check {
@@ -94,24 +44,11 @@ class OfWorkload final : public Check {
   Conclusion conclude(const Ending&) override {
     const workloads::Record& record = recorder_.record();
     if (!record.unreadable.empty()) return cannot_tell(record.unreadable);
-    return workload_.check(record, model()).findings;
+    return implementation_of(workload_).check(record, model()).findings;
   }
 
   const workloads::Descriptor& workload_;
   workloads::Recorder recorder_;
-};
-
-constexpr Maker kMandatory[] = {
-    {"tests", from_servers::tests, kAnyKind},
-    {"expectations", expectations, kAnyKind, true},
-    {"declared_evidence", from_servers::declared_evidence, kAnyKind},
-    {"faults_took_effect", faults_took_effect, kAnyKind},
-    {"disk_faults_took_effect", disk_faults_took_effect, kAnyKind},
-    {"service_met_faults", from_clients::service_met_faults, kAnyKind},
-    {"only_written_values", from_clients::only_written_values, kAnyKind},
-    {"conservation", conservation, kAnyKind},
-    {"no_livelock", no_livelock, kAnyKind},
-    {"forbidden_output", from_servers::forbidden_output, kAnyKind},
 };
 
 // A rule that was broken was judged, whether or not something has excused that.
@@ -203,13 +140,11 @@ squall::Result<std::vector<NamedCheck>> make_checks(const std::vector<std::strin
                                                     const replay::Replay& run) {
   std::vector<NamedCheck> checks;
   for (const std::string& name : names) {
-    const auto* maker = std::find_if(std::begin(kChecks), std::end(kChecks),
-                                     [&](const Maker& m) { return m.name == name; });
-    if (maker == std::end(kChecks))
+    if (traits_of(name).runs != CheckTraits::if_chosen)
       return squall::Error{fmt::format("there is no check '{}'", name)};
-    maker = std::find_if(maker, std::end(kChecks),
-                         [&](const Maker& m) { return m.name == name && run.offers(m.needs); });
-    const bool applies = maker != std::end(kChecks);
+    const auto* maker = std::ranges::find_if(
+        kCheckMakers, [&](const CheckMaker& m) { return m.name == name && run.offers(m.needs); });
+    const bool applies = maker != std::end(kCheckMakers);
     checks.push_back({name, applies ? maker->make() : std::make_unique<DoesNotApply>(),
                       applies && maker->rests_on_absence,
                       applies ? maker->relies_on : std::nullopt});
@@ -229,8 +164,10 @@ std::optional<NamedCheck> make_workload_check(std::string_view workload,
 
 std::vector<NamedCheck> make_mandatory_checks(const replay::Replay& run) {
   std::vector<NamedCheck> checks;
-  for (const Maker& maker : kMandatory) {
-    checks.push_back({maker.name, maker.make(), maker.rests_on_absence, maker.relies_on});
+  for (const CheckMaker& maker : kCheckMakers) {
+    if (traits_of(maker.name).runs == CheckTraits::if_chosen) continue;
+    checks.push_back(
+        {std::string(maker.name), maker.make(), maker.rests_on_absence, maker.relies_on});
     checks.back().check->attach(run);
   }
   return checks;

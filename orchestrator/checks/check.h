@@ -91,7 +91,7 @@ struct NamedCheck {
   // The check is not applicable to a run whose format does not record this.
   std::optional<evidence::Fact> relies_on{};
 };
-// Fails if a name is not in scenario::check_names(). A check is not applicable unless `run` offers
+// Fails if a name is not in checks::check_names(). A check is not applicable unless `run` offers
 // the evidence that it needs.
 squall::Result<std::vector<NamedCheck>> make_checks(const std::vector<std::string>& names,
                                                     const replay::Replay& run);

@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/scenario/check_names.h"
 
 namespace checks {
 
@@ -108,7 +108,7 @@ Result ForeignTrace::finish(const std::string& doubt) {
   judge_completeness();
   Result result;
   result.numbers.peers = static_cast<unsigned>(nodes_.size());
-  for (const std::string& name : scenario::check_names()) {
+  for (const std::string& name : checks::check_names()) {
     CheckResult& check =
         result.checks.emplace_back(CheckResult{name, Verdict::not_applicable, {}, {}, {}});
     if (!judged_.contains(name)) continue;

@@ -7,8 +7,8 @@
 #include <map>
 #include <set>
 
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/checks/judge.h"
-#include "orchestrator/policy/shared_rules.h"
 
 namespace checks {
 

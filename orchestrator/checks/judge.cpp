@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/checks/check.h"
 #include "orchestrator/checks/consistency/comparison.h"
 #include "orchestrator/checks/disk/files.h"
@@ -12,7 +13,6 @@
 #include "orchestrator/checks/run_facts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
-#include "orchestrator/scenario/check_names.h"
 #include "orchestrator/workloads/workload.h"
 #include "raft/assert.h"
 
@@ -35,9 +35,7 @@ std::optional<CheckResult> doubt_on_replies(const replay::Replay& run) {
 
 // A missed premise ends the run, so other checks may have had nothing to see. That is no doubt.
 bool has_doubt_of_its_own(const CheckResult& check) {
-  const bool is_about_evidence = check.name == "evidence" || check.name == "declared_evidence" ||
-                                 check.name == "checks" || check.name == "replies" ||
-                                 check.name == "no_crash";
+  const bool is_about_evidence = is_about(check.name, about::kEvidence | about::kCrashes);
   return check.verdict == Verdict::unknown && (is_about_evidence || !check.excused.empty());
 }
 
@@ -116,11 +114,11 @@ class Judge::Impl final : public evidence::Observer {
     // After a convergence, the check compares the lines that nodes with squall's store log when
     // they stop.
     return std::ranges::any_of(checks_, [this](const NamedCheck& c) {
-      if (c.name == "no_crash") {
+      if (is_about(c.name, about::kCrashes)) {
         return std::ranges::any_of(c.check->finish(c.name, {true, {}}).broken,
                                    [](const BrokenRule& one) { return one.rule != kCrashed.id; });
       }
-      const bool can_conclude = c.name == "liveness" || !replay_.end().converged() ||
+      const bool can_conclude = is_about(c.name, about::kOutages) || !replay_.end().converged() ||
                                 !replay_.offers(evidence::offer::kStore);
       return c.check->failed() ||
              (can_conclude && c.check->finish(c.name, {true, {}}).verdict == Verdict::fail);
@@ -189,19 +187,17 @@ class Judge::Impl final : public evidence::Observer {
 
   void choose_checks() {
     const auto& started = facts_.started();
-    if (!replay_.offers(evidence::offer::kStore)) {  // the files have a format of their own
-      std::erase_if(mandatory_, [](const NamedCheck& c) { return c.name == "files"; });
-    } else {  // no program has squall's store, and a check costs time for each event
-      std::erase_if(mandatory_, [](const NamedCheck& c) {
-        return c.name == "no_livelock" || c.name == "forbidden_output" || c.name == "tests" ||
-               c.name == "declared_evidence";
-      });
-    }
-    auto checks = make_checks(
-        started && started->checks ? *started->checks : scenario::check_names(), replay_);
+    // No program has squall's store and its files, and a check costs time for each event.
+    const CheckTraits::Runs elsewhere = replay_.offers(evidence::offer::kStore)
+                                            ? CheckTraits::on_programs
+                                            : CheckTraits::on_own_store;
+    std::erase_if(mandatory_,
+                  [&](const NamedCheck& c) { return traits_of(c.name).runs == elsewhere; });
+    auto checks =
+        make_checks(started && started->checks ? *started->checks : checks::check_names(), replay_);
     if (!checks) {
       unknown_check_ = checks.error();
-      checks = make_checks(scenario::check_names(), replay_);
+      checks = make_checks(checks::check_names(), replay_);
     }
     checks_ = *std::move(checks);
     if (!only_check_.empty()) {
@@ -212,7 +208,7 @@ class Judge::Impl final : public evidence::Observer {
     }
     if (judges_only_progress_) {
       std::erase_if(checks_, [](const NamedCheck& c) {
-        return c.name != "liveness" && c.name != "convergence" && c.name != "no_crash";
+        return !is_about(c.name, about::kProgress | about::kCrashes);
       });
       return;
     }

@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "node/protocol/test_case.h"
+#include "orchestrator/catalog/points.h"
 #include "orchestrator/checks/growth.h"
 #include "orchestrator/checks/operations.h"
 #include "orchestrator/evidence/events.h"
-#include "orchestrator/policy/points.h"
 #include "orchestrator/policy/verdict.h"
 #include "orchestrator/replay/horizon.h"
 

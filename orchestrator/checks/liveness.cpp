@@ -35,6 +35,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/checks/liveness/blocked_leaders.h"
 #include "orchestrator/checks/liveness/degraded_periods.h"
@@ -43,7 +44,6 @@
 #include "orchestrator/checks/liveness/throughput.h"
 #include "orchestrator/checks/liveness/waits.h"
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/policy/shared_rules.h"
 #include "proxy/wire/seconds.h"
 
 namespace checks {

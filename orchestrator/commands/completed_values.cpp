@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/commands/explain.h"
-#include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
@@ -15,7 +15,7 @@ namespace commands {
 ValueLists completed_values() {
   ValueLists lists;
   lists["kinds"].insert_range(scenario::shipped_kinds());
-  lists["checks"].insert_range(scenario::check_names());
+  lists["checks"].insert_range(checks::check_names());
   for (const search::Motif& motif : search::plain_faults().motifs)
     lists["faults"].insert(motif.name);
   // The titles of some sections are phrases, which the shell would split.

@@ -8,9 +8,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/catalog/points.h"
+#include "orchestrator/catalog/rule.h"
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/policy/points.h"
-#include "orchestrator/policy/rule.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/reference.h"
 #include "orchestrator/scenario/suggest.h"

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/checks/guilty_node.h"
 #include "orchestrator/checks/judge.h"
 #include "orchestrator/evidence/look_up.h"
@@ -51,7 +52,8 @@ Stop before_violation(const Recording& recording) {
     if (const auto first = before_line(recording, check->lines.front())) stop = *first;
   }
   stop.node = checks::guilty_node(recording.folder, *check);
-  if (check->name == "no_crash") stop.at = time_before_crash(recording, stop);
+  if (checks::is_about(check->name, checks::about::kCrashes))
+    stop.at = time_before_crash(recording, stop);
   if (stop.at > recording.length) stop = {recording.length, stop.node, "the end of the run"};
   stop.reason += fmt::format(" ({})", check->broken.empty() ? check->name : check->broken[0].rule);
   return stop;

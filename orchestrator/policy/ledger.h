@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "orchestrator/policy/rule.h"
+#include "orchestrator/catalog/rule.h"
 #include "orchestrator/policy/verdict.h"
 
 namespace checks {

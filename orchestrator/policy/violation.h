@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "node/disk/faults.h"
-#include "orchestrator/policy/shared_rules.h"
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/policy/verdict.h"
 
 namespace checks {

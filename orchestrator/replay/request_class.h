@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "node/protocol/protocol.h"
+#include "orchestrator/catalog/workloads.h"
 #include "raft/types.h"
 
 namespace replay {
@@ -22,9 +23,9 @@ struct RequestClass {
   friend auto operator<=>(const RequestClass&, const RequestClass&) = default;
 };
 // This one has the requests of all others. It shows an outage in which a client alternates.
-inline const RequestClass kOperations{"operations", "operation"};
-inline const RequestClass kWrites{"writes", "write"};
-inline const RequestClass kReads{"reads", "read", true};
+inline const RequestClass kOperations{workloads::kUsualClasses[0], "operation"};
+inline const RequestClass kWrites{workloads::kUsualClasses[1], "write"};
+inline const RequestClass kReads{workloads::kUsualClasses[2], "read", true};
 
 // Nothing if the operation shows no service.
 using Classifier = std::optional<RequestClass> (*)(const node::Operation&);

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/checks/amounts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
@@ -59,26 +60,19 @@ struct Problem {
   }
 };
 
-// On a server, these checks judge its messages (checks/wire/).
-bool is_of_raft(const Problem& problem) {
-  constexpr std::string_view kChecks[] = {
-      "election_safety", "log_matching",          "leader_completeness",      "commit_safety",
-      "conformance",     "configuration_changes", "acknowledged_when_durable"};
-  return std::ranges::count(kChecks, problem.check->name) > 0;
-}
-
 // A symptom's first line is often innocent and early, such as the write that is lost later. So a
 // wrong message goes before every symptom. A server's own crash is none, and keeps its place.
 void put_wrong_message_first(std::vector<Problem>& failures) {
   const auto names_mistake = [](const Problem& one) {
-    return is_of_raft(one) || std::ranges::any_of(one.check->broken, [](const auto& broken) {
+    return checks::is_about(one.check->name, checks::about::kRaft) ||
+           std::ranges::any_of(one.check->broken, [](const auto& broken) {
              return broken.rule == "only_written_values.refused_write";
            });
   };
   if (std::ranges::none_of(failures, names_mistake)) return;
   const auto cause = std::ranges::find_if(failures, [&](const Problem& one) {
-    return names_mistake(one) || one.check->name == "no_crash" ||
-           one.check->name == "forbidden_output";
+    return names_mistake(one) ||
+           checks::is_about(one.check->name, checks::about::kCrashes | checks::about::kOutput);
   });
   std::rotate(failures.begin(), cause, cause + 1);
 }
@@ -248,10 +242,14 @@ std::string account_of_pass(const checks::Result& result, bool colour) {
                   evidence::count(numbers.messages, "message"));
   if (numbers.committed > 0) tested += ", " + evidence::count(numbers.committed, "commit");
   std::string out = row(Verdict::pass, tested, colour);
-  const auto tests = std::ranges::find(passed, "tests", &CheckResult::name);
+  const auto passed_about = [&passed](unsigned subject) {
+    return std::ranges::find_if(
+        passed, [subject](auto* one) { return checks::is_about(one->name, subject); });
+  };
+  const auto tests = passed_about(checks::about::kTests);
   const auto not_applicable = with_verdict(result, Verdict::not_applicable);
   if (tests != passed.end()) out += row(Verdict::pass, "tests: " + (*tests)->saw, colour);
-  const auto points = std::ranges::find(passed, "points", &CheckResult::name);
+  const auto points = passed_about(checks::about::kPoints);
   if (points != passed.end()) out += row(Verdict::pass, "reached " + (*points)->saw, colour);
   // If tests stand in for a driver, the caller says in plain words what that leaves unchecked.
   if (!not_applicable.empty() && (tests == passed.end() || result.operations.longest_outage)) {
@@ -278,7 +276,8 @@ std::string consequences(const std::vector<Problem>& found, bool colour) {
       }
       out += row(Verdict::fail, found[i].heading(), colour);
       // No other line tells the cause of this crash.
-      if (check.name == "no_crash" && !check.broken.empty() && !check.broken.front().detail.empty())
+      if (checks::is_about(check.name, checks::about::kCrashes) && !check.broken.empty() &&
+          !check.broken.front().detail.empty())
         out += capped(indented(check.broken.front().detail, kNameColumn), 3);
     }
   }
@@ -353,9 +352,9 @@ std::string full_account(const checks::Result& result, const std::filesystem::pa
 // An impossible step, a node that was ended from outside or damaged evidence leaves other checks
 // with nothing to judge. The reader needs the cause.
 std::ptrdiff_t rank_of_unknown(std::string_view check) {
-  constexpr std::string_view kCauses[] = {"declared_evidence", "expectations", "no_crash",
-                                          "evidence"};
-  return std::find(std::begin(kCauses), std::end(kCauses), check) - std::begin(kCauses);
+  using namespace checks::about;
+  constexpr std::array kCauses{kDeclaredEvidence, kSteps, kCrashes, kEvidenceFiles};
+  return std::ranges::find(kCauses, checks::traits_of(check).subject) - kCauses.begin();
 }
 
 Reason reason_for(const checks::Result& result, const std::filesystem::path& folder) {

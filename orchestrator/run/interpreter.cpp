@@ -8,6 +8,7 @@
 
 #include "node/output/crash.h"
 #include "node/output/crash_identity.h"
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/conditions/resource_limits.h"
 #include "orchestrator/run/conditions/thresholds.h"
@@ -406,10 +407,9 @@ void Interpreter::check_invariants() {
   };
   const Workload* workload = context_.workload();
   // A scenario that leaves out election_safety wants to see the consequences of two leaders.
-  const std::vector<std::string>& checks = context_.scenario().checks;
   const auto& two = context_.view().two_leaders();
   if (two && context_.roles_on_wire() == nullptr &&
-      (checks.empty() || std::count(checks.begin(), checks.end(), "election_safety") > 0)) {
+      checks::has_check_about(scenario_.checks, checks::about::kLeaders)) {
     violated("no term has two leaders", *two);
   } else if (workload && workload->model().violation()) {
     violated(workload->model().invariant(), *workload->model().violation());

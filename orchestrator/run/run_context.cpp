@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/run/conditions/watched.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
@@ -50,8 +51,7 @@ RunContext::RunContext(const scenario::Scenario& scenario)
   if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
     if (kind->server().has_client) unclear_replies_.emplace();
-  const bool checks_agreement =
-      scenario.checks.empty() || std::ranges::count(scenario.checks, "state_machine_safety") > 0;
+  const bool checks_agreement = checks::has_check_about(scenario.checks, checks::about::kReplicas);
   if (checks_agreement && scenario::offers(scenario, scenario::can::kReplicas))
     sampler_.emplace(scenario.cluster.settings.raft.election_timeout_max);
   if (!scenario::knows_leader(scenario)) {

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "node/protocol/server_spec.h"
-#include "orchestrator/policy/shared_rules.h"
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/run/clients/clerks.h"
 #include "orchestrator/run/clients/known_writes.h"
 #include "orchestrator/run/clients/submissions.h"

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "node/protocol/requests.h"
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/run/conditions/measurements.h"
 #include "orchestrator/run/run_context.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -22,7 +23,7 @@ constexpr int kRoundsPerPeriod = 4;  // once a probe has failed
 bool can_be_probed(const scenario::Scenario& scenario) {
   return scenario::offers(scenario, scenario::can::kRequests) &&
          !scenario::offers(scenario, scenario::can::kApplied) && !scenario::has_clerks(scenario) &&
-         (scenario.checks.empty() || std::ranges::contains(scenario.checks, "liveness"));
+         checks::has_check_about(scenario.checks, checks::about::kOutages);
 }
 
 bool limits_outages(const scenario::Scenario& scenario) {

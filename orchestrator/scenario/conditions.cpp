@@ -2,11 +2,11 @@
 // The keys of the conditions.
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/workloads.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
-#include "orchestrator/workloads/workload.h"
 
 namespace scenario {
 namespace {

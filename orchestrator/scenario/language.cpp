@@ -7,8 +7,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "orchestrator/policy/points.h"
-#include "orchestrator/scenario/check_names.h"
+#include "orchestrator/catalog/check_traits.h"
+#include "orchestrator/catalog/points.h"
+#include "orchestrator/catalog/workloads.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/start_date.h"
@@ -16,7 +17,6 @@
 #include "orchestrator/scenario/test_keys.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/values.h"
-#include "orchestrator/workloads/workload.h"
 
 namespace scenario {
 namespace {
@@ -199,7 +199,7 @@ Value finish_value(Finish& finish) {
 }
 
 Value check_name(std::string& field) {
-  const std::vector<std::string_view> names(check_names().begin(), check_names().end());
+  const std::vector<std::string_view> names(std::from_range, checks::check_names());
   return word(field, names);
 }
 

@@ -13,13 +13,13 @@
 
 #include "node/protocol/process_faults.h"
 #include "node/protocol/protocol.h"
+#include "orchestrator/catalog/workload_spec.h"
 #include "orchestrator/scenario/client_steps.h"
 #include "orchestrator/scenario/conditions.h"
 #include "orchestrator/scenario/kinds/optional_kind.h"
 #include "orchestrator/scenario/operator_steps.h"
 #include "orchestrator/scenario/target.h"
 #include "orchestrator/scenario/tests.h"
-#include "orchestrator/workloads/spec.h"
 #include "proxy/faults.h"
 #include "proxy/selection.h"
 #include "proxy/wire/envelope.h"
@@ -384,7 +384,7 @@ struct Scenario {
   std::vector<std::string> tags{};
   // Settings that the kinds must understand, not only ignore, or `time_scale`.
   std::vector<std::string> needs{};
-  std::vector<std::string> points{};    // that a pass must reach, see policy/points.h
+  std::vector<std::string> points{};    // that a pass must reach, see catalog/points.h
   std::vector<unsigned> other_sizes{};  // at which it runs for a kind of a fixed size
   std::uint64_t seed = 1;
   ClusterSpec cluster{};

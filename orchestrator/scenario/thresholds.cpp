@@ -7,10 +7,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/catalog/workloads.h"
 #include "orchestrator/scenario/kinds/word_needs.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
-#include "orchestrator/workloads/workload.h"
 
 namespace scenario {
 namespace {

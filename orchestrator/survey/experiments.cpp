@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <set>
 
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/policy/ledger.h"
-#include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"

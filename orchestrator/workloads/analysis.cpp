@@ -32,8 +32,9 @@ Violation& Analysis::add(const Metric& metric, std::string account,
 Picture picture_of(const Record& record) {
   const Descriptor* workload = named(record.workload);
   if (workload == nullptr || !record.unreadable.empty()) return {};
-  return picture_of(workload->check(record, checks::model_of(record.incidents.promises())),
-                    record.incidents);
+  return picture_of(
+      implementation_of(*workload).check(record, checks::model_of(record.incidents.promises())),
+      record.incidents);
 }
 
 Picture picture_of(Analysis analysis, const replay::Incidents& incidents) {

@@ -7,7 +7,7 @@
 
 namespace workloads {
 
-extern const Descriptor kSet, kTransactions, kLocks, kWatch, kQueue;
+extern const Implementation kSet, kTransactions, kLocks, kWatch, kQueue;
 
 Analysis decide_set(const Record& record, const checks::Model& model);
 Analysis decide_transactions(const Record& record, const checks::Model& model);

@@ -9,40 +9,11 @@
 
 namespace workloads {
 
-std::span<const Descriptor* const> all() {
+const Implementation& implementation_of(const Descriptor& workload) {
   static constexpr std::array kAll{&kSet, &kTransactions, &kLocks, &kWatch, &kQueue};
-  return kAll;
-}
-
-std::vector<std::string_view> names() {
-  std::vector<std::string_view> found;
-  std::ranges::transform(all(), std::back_inserter(found), &Descriptor::name);
-  return found;
-}
-
-std::vector<std::string_view> names_with_registers() {
-  std::vector<std::string_view> found = names();
-  found.insert(found.begin(), kRegisters);
-  return found;
-}
-
-const Descriptor* named(std::string_view name) {
-  const auto found = std::ranges::find(all(), name, &Descriptor::name);
-  return found == all().end() ? nullptr : *found;
-}
-
-constexpr auto kFirstType = static_cast<std::uint8_t>(WorkloadSpec::Type::first_described);
-
-const Descriptor* of_type(WorkloadSpec::Type type) {
-  const auto number = static_cast<std::size_t>(type);
-  RAFT_ASSERT(number < kFirstType + all().size());
-  return number < kFirstType ? nullptr : all()[number - kFirstType];
-}
-
-WorkloadSpec::Type type_named(std::string_view name) {
-  const auto found = std::ranges::find(all(), name, &Descriptor::name);
-  RAFT_ASSERT(found != all().end());
-  return static_cast<WorkloadSpec::Type>(kFirstType + (found - all().begin()));
+  const auto found = std::ranges::find(kAll, workload.name, &Implementation::name);
+  RAFT_ASSERT(found != kAll.end());
+  return **found;
 }
 
 node::Operation operation_with(node::OpKind kind, std::string key,
@@ -72,16 +43,6 @@ std::optional<replay::RequestClass> class_of(const node::Operation& operation) {
     return {{own->name, own->noun, own->reads, operation.key}};
   }
   return replay::read_or_write(operation);
-}
-
-std::vector<std::string_view> class_names() {
-  std::vector<std::string_view> all_names{replay::kOperations.name, replay::kWrites.name,
-                                          replay::kReads.name};
-  for (const Descriptor* workload : all()) {
-    for (const OperationClass& own : workload->classes)
-      if (!own.name.empty()) all_names.push_back(own.name);
-  }
-  return all_names;
 }
 
 }  // namespace workloads

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A workload beyond registers is one descriptor, in a folder with its generator and its check.
-// The scenario language, kind files, the soak, `kinds --verify` and the reports know only this.
+// A workload beyond registers has a descriptor in the catalog, and a folder here with its
+// generator, its check and its picture.
 #pragma once
 
 #include <memory>
@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "node/protocol/requests.h"
+#include "orchestrator/catalog/workloads.h"
 #include "orchestrator/evidence/run_events.h"
 #include "orchestrator/replay/service.h"
-#include "orchestrator/workloads/spec.h"
 #include "raft/random.h"
 
 namespace checks {
@@ -61,51 +61,15 @@ class OperationGenerator {
   virtual std::vector<node::Operation> reads_of_all() const { return {}; }
 };
 
-// How outages are measured for an operation that is no plain read or write.
-struct OperationClass {
-  node::OpKind kind{};
-  // Each key is a queue, with a class of this name. Empty: the operation shows no service.
-  std::string_view name{};
-  std::string_view noun{};
-  bool reads = false;
-};
-
-struct Descriptor {
-  std::string_view name;      // of its `type`, and of its check
-  std::string_view activity;  // completes "clients that ..."
-  Mix mix{50, 50, 0, 0};
-  std::array<std::string_view, 4> own_keys{};  // of `workload`; no other type accepts them
-  std::string_view why_two_clients{};          // empty if one is enough
+struct Implementation {
+  std::string_view name;  // of its descriptor
   std::unique_ptr<OperationGenerator> (*generator)(const WorkloadSpec&, unsigned nodes) = nullptr;
   Analysis (*check)(const Record&, const checks::Model&) = nullptr;
-  bool cites_final_reads = false;     // so only the first line of a violation dates it
-  bool has_isolation_levels = false;  // `check-history --consistency` may choose another
-
-  std::span<const OperationClass> classes{};
-
-  // Its step of `kinds --verify`.
-  struct Verification {
-    std::string_view title;
-    std::string_view advice;
-    std::string_view steps = "- sleep: 1s";
-  } verification{};
 };
-
-// The name of all types without a descriptor, in a soak.
-inline constexpr std::string_view kRegisters = "register";
-
-std::span<const Descriptor* const> all();
-std::vector<std::string_view> names();
-std::vector<std::string_view> names_with_registers();
-// Both return null for registers.
-const Descriptor* named(std::string_view name);
-const Descriptor* of_type(WorkloadSpec::Type type);
-// Precondition: a descriptor has the name.
-WorkloadSpec::Type type_named(std::string_view name);
+const Implementation& implementation_of(const Descriptor& workload);
 
 // Nothing if the operation shows no service.
 std::optional<replay::RequestClass> class_of(const node::Operation& operation);
-std::vector<std::string_view> class_names();
 
 template <class Generator>
 std::unique_ptr<OperationGenerator> make(const WorkloadSpec& spec, unsigned nodes) {

@@ -18,6 +18,7 @@
 #include <fmt/format.h>
 
 #include "node/protocol/requests.h"
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/checks/clients/from_clients.h"
 #include "raft/assert.h"
 
@@ -81,7 +82,7 @@ class ServiceMetFaults final : public Check {
   };
 
   void note(const evidence::RunStarted& started, raft::Time) {
-    judges_history_ = !started.checks || std::ranges::contains(*started.checks, "linearizable") ||
+    judges_history_ = !started.checks || has_check_about(*started.checks, about::kHistory) ||
                       !started.workload.empty();
   }
   void note(const evidence::Expectation& expectation, raft::Time) {

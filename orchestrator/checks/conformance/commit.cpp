@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/checks/conformance/guards.h"
-#include "orchestrator/policy/shared_rules.h"
 
 namespace checks::spec {
 namespace {

@@ -3,8 +3,8 @@
 // (dissertation, 9.6), CheckQuorum (6.2) and elections that a leadership transfer starts (3.10).
 #include <algorithm>
 
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/checks/conformance/guards.h"
-#include "orchestrator/policy/shared_rules.h"
 
 namespace checks::spec {
 namespace {

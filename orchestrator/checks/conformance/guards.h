@@ -12,8 +12,8 @@
 #include <optional>
 #include <string>
 
+#include "orchestrator/catalog/rule.h"
 #include "orchestrator/checks/conformance/state.h"
-#include "orchestrator/policy/rule.h"
 
 namespace checks::spec {
 

@@ -3,8 +3,8 @@
 // rejected entries, and the leader's record of each follower's progress.
 #include <algorithm>
 
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/checks/conformance/guards.h"
-#include "orchestrator/policy/shared_rules.h"
 
 namespace checks::spec {
 namespace {

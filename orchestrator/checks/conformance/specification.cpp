@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/checks/conformance/specification.h"
 
-#include "orchestrator/policy/shared_rules.h"
+#include "orchestrator/catalog/shared_rules.h"
 
 namespace checks::spec {
 namespace {

@@ -3,8 +3,8 @@
 // leader stickiness (4.2.3).
 #include <algorithm>
 
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/checks/conformance/guards.h"
-#include "orchestrator/policy/shared_rules.h"
 
 namespace checks::spec {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts the cells of policy/handlers.h that the messages to one node reach.
+// Counts the cells of catalog/handlers.h that the messages to one node reach.
 //
 // A stalled connection delivers many messages at once, before the node has shown what it made of
 // the first. Each counts in the state in which Figure 2 leaves the node after those before it.
@@ -8,7 +8,7 @@
 // `append_entries.leader_newer`, and the snapshot only `install_snapshot.follower_same`.
 #pragma once
 
-#include "orchestrator/policy/handlers.h"
+#include "orchestrator/catalog/handlers.h"
 
 namespace checks {
 

@@ -9,7 +9,7 @@
 //   n2 acknowledges entry 7, and n1 announces it         commit_without_voter, since n3 lacks it
 #pragma once
 
-#include "orchestrator/policy/points.h"
+#include "orchestrator/catalog/points.h"
 #include "orchestrator/replay/wire/wire_state.h"
 
 namespace checks {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts the coverage points (policy/points.h) that a run reaches. A server shows them in its
+// Counts the coverage points (catalog/points.h) that a run reaches. A server shows them in its
 // messages, and squall's own Raft in its transitions.
 //
 // Example: n2 has acknowledged entry 7 of term 3, and has restarted since. n1 asks for its vote in

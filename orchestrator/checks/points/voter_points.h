@@ -15,7 +15,7 @@
 #include <set>
 #include <vector>
 
-#include "orchestrator/policy/points.h"
+#include "orchestrator/catalog/points.h"
 #include "orchestrator/replay/wire/wire_state.h"
 
 namespace checks {

@@ -11,8 +11,8 @@
 //   `terms`, and no leader came with a term              the same
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/checks/servers/from_servers.h"
-#include "orchestrator/policy/shared_rules.h"
 
 namespace checks::from_servers {
 namespace {

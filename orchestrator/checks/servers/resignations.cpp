@@ -12,8 +12,8 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/checks/liveness/obligations.h"
-#include "orchestrator/policy/shared_rules.h"
 #include "raft/assert.h"
 
 namespace checks::from_servers {

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/checks/judge.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/inspect/stacks.h"
@@ -51,8 +52,7 @@ std::string StackSaver::stacks_of_stopping(raft::NodeId node, raft::Duration now
 }
 
 void StackSaver::on_failed(const std::vector<std::string>& checks) {
-  has_failed_ =
-      std::ranges::contains(checks, "liveness") || std::ranges::contains(checks, "convergence");
+  has_failed_ = !checks.empty() && checks::has_check_about(checks, checks::about::kProgress);
 }
 
 // To foresee a failure of liveness, squall must read the evidence a second time. That takes little

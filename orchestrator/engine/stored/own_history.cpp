@@ -8,6 +8,7 @@
 
 #include "node/protocol/jepsen_line.h"
 #include "node/protocol/requests.h"
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/checks/amounts.h"
 #include "orchestrator/checks/judge.h"
 #include "orchestrator/engine/stored/run_folders.h"
@@ -88,7 +89,9 @@ linearizability::ReadHistory judged_by_its_check(const WorkloadRun& run) {
   bool has_verdict = false;
   for (const checks::CheckResult& check : result.checks) {
     const bool is_own = check.name == run.workload;
-    if (!is_own && check.name != "linearizable" && check.name != "evidence") continue;
+    if (!is_own &&
+        !checks::is_about(check.name, checks::about::kHistory | checks::about::kEvidenceFiles))
+      continue;
     if (check.verdict == checks::Verdict::unknown) read.doubts.push_back(check.message);
     if (check.verdict == checks::Verdict::fail)
       read.judgement->anomalies.push_back(anomaly_of(check));

@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/policy/shared_rules.h"
 
 namespace engine {
 namespace {

@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/catalog/check_traits.h"
+
 namespace engine {
 
 HandlerTable HandlerTable::of(const RunRecords& runs) {
@@ -20,7 +22,8 @@ HandlerTable HandlerTable::of(const RunRecords& runs) {
       const bool aims = run.figures.named[cell.point] > 0;
       has_aimed = has_aimed || aims;
       is_reached = is_reached || run.figures.reached[cell.point] > 0;
-      is_avoided = is_avoided || (aims && run.figures.is_skipped && run.check == "points");
+      is_avoided = is_avoided || (aims && run.figures.is_skipped &&
+                                  checks::is_about(run.check, checks::about::kPoints));
     }
     const State otherwise = is_avoided || !cell.can_occur() ? kImpossible : kNotReached;
     table.states.push_back(is_reached ? kReached : otherwise);

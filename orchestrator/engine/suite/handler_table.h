@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "orchestrator/catalog/handlers.h"
 #include "orchestrator/engine/suite/suite_report.h"
-#include "orchestrator/policy/handlers.h"
 
 namespace engine {
 

@@ -11,7 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "node/output/crash_identity.h"
-#include "orchestrator/policy/shared_rules.h"
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/combinations.h"
 #include "orchestrator/scenario/encodings.h"

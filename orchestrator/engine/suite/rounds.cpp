@@ -8,6 +8,9 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/check_traits.h"
+#include "orchestrator/catalog/handlers.h"
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/engine/explanation.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
@@ -16,9 +19,7 @@
 #include "orchestrator/engine/suite/service_meter.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
-#include "orchestrator/policy/handlers.h"
 #include "orchestrator/policy/ledger.h"
-#include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/why/why.h"
 #include "orchestrator/report/wrap.h"
@@ -146,8 +147,8 @@ bool is_outrun_by_snapshots(const FinishedRun& run, const scenario::Scenario& sc
     const checks::Point point = checks::find_point(id).value();
     return run.result.points[point] > 0 || point == conflict_replaced || point == restart_log;
   };
-  return run.reason.check == "points" && kind && kind->server().fixed.snapshot_threshold > 0 &&
-         run.result.points[snapshot_installed] > 0 &&
+  return checks::is_about(run.reason.check, checks::about::kPoints) && kind &&
+         kind->server().fixed.snapshot_threshold > 0 && run.result.points[snapshot_installed] > 0 &&
          std::ranges::all_of(scenario.points, is_settled);
 }
 
@@ -271,8 +272,9 @@ class Rounds {
       return std::nullopt;
     }
     record.figures = {run.exit_code, run.unmet_line, wall.count(), run.result.numbers};
-    const bool has_avoided_points =
-        run.result.is_not_reached && run.reason.check == "points" && may_be_avoided(scenario);
+    const bool has_avoided_points = run.result.is_not_reached &&
+                                    checks::is_about(run.reason.check, checks::about::kPoints) &&
+                                    may_be_avoided(scenario);
     record.figures.service = service_in(run, meter);
     record.figures.is_skipped =
         run.exit_code == kUnknown && (run.is_beyond_kind || has_avoided_points) && has_several_;

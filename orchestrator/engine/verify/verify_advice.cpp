@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "node/client/reply_shapes.h"
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/report/why/why.h"
 #include "orchestrator/scenario/kinds/advice.h"
 
@@ -63,8 +64,9 @@ std::optional<std::string> ambiguous_missing_of(const scenario::NodeKind& kind,
 // decoder, or a wrong pattern for its log, can make a correct server seem to break one.
 std::string fault_of_server(const scenario::NodeKind& kind, const FinishedRun& run) {
   if (run.exit_code != kFail) return {};
-  if (run.reason.check == "no_crash") return "The server is at fault: it has crashed.";
-  if (!std::ranges::contains(kChecksOfWire, run.reason.check)) return {};
+  if (checks::is_about(run.reason.check, checks::about::kCrashes))
+    return "The server is at fault: it has crashed.";
+  if (!checks::is_about(run.reason.check, kSubjectsOfWire)) return {};
   const node::WireSpec& wire = kind.server().spec.wire;
   return fmt::format(
       "The server is at fault: its messages were decoded, and they break a rule of Raft.{}{}",
@@ -77,7 +79,8 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
                        const FinishedRun& run, const Recorder& recorder, const WireSurvey* survey) {
   const scenario::NodeKind& kind = *scenario.cluster.settings.kind;
   const std::string joining = scenario::advice::joining_starts().text();
-  const bool may_have_come_early = !recorder.has_begun_steps() && run.reason.check == "no_crash" &&
+  const bool may_have_come_early = !recorder.has_begun_steps() &&
+                                   checks::is_about(run.reason.check, checks::about::kCrashes) &&
                                    kind.server().spec.starts == node::Starts::together;
   if (may_have_come_early)
     return "A node has exited before the cluster formed. If it needs the first node to be there, "
@@ -102,7 +105,7 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
   if (run.was_too_slow)
     return "The server is at fault: without any load, a node keeps itself busy. Does it retry "
            "without a pause, or forward a request to itself?";
-  if (run.reason.check == "faults_took_effect")
+  if (checks::is_about(run.reason.check, checks::about::kLinkFaults))
     return "The nodes sent each other nothing during the fault. Do they form one cluster?";
   const bool has_wrong_answer = recorder.has_wrong_answer();
   if (!has_wrong_answer && (verify_step.shows & kServes) == 0 && verify_step.word.empty() &&

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "node/wire/rpc/survey.h"
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/explanation.h"
 #include "orchestrator/engine/output/run_again.h"
@@ -37,7 +38,7 @@ void explain_failure(std::string_view advice, const FinishedRun& run, const Reco
                      Page& page) {
   print_detail(page, full_cause(run));
   if (run.folder.empty()) return;
-  const bool is_on_wire = std::ranges::contains(kChecksOfWire, run.reason.check);
+  const bool is_on_wire = checks::is_about(run.reason.check, kSubjectsOfWire);
   const std::string why = report::clue_rows(run.result);
   page.print((is_on_wire || !why.empty() ? why : recorder.quotes(kIndent)) + text_of(run.clues));
   if (const auto& replies = run.result.operations.indeterminate; !replies.empty())

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/reader.h"
@@ -170,8 +171,10 @@ scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
   scenario.cluster.settings.kind = kind;
   if (!can_read(kind)) scenario.workload.value().type = workloads::type_named("queue");
   if (!kind.takes_requests()) scenario.workload.reset();
-  if (verify_step.word == "replicas") scenario.checks.emplace_back("state_machine_safety");
-  if (verify_step.word == "wire") scenario.checks.append_range(kChecksOfWire);
+  if (verify_step.word == "replicas")
+    scenario.checks.append_range(checks::checks_about(checks::about::kReplicas));
+  if (verify_step.word == "wire")
+    scenario.checks.append_range(checks::checks_about(kSubjectsOfWire));
   if (workloads::named(verify_step.word) != nullptr)
     scenario.workload.value().type = workloads::type_named(verify_step.word);
   return scenario::fitted_to_time_scale(scenario, kind.time_scale.value_or(5));

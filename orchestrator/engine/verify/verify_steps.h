@@ -8,13 +8,13 @@
 #include <string_view>
 #include <vector>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/scenario/scenario.h"
 
 namespace engine {
 
-inline constexpr std::array kChecksOfWire{"election_safety",           "log_matching",
-                                          "leader_completeness",       "commit_safety",
-                                          "acknowledged_when_durable", "conformance"};
+// No step changes the members.
+inline constexpr unsigned kSubjectsOfWire = checks::about::kLeaders | checks::about::kLogs;
 
 // What a step shows, and others depend on.
 enum Ability : std::uint8_t { kForms = 1, kServes = 2, kNamesLeader = 4, kRestarts = 8 };

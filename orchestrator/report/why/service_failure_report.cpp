@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "node/output/crash_identity.h"
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/fields.h"
 #include "orchestrator/evidence/printed_lines.h"
@@ -26,10 +27,6 @@ constexpr std::size_t kMaxOperationsShown = 3;
 constexpr std::size_t kTraceEntriesAtEnd = 5;
 constexpr std::size_t kMaxTraceEntriesOfNodes = 8;
 constexpr std::chrono::seconds kLongWait{2};
-constexpr std::array<std::string_view, 2> kChecksOfRaft{"election_safety", "state_machine_safety"};
-constexpr std::array<std::string_view, 5> kChecksOfAnswers{
-    "linearizable", "exactly_once", "no_stale_read", "acknowledged_writes_survive",
-    "only_written_values"};
 
 using node::LineType;
 
@@ -123,12 +120,10 @@ struct ServiceEvidence final : evidence::Observer {
   std::vector<std::string> notes_of_clerks;
 };
 
-template <std::size_t Size>
-const checks::CheckResult* first_with(checks::Verdict verdict,
-                                      const std::array<std::string_view, Size>& names,
+const checks::CheckResult* first_with(checks::Verdict verdict, unsigned subjects,
                                       const checks::Result& result) {
   const auto found = std::ranges::find_if(result.checks, [&](const checks::CheckResult& check) {
-    return check.verdict == verdict && std::ranges::contains(names, check.name);
+    return check.verdict == verdict && checks::is_about(check.name, subjects);
   });
   return found == result.checks.end() ? nullptr : &*found;
 }
@@ -222,10 +217,7 @@ std::string trace_of_operation(const std::string& name, const ServiceEvidence& s
 }
 
 std::string blame_for_answers(const checks::Result& result, const ServiceEvidence& seen) {
-  const auto has_passed = [&](std::string_view name) {
-    return first_with(checks::Verdict::pass, std::array{name}, result) != nullptr;
-  };
-  if (!has_passed("state_machine_safety"))
+  if (first_with(checks::Verdict::pass, checks::about::kReplicas, result) == nullptr)
     return "The check state_machine_safety did not judge this run, so Raft or the service may be "
            "at fault.";
   if (!seen.remark.empty())
@@ -298,7 +290,8 @@ std::string blame_for_waiting(const std::string& name, const ServiceEvidence& se
 
 std::string service_failure_report(const std::filesystem::path& folder,
                                    const checks::Result& result) {
-  if (const auto* check = first_with(checks::Verdict::fail, kChecksOfRaft, result)) {
+  if (const auto* check = first_with(checks::Verdict::fail,
+                                     checks::about::kLeaders | checks::about::kReplicas, result)) {
     return indented(
         fmt::format("Raft broke its promise ({}), so the service could not keep its own.",
                     check->name),
@@ -310,14 +303,13 @@ std::string service_failure_report(const std::filesystem::path& folder,
 
   std::string blame;
   std::vector<std::string> names;
-  if (const auto* check = first_with(checks::Verdict::fail, kChecksOfAnswers, result)) {
+  if (const auto* check = first_with(checks::Verdict::fail, checks::about::kAnswers, result)) {
     blame = blame_for_answers(result, seen);
     names = operations_in(check->message, check->lines, seen);
   } else if (seen.unmet && seen.unmet->about == evidence::Expectation::About::safety) {
     blame = blame_for_answers(result, seen);
     names = operations_in(seen.unmet->observed, {}, seen);
-  } else if (first_with(checks::Verdict::fail, std::array<std::string_view, 1>{"no_crash"},
-                        result) == nullptr) {
+  } else if (first_with(checks::Verdict::fail, checks::about::kCrashes, result) == nullptr) {
     if (const std::string name = longest_unanswered(seen); !name.empty()) {
       blame = blame_for_waiting(name, seen);
       names = {name};

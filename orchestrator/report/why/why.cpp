@@ -4,9 +4,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/catalog/check_traits.h"
+#include "orchestrator/catalog/rule.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
-#include "orchestrator/policy/rule.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/text/printable.h"
@@ -106,8 +107,12 @@ const checks::CheckResult* check_to_explain(const checks::Result& result,
     return has_proof ? &*found : nullptr;
   };
   const checks::CheckResult* first = failed(reason_for(result, folder).check);
-  const checks::CheckResult* stale = failed("no_stale_read");
-  return first != nullptr && first->name == "expectations" && stale != nullptr ? stale : first;
+  const checks::CheckResult* stale =
+      failed(checks::checks_about(checks::about::kFreshness).front());
+  return first != nullptr && checks::is_about(first->name, checks::about::kSteps) &&
+                 stale != nullptr
+             ? stale
+             : first;
 }
 
 // A limit on a span of time is judged long after its outage. Nothing for any other failure.
@@ -186,11 +191,13 @@ Clues clues_from_wire(const checks::Result& result, const std::filesystem::path&
   const checks::CheckResult* check = check_to_explain(result, folder);
   if (check == nullptr) return {};
   const checks::Rule* rule = checks::find_rule(check->broken.front().rule);
-  const bool lacks_progress = rule != nullptr && (rule->rule_class == checks::Rule::timing ||
-                                                  check->name == "expectations");
+  const bool lacks_progress =
+      rule != nullptr && (rule->rule_class == checks::Rule::timing ||
+                          checks::is_about(check->name, checks::about::kSteps));
   // A missed limit cites its operations before its own line.
-  const evidence::Where failure =
-      check->name == "expectations" ? check->lines.back() : check->lines.front();
+  const evidence::Where failure = checks::is_about(check->name, checks::about::kSteps)
+                                      ? check->lines.back()
+                                      : check->lines.front();
   if (!lacks_progress && failure.file != evidence::Where::kHistory) return {};
 
   Time end{};

@@ -28,7 +28,7 @@ Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint
                    bool catches_up)
     : spec_(spec), random_(seed), catches_up_(catches_up), appended_(spec.keys) {
   if (const auto* described = workloads::of_type(spec.type))
-    usage_ = described->generator(spec, nodes);
+    usage_ = implementation_of(*described).generator(spec, nodes);
   for (std::size_t i = 0; !usage_ && i < spec.keys; ++i)
     keys_.push_back(fmt::format("k{}", i + 1));
   clients_.reserve(spec.clients);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/run/steps/member_timeout.h"
 
-#include "orchestrator/policy/shared_rules.h"
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/run/conditions/watched.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 

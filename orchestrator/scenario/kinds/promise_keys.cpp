@@ -5,9 +5,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/catalog/workloads.h"
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/values.h"
-#include "orchestrator/workloads/workload.h"
 
 namespace scenario {
 namespace {

@@ -2,7 +2,7 @@
 // The promises of a cluster are the weakest among those of its kinds.
 #include <algorithm>
 
-#include "orchestrator/policy/shared_rules.h"
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "node/protocol/promises.h"
-#include "orchestrator/policy/points.h"
+#include "orchestrator/catalog/points.h"
 #include "orchestrator/scenario/form.h"
 
 namespace scenario {

@@ -4,7 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "node/protocol/wire_message.h"
-#include "orchestrator/policy/shared_rules.h"
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/suggest.h"

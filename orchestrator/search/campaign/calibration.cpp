@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/output/scratch_folder.h"
@@ -199,7 +200,8 @@ std::string why_no_scale(const Measurement& run, const Timing& timing, unsigned 
   if (run.trial.verdict == TrialVerdict::fail || run.trial.verdict == TrialVerdict::harness_error)
     return run.trial.reason;
   if (run.successes.empty())
-    return run.trial.check == "expectations" ? run.trial.reason : "no request succeeded";
+    return checks::is_about(run.trial.check, checks::about::kSteps) ? run.trial.reason
+                                                                    : "no request succeeded";
   // The timers give the scale, and the scenarios then fail a server that does not fail over.
   if (timing.needed && election_timeout_of(run.timers)) return "";
   if (timing.needed) {

@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/points.h"
 #include "orchestrator/evidence/line_pattern.h"
-#include "orchestrator/policy/points.h"
 #include "raft/random.h"
 
 namespace search {

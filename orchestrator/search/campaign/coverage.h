@@ -2,7 +2,7 @@
 // Measures which situations a run reached, from its evidence. A point of coverage is a text that
 // begins with its family:
 //
-//   rule: log.longer_but_older                          a point of policy/points.h
+//   rule: log.longer_but_older                          a point of catalog/points.h
 //   transition: vote_denied log_behind                  a rule of Figure 2 or of an extension
 //   situation: log_truncated, follower, after pause     the same, by role and fault in force
 //   crash: before a truncation is durable               the moment of a kill

@@ -9,11 +9,12 @@
 #include <sys/resource.h>
 
 #include "node/output/crash_identity.h"
+#include "orchestrator/catalog/check_traits.h"
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/engine/explanation.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/policy/ledger.h"
-#include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -118,7 +119,8 @@ report::Reason reason_to_report(const engine::FinishedRun& run,
 std::string account_of_interrupted(const checks::Result& result) {
   std::string text;
   for (const checks::CheckResult& check : result.checks) {
-    if (check.verdict == checks::Verdict::unknown && check.name != "evidence")
+    if (check.verdict == checks::Verdict::unknown &&
+        !checks::is_about(check.name, checks::about::kEvidenceFiles))
       text += report::indented(fmt::format("not judged: {}: {}", check.name, check.message), 2);
   }
   const auto passed =

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "node/protocol/test_command.h"
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/look_up.h"
@@ -105,7 +106,8 @@ Baseline run_tests_without_faults(const scenario::Scenario& scenario,
   series.report = [&](std::uint64_t place, const Trial& trial) {
     // Any other check judges the server, and the runs with faults report that as usual.
     const auto is_of_tests = [](const std::string& signature) {
-      return signature.starts_with("tests");
+      return checks::is_about(signature.substr(0, signature.find_first_of(".: ")),
+                              checks::about::kTests);
     };
     if (trial.verdict != TrialVerdict::harness_error &&
         std::ranges::none_of(trial.signatures, is_of_tests))

@@ -3,7 +3,8 @@
 
 #include <algorithm>
 
-#include "orchestrator/policy/rule.h"
+#include "orchestrator/catalog/check_traits.h"
+#include "orchestrator/catalog/rule.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
 namespace search {
@@ -39,9 +40,8 @@ std::vector<decltype(scenario::Step::action)> premises_of_recovery(
 
 bool is_same_bug(const Trial& failure, const Trial& other) {
   if (!other.fails_with(failure.broken.at(0))) return false;
-  const std::string& check = failure.check;
   const bool is_about_progress =
-      check == "expectations" || check == "convergence" || check == "liveness";
+      checks::is_about(failure.check, checks::about::kSteps | checks::about::kProgress);
   return !is_about_progress || is_stuck_alike(failure.stuck, other.stuck);
 }
 

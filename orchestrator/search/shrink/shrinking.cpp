@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/harness_error.h"
@@ -134,7 +135,7 @@ std::string Shrinking::save(const std::filesystem::path& file, const Shrinker& s
   std::string heading =
       fmt::format("Breaks the check {} at commit {}.", inquiry_.check(), inquiry_.options().commit);
   if (rate.runs > 0) heading += fmt::format("\nWith {} it {}.", seeds, rate_text(rate));
-  if (inquiry_.check() == "expectations") {
+  if (checks::is_about(inquiry_.check(), checks::about::kSteps)) {
     heading +=
         "\nA correct cluster may fail this scenario too. Check that the remaining steps justify "
         "the expectation.";

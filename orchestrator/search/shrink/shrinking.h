@@ -2,6 +2,7 @@
 // Gives the shrinker its runs and its time, and writes its results as files.
 #pragma once
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/search/shrink/reruns.h"
 #include "orchestrator/search/shrink/shrinker.h"
 
@@ -39,7 +40,9 @@ class Shrinking {
   bool search_by_clues(const scenario::Scenario& failing, Shrinker& shrinker);
   void run_result(const scenario::Scenario& shrunk);
   // A scenario that is made to miss an expectation more often may just have become unfair.
-  bool may_raise_frequency() const { return inquiry_.check() != "expectations"; }
+  bool may_raise_frequency() const {
+    return !checks::is_about(inquiry_.check(), checks::about::kSteps);
+  }
   void throw_if_time_is_up() const;
 
   const Reruns& reruns_;

@@ -145,15 +145,6 @@ class LockGenerator final : public OperationGenerator {
 
 }  // namespace
 
-const Descriptor kLocks{
-    .name = "locks",
-    .activity = "acquire, renew and release locks with leases",
-    .own_keys = {"ttl"},
-    .generator = make<LockGenerator>,
-    .check = decide_locks,
-    .verification = {
-        "a lock has one holder, and its lease ends",
-        "A lock that is held is the error 22. Does the client library renew leases by itself?",
-        "- sleep: 2s"}};
+const Implementation kLocks{"locks", make<LockGenerator>, decide_locks};
 
 }  // namespace workloads

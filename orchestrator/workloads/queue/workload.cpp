@@ -21,16 +21,6 @@ using node::OpKind, node::QueueChange;
 constexpr double kAbandonedPercent = 10;  // of the deliveries
 constexpr unsigned kMaxReplicas = 5;
 
-// A broker may well create and inspect a queue that takes and delivers no message.
-constexpr auto kQueueClasses = std::to_array<OperationClass>({
-    {OpKind::publish, "publishes", "publish"},
-    {OpKind::fetch, "fetches", "fetch", true},
-    {OpKind::create_queue},
-    {OpKind::ack, "acks", "ack"},
-    {OpKind::administer},
-    {OpKind::inspect_queue},
-});
-
 class QueueGenerator final : public OperationGenerator {
  public:
   QueueGenerator(const WorkloadSpec& spec, unsigned nodes)
@@ -216,17 +206,6 @@ class QueueGenerator final : public OperationGenerator {
 }  // namespace
 }  // namespace queue
 
-const Descriptor kQueue{
-    .name = "queue",
-    .activity = "publish messages to queues, fetch them and acknowledge them",
-    .mix = {25, 75, 0, 0},
-    .own_keys = {"ttl", "administration", "value_size"},
-    .generator = make<queue::QueueGenerator>,
-    .check = decide_queue,
-    .cites_final_reads = true,
-    .classes = queue::kQueueClasses,
-    .verification = {"a queue delivers each message until it is acknowledged",
-                     "A message without an `ack` must return after `ttl_ms`, and `create_queue` "
-                     "must succeed if the queue exists."}};
+const Implementation kQueue{"queue", make<queue::QueueGenerator>, decide_queue};
 
 }  // namespace workloads

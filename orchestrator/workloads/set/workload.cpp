@@ -37,15 +37,6 @@ class SetGenerator final : public OperationGenerator {
 
 }  // namespace
 
-const Descriptor kSet{
-    .name = "set",
-    .activity = "add unique elements to sets, and read the sets",
-    .mix = {10, 90, 0, 0},  // a read returns many elements
-    .generator = make<SetGenerator>,
-    .check = decide_set,
-    .cites_final_reads = true,
-    .verification = {
-        "a set has each element that was added",
-        "Check the driver's answers to `add` and `read_set`. An absent key has no elements."}};
+const Implementation kSet{"set", make<SetGenerator>, decide_set};
 
 }  // namespace workloads

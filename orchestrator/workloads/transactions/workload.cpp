@@ -60,14 +60,6 @@ class TransactionGenerator final : public OperationGenerator {
 
 }  // namespace
 
-const Descriptor kTransactions{
-    .name = "transactions",
-    .activity = "run transactions that read lists and append unique values to them",
-    .generator = make<TransactionGenerator>,
-    .check = decide_transactions,
-    .has_isolation_levels = true,
-    .verification = {
-        "transactions keep their isolation",
-        "Check the driver's answer to `txn`, and `isolation` among the kind's `promises`."}};
+const Implementation kTransactions{"transactions", make<TransactionGenerator>, decide_transactions};
 
 }  // namespace workloads

@@ -178,18 +178,6 @@ class WatchGenerator final : public OperationGenerator {
 
 }  // namespace
 
-// A driver answers the poll of a watch by itself.
-constexpr std::array kWatchClasses{OperationClass{node::OpKind::watch}};
-
-const Descriptor kWatch{.name = "watch",
-                        .activity = "write keys and watch them",
-                        .own_keys = {"deletes", "jumps", "progress_requests", "slow_reads"},
-                        .why_two_clients = "one watches, and one writes",
-                        .generator = make<WatchGenerator>,
-                        .check = decide_watch,
-                        .classes = kWatchClasses,
-                        .verification = {"watchers see each write in order",
-                                         "A new `stream` begins after the revision `after`. "
-                                         "Check `events` among the kind's `promises`."}};
+const Implementation kWatch{"watch", make<WatchGenerator>, decide_watch};
 
 }  // namespace workloads

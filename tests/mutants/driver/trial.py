@@ -115,8 +115,8 @@ class Bench:
 @functools.cache
 def check_names():
     """The checks that a scenario can select."""
-    source = (ROOT / "orchestrator/scenario/check_names.h").read_text()
-    return re.findall(r'"([a-z_]+)"', source)
+    source = (ROOT / "orchestrator/catalog/check_traits.h").read_text()
+    return re.findall(r'"([a-z_]+)", about::\w+}', source)
 
 
 def _play(programs, file, seed, simulate, out):

@@ -11,9 +11,9 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/checks/check.h"
 #include "orchestrator/evidence/reader.h"
-#include "orchestrator/scenario/check_names.h"
 #include "proxy/wire/log_line.h"
 
 namespace checks {
@@ -164,7 +164,7 @@ Result RunFolder::judge() const {
 }
 
 std::vector<std::string> checks_of_scripts() {
-  std::vector<std::string> names = scenario::check_names();
+  std::vector<std::string> names = checks::check_names();
   std::erase(names, "digests_recomputed");
   return names;
 }

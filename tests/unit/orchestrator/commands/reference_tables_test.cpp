@@ -11,10 +11,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "orchestrator/catalog/check_traits.h"
+#include "orchestrator/catalog/points.h"
 #include "orchestrator/checks/check.h"
 #include "orchestrator/evidence/decode.h"
-#include "orchestrator/policy/points.h"
-#include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/reference.h"
@@ -178,7 +178,7 @@ std::map<std::string, std::string> described_checks() {
 }
 
 TEST(Reference, describes_every_check) {
-  Names all = names_in(check_names());
+  Names all = names_in(checks::check_names());
   const replay::Replay run;
   for (const checks::NamedCheck& one : checks::make_mandatory_checks(run))
     all.insert(one.name);
@@ -193,7 +193,7 @@ TEST(Reference, describes_every_check) {
 TEST(Reference, says_to_which_kinds_each_check_applies) {
   auto texts = described_checks();
   std::map<std::string, Names> by_evidence;
-  for (const std::string& name : check_names()) {
+  for (const std::string& name : checks::check_names()) {
     const Names words = evidence_for(name);
     ASSERT_NE(words.empty(), !applies(name, {})) << name << " needs several words at once";
     const std::string kinds =

@@ -10,8 +10,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/checks/check.h"
-#include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/language.h"
 #include "tests/unit/orchestrator/commands/pages.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
@@ -112,7 +112,7 @@ TEST(Explain, finds_sections_on_other_pages_and_prints_no_introduction) {
 
 TEST(Reference, lists_every_check) {
   const std::string text = reference();
-  for (const std::string& name : scenario::check_names()) {
+  for (const std::string& name : checks::check_names()) {
     EXPECT_NE(text.find(fmt::format("`{}`", name)), text.npos) << name;
   }
 }

@@ -5,8 +5,8 @@
 #include <map>
 #include <string>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/checks/check.h"
-#include "orchestrator/scenario/check_names.h"
 
 namespace commands {
 
@@ -52,7 +52,7 @@ class Bench final : public evidence::Observer {
       (c.check.get()->*on_event)(event);
   }
   replay::Replay replay_;
-  std::vector<checks::NamedCheck> checks_ = *checks::make_checks(scenario::check_names(), replay_);
+  std::vector<checks::NamedCheck> checks_ = *checks::make_checks(checks::check_names(), replay_);
   unsigned horizons_ = 0;
 };
 

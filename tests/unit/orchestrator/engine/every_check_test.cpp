@@ -6,9 +6,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/checks/check.h"
 #include "orchestrator/engine/run_scenario.h"
-#include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/grammar/generator.h"
@@ -38,7 +38,7 @@ TEST(EveryCheck, applies_to_some_shipped_scenario) {
       if (check.verdict == checks::Verdict::pass) judged.insert(check.name);
     }
   }
-  EXPECT_THAT(judged, testing::IsSupersetOf(scenario::check_names()));
+  EXPECT_THAT(judged, testing::IsSupersetOf(checks::check_names()));
 }
 
 TEST(EveryCheck, liveness_applies_to_most_generated_scenarios) {

@@ -2,8 +2,8 @@
 // A failure cites the events that matter, and no others.
 #include <gtest/gtest.h>
 
+#include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/policy/causes.h"
-#include "orchestrator/policy/shared_rules.h"
 
 namespace {
 

@@ -8,7 +8,7 @@
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
-#include "orchestrator/policy/rule.h"
+#include "orchestrator/catalog/rule.h"
 
 namespace checks {
 namespace {

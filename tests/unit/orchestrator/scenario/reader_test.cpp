@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "orchestrator/scenario/check_names.h"
+#include "orchestrator/catalog/check_traits.h"
 #include "orchestrator/scenario/start_date.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
@@ -71,7 +71,7 @@ TEST(Reader, reads_the_top_level_keys) {
 }
 
 TEST(Reader, knows_every_check) {
-  for (const std::string& name : scenario::check_names()) {
+  for (const std::string& name : checks::check_names()) {
     EXPECT_THAT(good(with_lines(fmt::format("checks: [{}]", name))).checks, ElementsAre(name));
   }
   EXPECT_THAT(good(with_lines("checks: all")).checks, IsEmpty());

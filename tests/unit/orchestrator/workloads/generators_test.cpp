@@ -16,7 +16,8 @@ class UsageTest : public testing::Test {
   using Phase = evidence::Operation::Phase;
 
   void begin(Type type, unsigned keys) {
-    usage_ = of_type(type)->generator({.keys = keys, .mix = {50, 50, 0, 0}, .type = type}, 3);
+    usage_ = implementation_of(*of_type(type))
+                 .generator({.keys = keys, .mix = {50, 50, 0, 0}, .type = type}, 3);
   }
   OperationGenerator::Call next(std::size_t client) {
     return usage_->next(client, "c." + std::to_string(++calls_), random_);

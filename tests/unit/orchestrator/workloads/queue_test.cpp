@@ -201,7 +201,7 @@ TEST(QueueGenerator, NeverLeavesASingleReplica) {
   spec.mix = {0, 100, 0, 0};
   for (const QueueChange change : {QueueChange::scale, QueueChange::remove_peer})
     spec.administration.at(static_cast<std::size_t>(change)) = 30;
-  const auto generator = named("queue")->generator(spec, 3);
+  const auto generator = implementation_of(*named("queue")).generator(spec, 3);
   raft::Random random(1);
   std::int64_t replicas = 3;
   int removals = 0;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/policy/points.h"
+#include "orchestrator/catalog/points.h"
 
 #include <algorithm>
 
-#include "orchestrator/policy/handlers.h"
-#include "orchestrator/policy/shared_rules.h"
+#include "orchestrator/catalog/handlers.h"
+#include "orchestrator/catalog/shared_rules.h"
 #include "raft/assert.h"
 
 namespace checks {

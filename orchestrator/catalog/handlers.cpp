@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/policy/handlers.h"
+#include "orchestrator/catalog/handlers.h"
 
 #include <algorithm>
 #include <utility>

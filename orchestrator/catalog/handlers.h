@@ -8,7 +8,7 @@
 #include <string>
 
 #include "node/protocol/wire_message.h"
-#include "orchestrator/policy/points.h"
+#include "orchestrator/catalog/points.h"
 
 namespace checks {
 

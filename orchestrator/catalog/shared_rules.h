@@ -2,7 +2,7 @@
 // The rules that more than one file reports or names.
 #pragma once
 
-#include "orchestrator/policy/rule.h"
+#include "orchestrator/catalog/rule.h"
 
 namespace checks {
 

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "orchestrator/policy/rule.h"
+#include "orchestrator/catalog/rule.h"
 
 namespace checks {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/policy/rule.h"
+#include "orchestrator/catalog/rule.h"
 
 #include <algorithm>
 
