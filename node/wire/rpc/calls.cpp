@@ -197,26 +197,21 @@ CallReader::CallReader(const RpcSpec& spec)
       accepted_(rule_in(spec.mapping, WireType::append_entries_reply).success) {
   for (const auto& [type, roles] : spec.mapping)
     if (roles.contains("term")) terms_.push_back(Selector(roles.at("term")).path);
-  if (spec.encoding == "protobuf")
+  if (named_in(kEncodingTraits, spec.encoding).needs_schema)
     schema_ = std::make_shared<Schema>(squall::from_base64(spec.schema).value_or(""));
 }
 
 std::unique_ptr<Encoding> CallReader::make_encoding() const {
-  if (spec_.encoding == "json") return json_encoding();
-  if (spec_.encoding == "msgpack") return msgpack_encoding();
-  if (spec_.encoding == "gob") return gob_encoding();
+  if (const auto make = kEncodings.at(place_in(kEncodingTraits, spec_.encoding)).make)
+    return make();
   RAFT_ASSERT(schema_ != nullptr);
   return protobuf_encoding(schema_, spec_.messages);
 }
 
 std::unique_ptr<Framing> CallReader::make_framing() const {
   Encodings both{make_encoding(), make_encoding()};
-  if (spec_.framing == "grpc") return grpc_framing(std::move(both));
-  if (spec_.framing == "http") return http_framing(std::move(both));
-  if (spec_.framing == "lines") return lines_framing(std::move(both));
-  if (spec_.framing == "net_rpc") return net_rpc_framing(std::move(both));
-  if (spec_.framing == "stream") return stream_framing(std::move(both));
-  RAFT_ASSERT(spec_.framing == "length_prefix");
+  if (const auto make = kFramings.at(place_in(kFramingTraits, spec_.framing)).make)
+    return make(std::move(both));
   return length_prefix_framing(std::move(both), spec_.prefix, spec_.length_counts);
 }
 

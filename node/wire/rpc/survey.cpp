@@ -32,15 +32,7 @@ std::string framing_by_greeting(std::string_view bytes) {
   return line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0") ? "http" : "";
 }
 
-// An earlier one wins if another reads the traffic no better.
-std::vector<RpcSpec> with_each_framing(const RpcSpec& given, const std::string& greeted) {
-  std::string known = given.framing.empty() ? greeted : given.framing;
-  if (!given.prefix.empty() || !given.length_counts.empty()) known = "length_prefix";
-  std::vector<RpcSpec> all;
-  for (const char* framing : {"grpc", "http", "net_rpc", "lines"})
-    if (known.empty() || known == framing) all.emplace_back(given).framing = framing;
-  if (known == "stream") all.emplace_back(given);
-  if (!known.empty() && known != "length_prefix") return all;
+void add_each_prefix(const RpcSpec& given, std::vector<RpcSpec>& all) {
   std::vector<Words> prefixes{given.prefix};
   if (given.prefix.empty()) {
     prefixes = {{"length32"}, {"length32le"}, {"varint"},
@@ -56,13 +48,22 @@ std::vector<RpcSpec> with_each_framing(const RpcSpec& given, const std::string& 
     if (!given.length_counts.empty() && given.length_counts != counts) continue;
     for (const Words& prefix : prefixes) {
       RpcSpec& one = all.emplace_back(given);
-      one.framing = "length_prefix";
       one.prefix = prefix;
       one.length_counts = counts;
     }
   }
-  // Last, since the bytes of a prefix may pass for small numbers of msgpack.
-  if (known.empty()) all.emplace_back(given).framing = "stream";
+}
+
+// An earlier one wins if another reads the traffic no better.
+std::vector<RpcSpec> with_each_framing(RpcSpec given, const std::string& greeted) {
+  const std::string known = given.framing.empty() ? greeted : given.framing;
+  const bool states_prefix = !given.prefix.empty() || !given.length_counts.empty();
+  std::vector<RpcSpec> all;
+  for (const FramingTraits& framing : kFramingTraits) {
+    if (states_prefix ? !framing.has_prefix : !known.empty() && known != framing.name) continue;
+    given.framing = framing.name;
+    framing.has_prefix ? add_each_prefix(given, all) : all.push_back(given);
+  }
   return all;
 }
 
@@ -177,11 +178,12 @@ void ignore_foreign_frames(RpcSpec& spec, const std::vector<ObservedCall>& calls
 }
 
 Reading with_numbered_frames(Reading reading, const Traffic& traffic) {
-  if (reading.spec.framing != "length_prefix" || reading.is_cut_short || reading.problem.empty())
+  if (!named_in(kFramingTraits, reading.spec.framing).has_prefix || reading.is_cut_short ||
+      reading.problem.empty())
     return reading;
   RpcSpec known = reading.spec;
   std::string question;
-  if (known.encoding == "protobuf") {
+  if (named_in(kEncodingTraits, known.encoding).needs_schema) {
     question = name_numbered_messages(known, reading.calls);
     if (known.messages == reading.spec.messages) return reading;
   } else {
@@ -213,7 +215,7 @@ void ask_about_batches(Validation& validation, const std::vector<ObservedCall>& 
 }
 
 Reading with_id_field(Reading reading, const Traffic& traffic) {
-  const bool framing_pairs = reading.spec.framing == "http" || reading.spec.framing == "net_rpc";
+  const bool framing_pairs = named_in(kFramingTraits, reading.spec.framing).pairs_replies;
   if (framing_pairs || !reading.spec.id_field.empty()) return reading;
   reading.spec.id_field = id_field_in(reading.calls);
   return reading.spec.id_field.empty() ? reading : read_as(std::move(reading.spec), traffic);
@@ -248,8 +250,12 @@ Validation survey(const RpcSpec& given, const Traffic& traffic) {
   RAFT_ASSERT(!traffic.empty());
   const std::string& first_bytes = traffic.front().bytes;
   const std::string greeted = framing_by_greeting(first_bytes);
-  Words encodings{given.schema.empty() ? given.encoding : "protobuf"};
-  if (encodings.front().empty()) encodings = {"json", "gob", "msgpack"};
+  Words encodings;
+  for (const EncodingTraits& one : kEncodingTraits) {
+    const bool is_open = given.encoding.empty() && !one.needs_schema;
+    if (given.schema.empty() ? is_open || one.name == given.encoding : one.needs_schema)
+      encodings.emplace_back(one.name);
+  }
   std::optional<Reading> best;
   for (RpcSpec& spec : with_each_framing(given, greeted)) {
     for (const std::string& encoding : encodings) {

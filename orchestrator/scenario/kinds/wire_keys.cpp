@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "node/protocol/wire_message.h"
+#include "node/wire/rpc/formats.h"
 #include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
@@ -51,18 +52,23 @@ Value mapping_value(node::RpcSpec::Mapping& mapping) {
                                        {kTypes.begin(), kTypes.end() - 2}));
 }
 
+Value name_in(const auto& formats, std::string& field) {
+  std::vector<std::string_view> names;
+  for (const auto& format : formats)
+    names.push_back(format.name);
+  return without_default(word(field, names));
+}
+
 void rpc_fields(Form& f, node::RpcSpec& rpc) {
   const auto is_length = [](const std::string& one) { return one[0] == 'l' || one == "varint"; };
-  f.optional("framing", without_default(word(rpc.framing, {"grpc", "http", "lines", "length_prefix",
-                                                           "net_rpc", "stream"})));
+  f.optional("framing", name_in(node::rpc::kFramingTraits, rpc.framing));
   f.optional("prefix", list<std::string>(rpc.prefix, "words", [](std::string& one) {
                return word(one, {"length16", "length16le", "length32", "length32le", "length64",
                                  "length64le", "varint", "type8", "type16", "type16le", "type32",
                                  "type32le", "skip8", "skip16", "skip32", "skip64"});
              }));
   f.optional("length_counts", without_default(word(rpc.length_counts, {"body", "rest", "all"})));
-  f.optional("encoding",
-             without_default(word(rpc.encoding, {"protobuf", "json", "gob", "msgpack"})));
+  f.optional("encoding", name_in(node::rpc::kEncodingTraits, rpc.encoding));
   f.optional("proto", one_or_more_texts(rpc.proto));
   f.optional("messages", texts_by_key(rpc.messages, "a map from calls to messages of protobuf"));
   f.optional("call_field", text(rpc.call_field, kMaxRpcText));
@@ -72,15 +78,17 @@ void rpc_fields(Form& f, node::RpcSpec& rpc) {
                                          [](std::string& one) { return text(one, kMaxRpcText); }));
   f.check(rpc.prefix.empty() || std::ranges::count_if(rpc.prefix, is_length) == 1, {"prefix"},
           "'prefix' needs exactly one length");
-  f.check(rpc.framing.empty() || rpc.framing == "length_prefix" ||
+  const auto framing = named_in(node::rpc::kFramingTraits, rpc.framing);
+  const auto encoding = named_in(node::rpc::kEncodingTraits, rpc.encoding);
+  f.check(rpc.framing.empty() || framing.has_prefix ||
               (rpc.prefix.empty() && rpc.length_counts.empty()),
           {"prefix", "length_counts"}, "this key needs 'framing: length_prefix'");
-  f.check(rpc.encoding != "protobuf" || f.has("proto"), {"encoding"},
-          "protobuf needs 'proto': the .proto files of the messages");
-  f.check(rpc.encoding != "protobuf" || (rpc.framing != "stream" && rpc.framing != "net_rpc"),
-          {"framing", "encoding"}, "protobuf needs a framing that says where a message ends");
-  f.check(rpc.framing != "lines" || rpc.encoding.empty() || rpc.encoding == "json",
-          {"framing", "encoding"}, "only JSON fits into lines");
+  f.check(!encoding.needs_schema || f.has("proto"), {"encoding"},
+          rpc.encoding + " needs 'proto': the .proto files of the messages");
+  f.check(rpc.encoding.empty() || encoding.values >= framing.takes, {"framing", "encoding"},
+          framing.takes == node::rpc::Values::text
+              ? "only JSON fits into " + rpc.framing
+              : rpc.encoding + " needs a framing that says where a message ends");
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include <memory>
 
+#include "node/wire/rpc/formats.h"
 #include "node/wire/rpc/tree.h"
 
 namespace node::rpc {
@@ -30,10 +31,6 @@ class Encoding {
   // Several values, such as a header and its arguments, become a list.
   virtual Tree read(std::string_view body, BodyOf of);
 };
-
-std::unique_ptr<Encoding> json_encoding();
-std::unique_ptr<Encoding> msgpack_encoding();
-std::unique_ptr<Encoding> gob_encoding();
 
 // Texts become strings, and not binaries.
 std::string msgpack_of(const Tree& tree);

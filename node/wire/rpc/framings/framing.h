@@ -25,8 +25,6 @@ struct Frame {
   bool is_error = false;      // by its status
 };
 using Frames = std::vector<Frame>;
-using Encodings = std::array<std::unique_ptr<Encoding>, 2>;  // by the side that sends
-
 class Framing {
  public:
   virtual ~Framing() = default;
@@ -36,11 +34,6 @@ class Framing {
   virtual void close(Side /*from*/, Frames& /*out*/) {}
 };
 
-std::unique_ptr<Framing> grpc_framing(Encodings encodings);
-std::unique_ptr<Framing> http_framing(Encodings encodings);
-std::unique_ptr<Framing> lines_framing(Encodings encodings);
-std::unique_ptr<Framing> net_rpc_framing(Encodings encodings);
-std::unique_ptr<Framing> stream_framing(Encodings encodings);
 // The arguments are the kind's `prefix` and `length_counts`.
 std::unique_ptr<Framing> length_prefix_framing(Encodings encodings,
                                                const std::vector<std::string>& prefix,
