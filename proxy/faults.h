@@ -46,7 +46,8 @@ struct Delay {
   double correlation = 0;  // percent
 
   static constexpr std::string_view kName = "delay";
-  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+  static constexpr squall::FaultTraits kTraits =
+      squall::of_messages("delay packets", "latency: 20ms..200ms, with: [$links, $lasting]");
   static constexpr auto parameters() {
     return std::tuple(squall::required("latency", &Delay::latency, Duration(1), kMaxDelay)
                           .as(squall::KeyRole::pressure),
@@ -67,7 +68,8 @@ struct Loss {
   std::uint64_t burst = 0;  // messages; 0: independently
 
   static constexpr std::string_view kName = "loss";
-  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+  static constexpr squall::FaultTraits kTraits =
+      squall::of_messages("drop packets", "percent: 10..60, with: [$links, $lasting]");
   static constexpr auto parameters() {
     return std::tuple(
         squall::required("percent", &Loss::percent, 0, 100).as(squall::KeyRole::amount),
@@ -84,8 +86,11 @@ struct Duplicate {
 
   static constexpr std::string_view kName = "duplicate";
   static constexpr squall::FaultTraits kTraits{
-      squall::ActsOn::messages, squall::Lasts::until_healed, squall::NodeImpact::none,
-      squall::FaultNeed::duplicate_detection};
+      squall::ActsOn::messages,
+      squall::Lasts::until_healed,
+      squall::NodeImpact::none,
+      squall::FaultNeed::duplicate_detection,
+      {"duplicate packets", "percent: 30..100, with: [$links, $lasting]"}};
   static constexpr auto parameters() {
     return std::tuple(
         squall::required("percent", &Duplicate::percent, 0, 100).as(squall::KeyRole::amount),
@@ -103,7 +108,8 @@ struct Reorder {
   Duration latency = std::chrono::milliseconds(10);
 
   static constexpr std::string_view kName = "reorder";
-  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+  static constexpr squall::FaultTraits kTraits = squall::of_messages(
+      "reorder packets", "percent: 30..80, latency: 30ms..300ms, with: [$links, $lasting]");
   static constexpr auto parameters() {
     return std::tuple(
         squall::required("percent", &Reorder::percent, 0, 100).as(squall::KeyRole::amount),
@@ -120,7 +126,8 @@ struct Corrupt {
   double percent = 0;
 
   static constexpr std::string_view kName = "corrupt";
-  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+  static constexpr squall::FaultTraits kTraits =
+      squall::of_messages("corrupt packets", "percent: 10..30, with: [$links, $lasting]");
   static constexpr auto parameters() {
     return std::tuple(
         squall::required("percent", &Corrupt::percent, 0, 100).as(squall::KeyRole::amount));
@@ -135,7 +142,8 @@ struct Bandwidth {
   std::uint64_t queue_bytes = 100'000;
 
   static constexpr std::string_view kName = "bandwidth";
-  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+  static constexpr squall::FaultTraits kTraits = squall::of_messages(
+      "limit the bandwidth", "bytes_per_second: 2000..20000, with: [$links, $lasting]");
   static constexpr auto parameters() {
     return std::tuple(
         squall::required("bytes_per_second", &Bandwidth::bytes_per_second, 1, kMaxBytes),
@@ -149,7 +157,8 @@ struct LimitData {
   std::uint64_t bytes = 0;
 
   static constexpr std::string_view kName = "limit_data";
-  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+  static constexpr squall::FaultTraits kTraits = squall::of_messages(
+      "after a number of bytes, drop all packets", "bytes: 200..1000, with: [$links, $lasting]");
   static constexpr auto parameters() {
     return std::tuple(squall::required("bytes", &LimitData::bytes, 1, kMaxBytes));
   }
@@ -162,7 +171,8 @@ struct Clog {
   Duration stall{};
 
   static constexpr std::string_view kName = "clog";
-  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+  static constexpr squall::FaultTraits kTraits = squall::of_messages(
+      "from time to time, stall packets", "stall: 100ms..400ms, with: [$links, $lasting]");
   static constexpr auto parameters() {
     return std::tuple(squall::required("stall", &Clog::stall, Duration(1), kMaxDelay)
                           .as(squall::KeyRole::amount));
@@ -174,7 +184,8 @@ struct Clog {
 // ends, the remaining ones go in the order in which they came.
 struct Hold {
   static constexpr std::string_view kName = "hold";
-  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+  static constexpr squall::FaultTraits kTraits =
+      squall::of_messages("until the fault ends, hold back packets", "with: [$links, $lasting]");
   static constexpr auto parameters() { return std::tuple(); }
   friend bool operator==(const Hold&, const Hold&) = default;
 };
@@ -183,7 +194,8 @@ struct Hold {
 // of requests and 10% of replies are lost.
 struct Unreliable {
   static constexpr std::string_view kName = "unreliable";
-  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+  static constexpr squall::FaultTraits kTraits =
+      squall::of_messages("drop and briefly delay packets", "with: $lasting");
   static constexpr auto parameters() { return std::tuple(); }
   friend bool operator==(const Unreliable&, const Unreliable&) = default;
 };
@@ -192,7 +204,8 @@ struct Unreliable {
 // times being more frequent.
 struct LongReordering {
   static constexpr std::string_view kName = "long_reordering";
-  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+  static constexpr squall::FaultTraits kTraits =
+      squall::of_messages("delay replies for up to two seconds", "with: $lasting");
   static constexpr auto parameters() { return std::tuple(); }
   friend bool operator==(const LongReordering&, const LongReordering&) = default;
 };
@@ -205,7 +218,8 @@ struct Partition {
   InFlight in_flight = InFlight::cut;
 
   static constexpr std::string_view kName = "partition";
-  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+  static constexpr squall::FaultTraits kTraits =
+      squall::of_messages("partition the network:", "isolate: $victim, with: $lasting");
   static constexpr auto parameters() {
     return std::tuple(squall::optional("in_flight", &Partition::in_flight));
   }

@@ -95,9 +95,12 @@ struct SlowDisk {
   std::string file{};
 
   static constexpr std::string_view kName = "slow_disk";
-  static constexpr squall::FaultTraits kTraits{squall::ActsOn::disk, squall::Lasts::until_healed,
-                                               squall::NodeImpact::slowed,
-                                               squall::FaultNeed::own_disk};
+  static constexpr squall::FaultTraits kTraits{
+      squall::ActsOn::disk,
+      squall::Lasts::until_healed,
+      squall::NodeImpact::slowed,
+      squall::FaultNeed::own_disk,
+      {"slow down the disk of {}", "target: $victim, latency: 30ms..300ms, with: $lasting"}};
   static constexpr DiskEffect kEffect = DiskEffect::delayed;
   static constexpr auto parameters() {
     return std::tuple(squall::optional("calls", &SlowDisk::calls, DiskCalls::write, DiskCalls::all),
@@ -126,9 +129,13 @@ struct FailingDisk {
   DiskErrno error = DiskErrno::unnamed;
 
   static constexpr std::string_view kName = "disk_error";
-  static constexpr squall::FaultTraits kTraits{squall::ActsOn::disk, squall::Lasts::until_healed,
-                                               squall::NodeImpact::may_end,
-                                               squall::FaultNeed::own_disk};
+  static constexpr squall::FaultTraits kTraits{
+      squall::ActsOn::disk,
+      squall::Lasts::until_healed,
+      squall::NodeImpact::may_end,
+      squall::FaultNeed::own_disk,
+      {"make disk calls of {} fail with an I/O error",
+       "target: n3, calls: {one_of: [sync, write]}, nth: 1..3, duration: 600ms"}};
   static constexpr DiskEffect kEffect = DiskEffect::failed;
   static constexpr auto parameters() {
     return std::tuple(
@@ -153,9 +160,13 @@ struct FullDisk {
   std::string file{};
 
   static constexpr std::string_view kName = "disk_full";
-  static constexpr squall::FaultTraits kTraits{squall::ActsOn::disk, squall::Lasts::until_healed,
-                                               squall::NodeImpact::may_end,
-                                               squall::FaultNeed::own_disk};
+  static constexpr squall::FaultTraits kTraits{
+      squall::ActsOn::disk,
+      squall::Lasts::until_healed,
+      squall::NodeImpact::may_end,
+      squall::FaultNeed::own_disk,
+      {"fill the disk of {}, so that writes fail with ENOSPC",
+       "target: n3, after_bytes: 0..200, duration: 600ms"}};
   static constexpr DiskEffect kEffect = DiskEffect::full;
   static constexpr auto parameters() {
     return std::tuple(

@@ -23,9 +23,12 @@ struct Pause {
   bool stopped = false;
 
   static constexpr std::string_view kName = "pause";
-  static constexpr squall::FaultTraits kTraits{squall::ActsOn::process, squall::Lasts::until_exit,
-                                               squall::NodeImpact::stopped,
-                                               squall::FaultNeed::nothing};
+  static constexpr squall::FaultTraits kTraits{
+      squall::ActsOn::process,
+      squall::Lasts::until_exit,
+      squall::NodeImpact::stopped,
+      squall::FaultNeed::nothing,
+      {"freeze {} with SIGSTOP", "target: $victim, with: $lasting"}};
   static constexpr auto parameters() { return std::tuple(); }
   static constexpr Pause begun() { return {true}; }
   friend bool operator==(const Pause&, const Pause&) = default;
@@ -40,9 +43,12 @@ struct SlowDown {
   // Linux limits the processor time of a container in periods of this length (cgroup cpu.max).
   static constexpr std::chrono::microseconds kCpuPeriod{100'000};
   static constexpr std::string_view kName = "slow";
-  static constexpr squall::FaultTraits kTraits{squall::ActsOn::process, squall::Lasts::until_healed,
-                                               squall::NodeImpact::slowed,
-                                               squall::FaultNeed::nothing};
+  static constexpr squall::FaultTraits kTraits{
+      squall::ActsOn::process,
+      squall::Lasts::until_healed,
+      squall::NodeImpact::slowed,
+      squall::FaultNeed::nothing,
+      {"limit the CPU of {}", "target: $victim, cpu_percent: 10..60, with: $lasting"}};
   static constexpr auto parameters() {
     return std::tuple(squall::optional("per_event", &SlowDown::per_event,
                                        std::chrono::microseconds(1), std::chrono::seconds(10))
@@ -60,9 +66,14 @@ struct SetClock {
   std::chrono::microseconds drift{};  // the speed changes evenly from 1 to `rate` in this time
 
   static constexpr std::string_view kName = "clock";
-  static constexpr squall::FaultTraits kTraits{squall::ActsOn::process, squall::Lasts::until_healed,
-                                               squall::NodeImpact::wrong_clock,
-                                               squall::FaultNeed::clock_from_squall};
+  // A lease must survive the rates of the example.
+  static constexpr squall::FaultTraits kTraits{
+      squall::ActsOn::process,
+      squall::Lasts::until_healed,
+      squall::NodeImpact::wrong_clock,
+      squall::FaultNeed::clock_from_squall,
+      {"make the clock of {} wrong",
+       "target: $victim, rate: {one_of: [0.97, 1.03]}, with: $lasting"}};
   static constexpr auto parameters() {
     return std::tuple(
         squall::optional("rate", &SetClock::rate, {100'000}, {10'000'000}),
@@ -85,9 +96,12 @@ struct FreezeTimers {
   bool frozen = false;
 
   static constexpr std::string_view kName = "freeze_timers";
-  static constexpr squall::FaultTraits kTraits{squall::ActsOn::process, squall::Lasts::until_healed,
-                                               squall::NodeImpact::frozen_timers,
-                                               squall::FaultNeed::time_from_squall};
+  static constexpr squall::FaultTraits kTraits{
+      squall::ActsOn::process,
+      squall::Lasts::until_healed,
+      squall::NodeImpact::frozen_timers,
+      squall::FaultNeed::time_from_squall,
+      {"keep the election timer of {} from firing", "target: follower, with: $lasting"}};
   static constexpr auto parameters() { return std::tuple(); }
   static constexpr FreezeTimers begun() { return {true}; }
   friend bool operator==(const FreezeTimers&, const FreezeTimers&) = default;

@@ -12,9 +12,13 @@
 
 namespace node {
 
-inline constexpr squall::FaultTraits kOfNames{squall::ActsOn::names, squall::Lasts::until_healed,
-                                              squall::NodeImpact::none,
-                                              squall::FaultNeed::own_network};
+constexpr squall::FaultTraits of_names(std::string_view phrase, std::string_view example) {
+  return {squall::ActsOn::names,
+          squall::Lasts::until_healed,
+          squall::NodeImpact::none,
+          squall::FaultNeed::own_network,
+          {phrase, example}};
+}
 
 enum class Lookups : std::uint8_t { work, fail, hang, stale };
 constexpr std::array<std::string_view, 4> words_of(Lookups) {
@@ -26,7 +30,9 @@ struct BrokenResolver {
   Lookups lookups = Lookups::work;
 
   static constexpr std::string_view kName = "resolver";
-  static constexpr squall::FaultTraits kTraits = kOfNames;
+  static constexpr squall::FaultTraits kTraits =
+      of_names("break the name lookups of {}",
+               "target: all, lookups: {one_of: [fail, hang]}, with: $lasting");
   static constexpr auto parameters() {
     return std::tuple(
         squall::required("lookups", &BrokenResolver::lookups, Lookups::fail, Lookups::stale));
@@ -44,7 +50,8 @@ struct WrongRecord {
   RecordState record = RecordState::current;
 
   static constexpr std::string_view kName = "dns";
-  static constexpr squall::FaultTraits kTraits = kOfNames;
+  static constexpr squall::FaultTraits kTraits =
+      of_names("break the DNS record of {}", "target: all, record: missing, with: $lasting");
   static constexpr auto parameters() {
     return std::tuple(squall::required("record", &WrongRecord::record, RecordState::stale,
                                        RecordState::missing_while_down));

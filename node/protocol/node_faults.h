@@ -14,9 +14,11 @@ namespace node {
 // The host of a server carries it out, at the command ResetConnections.
 struct ConnectionReset {
   static constexpr std::string_view kName = "reset";
-  static constexpr squall::FaultTraits kTraits{squall::ActsOn::connections, squall::Lasts::no_time,
+  static constexpr squall::FaultTraits kTraits{squall::ActsOn::connections,
+                                               squall::Lasts::no_time,
                                                squall::NodeImpact::none,
-                                               squall::FaultNeed::own_network};
+                                               squall::FaultNeed::own_network,
+                                               {"reset the connections of {}", "target: $victim"}};
 };
 
 // A kill, terminate or pause of one process of a server. The node stays up, so the evidence has
@@ -26,9 +28,11 @@ struct FaultOfOneProcess {
   std::string_view name;  // in the evidence
   ProcessState state;
 
-  static constexpr squall::FaultTraits kTraits{squall::ActsOn::process, squall::Lasts::until_exit,
+  static constexpr squall::FaultTraits kTraits{squall::ActsOn::process,
+                                               squall::Lasts::until_exit,
                                                squall::NodeImpact::stopped,
-                                               squall::FaultNeed::nothing};
+                                               squall::FaultNeed::nothing,
+                                               {}};
 };
 inline constexpr std::array kFaultsOfOneProcess{
     FaultOfOneProcess{"pause", "pause_process", ProcessState::paused},

@@ -49,6 +49,7 @@ struct ProcessFault {
     one_by_one,  // the nodes of `target`, or all; each when the one before is ready again
   };
   std::string_view name;  // in scenarios and evidence
+  squall::FaultWords words;
   ProcessEnd end = ProcessEnd::killed;
   Nodes nodes = Nodes::target;
   bool restarts = false;  // the step starts the nodes again, and waits until they are ready
@@ -58,20 +59,44 @@ struct ProcessFault {
     return {
         needs_model ? squall::ActsOn::disk : squall::ActsOn::process, squall::Lasts::no_time,
         nodes == Nodes::one_by_one ? squall::NodeImpact::ended_in_turn : squall::NodeImpact::ended,
-        needs_model ? squall::FaultNeed::own_disk : squall::FaultNeed::persistence};
+        needs_model ? squall::FaultNeed::own_disk : squall::FaultNeed::persistence, words};
   }
   friend bool operator==(const ProcessFault&, const ProcessFault&) = default;
 };
 
 inline constexpr std::array kProcessFaults = {
-    ProcessFault{"kill", ProcessEnd::killed},
-    ProcessFault{"terminate", ProcessEnd::terminated},
-    ProcessFault{"wipe", ProcessEnd::wiped},
-    ProcessFault{"power_loss", ProcessEnd::power_lost},
-    ProcessFault{"corrupt_file", ProcessEnd::damaged},
-    ProcessFault{"blackout", ProcessEnd::killed, ProcessFault::Nodes::all},
-    ProcessFault{"restart_all", ProcessEnd::terminated, ProcessFault::Nodes::all, true},
-    ProcessFault{"rolling_restart", ProcessEnd::terminated, ProcessFault::Nodes::one_by_one, true},
+    ProcessFault{
+        "kill", {"kill {} with SIGKILL", "target: $victim, with: $restarted"}, ProcessEnd::killed},
+    ProcessFault{"terminate",
+                 {"stop {} with SIGTERM", "target: $victim, with: $restarted"},
+                 ProcessEnd::terminated},
+    ProcessFault{
+        "wipe",
+        {"kill {} with SIGKILL, and delete the data folder", "target: n3, restart_after: 0ms"},
+        ProcessEnd::wiped},
+    ProcessFault{"power_loss",
+                 {"cut the power of {} (writes without an fsync may be lost)",
+                  "target: $victim, with: $restarted"},
+                 ProcessEnd::power_lost},
+    ProcessFault{"corrupt_file",
+                 {"kill {}, and damage one data file",
+                  "target: n3, part: body, restart_after: 0ms, "
+                  "only_if: {count: {of: followers, at_least: 2}}"},
+                 ProcessEnd::damaged},
+    ProcessFault{"blackout",
+                 {"kill all nodes with SIGKILL", "with: $restarted"},
+                 ProcessEnd::killed,
+                 ProcessFault::Nodes::all},
+    ProcessFault{"restart_all",
+                 {"stop all nodes with SIGTERM, and start them again", ""},
+                 ProcessEnd::terminated,
+                 ProcessFault::Nodes::all,
+                 true},
+    ProcessFault{"rolling_restart",
+                 {"restart {}, one by one", "with: $restarted"},
+                 ProcessEnd::terminated,
+                 ProcessFault::Nodes::one_by_one,
+                 true},
 };
 
 // Null if no fault of processes has this name.

@@ -389,9 +389,11 @@ std::string FaultStarted::word() const {
 }
 
 squall::FaultTraits FaultStarted::traits() const {
-  constexpr squall::FaultTraits kOfUnknownFault{
-      squall::ActsOn::process, squall::Lasts::until_healed, squall::NodeImpact::none,
-      squall::FaultNeed::nothing};
+  constexpr squall::FaultTraits kOfUnknownFault{squall::ActsOn::process,
+                                                squall::Lasts::until_healed,
+                                                squall::NodeImpact::none,
+                                                squall::FaultNeed::nothing,
+                                                {}};
   if (rule) return squall::traits_of(rule->fault);
   return node::traits_of_node_fault(fault).value_or(kOfUnknownFault);
 }

@@ -9,6 +9,15 @@
 
 namespace scenario {
 
+std::vector<std::string_view> fault_names() {
+  std::vector names{SwizzleFault::kName, node::ConnectionReset::kName};
+  names.append_range(squall::names_among(proxy::Fault()));
+  names.append_range(squall::names_among(node::MachineFault()));
+  for (const node::ProcessFault& row : node::kProcessFaults)
+    names.push_back(row.name);
+  return names;
+}
+
 std::optional<squall::FaultTraits> traits_of_fault(std::string_view name) {
   if (name == SwizzleFault::kName) return SwizzleFault::kTraits;
   const auto of_network = squall::traits_among(proxy::Fault(), name);

@@ -5,11 +5,13 @@
 
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "proxy/wire/parameters.h"
 
 namespace scenario {
 
+std::vector<std::string_view> fault_names();
 // Nothing if no fault has this name.
 std::optional<squall::FaultTraits> traits_of_fault(std::string_view name);
 

@@ -104,7 +104,9 @@ struct PartitionFault {
 // Isolates nodes one by one, then connects them again one by one in another order.
 struct SwizzleFault {
   static constexpr std::string_view kName = "swizzle";
-  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+  static constexpr squall::FaultTraits kTraits =
+      squall::of_messages("disconnect {} one by one, every {}, and reconnect them in another order",
+                          "interval: 100ms..300ms");
 
   std::optional<Target> target{};  // without it: some random members
   Duration interval{500'000};      // between two changes

@@ -4,6 +4,7 @@
 // list of names.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -42,10 +43,20 @@ enum class FaultNeed : std::uint8_t {
   duplicate_detection,
 };
 
+struct FaultWords {
+  // For a reader who does not know squall. A fault with a target has {} in its place.
+  std::string_view phrase;
+  // Its keys in `soak --faults`, as a template of a grammar: search/grammar/named_faults.cpp has
+  // the rules. The times suit an election timeout of 300 ms.
+  std::string_view example;
+  friend bool operator==(const FaultWords&, const FaultWords&) = default;
+};
+
 struct FaultTraits {
   // No trait has a default, so a fault that omits one does not compile.
-  constexpr FaultTraits(ActsOn place, Lasts time, NodeImpact effect, FaultNeed requirement)
-      : acts_on(place), span(time), impact(effect), need(requirement) {}
+  constexpr FaultTraits(ActsOn place, Lasts time, NodeImpact effect, FaultNeed requirement,
+                        FaultWords its_words)
+      : acts_on(place), span(time), impact(effect), need(requirement), words(its_words) {}
 
   constexpr bool lasts() const { return span != Lasts::no_time; }
   constexpr bool touches_disk() const { return acts_on == ActsOn::disk; }
@@ -70,16 +81,28 @@ struct FaultTraits {
   Lasts span;
   NodeImpact impact;
   FaultNeed need;
+  FaultWords words;
 };
 
 // The traits of most faults of the network.
-inline constexpr FaultTraits kOfMessages{ActsOn::messages, Lasts::until_healed, NodeImpact::none,
-                                         FaultNeed::nothing};
+constexpr FaultTraits of_messages(std::string_view phrase, std::string_view example) {
+  return {ActsOn::messages,
+          Lasts::until_healed,
+          NodeImpact::none,
+          FaultNeed::nothing,
+          {phrase, example}};
+}
 
 template <class... Faults>
 FaultTraits traits_of(const std::variant<Faults...>& fault) {
   constexpr FaultTraits kAll[] = {Faults::kTraits...};
   return kAll[fault.index()];
+}
+
+template <class... Faults>
+constexpr std::array<std::string_view, sizeof...(Faults)> names_among(
+    const std::variant<Faults...>& /*faults*/) {
+  return {Faults::kName...};
 }
 
 // Of the alternative with this name. The value of the variant does not matter.

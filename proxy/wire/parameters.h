@@ -7,7 +7,8 @@
 //     double percent = 0;
 //
 //     static constexpr std::string_view kName = "loss";
-//     static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+//     static constexpr squall::FaultTraits kTraits =
+//         squall::of_messages("drop packets", "percent: 10..60, with: [$links, $lasting]");
 //     static constexpr auto parameters() {
 //       return std::tuple(squall::required("percent", &Loss::percent, 0, 100));
 //     }

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "node/protocol/node_faults.h"
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/clients/clerks.h"
@@ -27,9 +28,9 @@ std::string link_words(const scenario::LinkSelector& link, const Vocabulary& v) 
 }
 
 std::string words(const scenario::PartitionFault& f, const Vocabulary& v) {
-  std::string text = v.say("partition:");
-  if (f.shape) text += fmt::format(" {}", v.say(scenario::name_of(*f.shape)));
-  if (f.isolate) text += v.say(" {} cut off", v.nodes(*f.isolate));
+  std::string text = v.say("partition:", proxy::Partition::kTraits.words.phrase);
+  if (f.shape) text += fmt::format(" {}", v.word(scenario::name_of(*f.shape)));
+  if (f.isolate) text += v.say(" {} cut off", " cut off {}", v.nodes(*f.isolate));
   for (std::size_t i = 0; i < f.groups.size(); ++i) {
     text += fmt::format("{}{}", i == 0 ? " " : " | ", v.nodes(f.groups[i]));
   }
@@ -37,14 +38,17 @@ std::string words(const scenario::PartitionFault& f, const Vocabulary& v) {
     text += fmt::format("{}{} -> {}", i == 0 ? " " : ", ", v.nodes(f.links[i].src),
                         v.nodes(f.links[i].dst));
   }
-  if (f.direction == scenario::PartitionFault::Direction::to) text += v.say(", hears nothing");
-  if (f.direction == scenario::PartitionFault::Direction::from) text += v.say(", is not heard");
+  if (f.direction == scenario::PartitionFault::Direction::to)
+    text += v.say(", hears nothing", ", but only for inbound packets");
+  if (f.direction == scenario::PartitionFault::Direction::from)
+    text += v.say(", is not heard", ", but only for outbound packets");
   if (f.interval) text += fmt::format(", drawn anew every {}", duration_text(*f.interval));
   return text;
 }
 
 std::string words(const scenario::SwizzleFault& f, const Vocabulary& v) {
   return v.say("swizzle: {} cut off one by one, every {}",
+               scenario::SwizzleFault::kTraits.words.phrase,
                f.target ? v.nodes(*f.target) : "random members", duration_text(f.interval));
 }
 
@@ -90,20 +94,23 @@ std::string with_parameters(const std::string& text, const std::string& paramete
 
 std::string words(const scenario::LinkFault& f, const Vocabulary& v) {
   return with_parameters(
-      fmt::format("{}{}", v.say(squall::name_of(f.effect)), link_words(f.link, v)),
+      fmt::format("{}{}",
+                  v.say(squall::name_of(f.effect), squall::traits_of(f.effect).words.phrase),
+                  link_words(f.link, v)),
       parameters_of(f.effect));
 }
 
 std::string words(const scenario::KillFault& f, const Vocabulary& v) {
   std::string text = std::string(f.how.name == "kill" ? "kill -9" : f.how.name);
   if (f.how.nodes != node::ProcessFault::Nodes::all) text += " {}";
-  text = v.say(text, v.nodes(f.target));
+  text = v.say(text, f.how.words.phrase, v.nodes(f.target));
   if (f.how.end == node::ProcessEnd::damaged)
     text += fmt::format(": {} in {}", text_of(f.corruption.damage), f.corruption.file);
   if (f.point) {
-    text +=
-        v.say(" {} call {} of type {} on {}{}", f.point->after ? "after" : "before", f.point->nth,
-              v.say(text_of(f.point->call)), f.point->file, f.by ? " by " + v.nodes(*f.by) : "");
+    text += v.say(" {} call {} of type {} on {}{}",
+                  " just {0} {2} number {1} from now, of the files that match {3}{4}",
+                  f.point->after ? "after" : "before", f.point->nth, v.word(text_of(f.point->call)),
+                  f.point->file, f.by ? " by " + v.nodes(*f.by) : "");
   }
   if (f.keeps_machine_up.has_value())
     text += *f.keeps_machine_up ? ", machine stays up" : ", machine goes down";
@@ -112,29 +119,34 @@ std::string words(const scenario::KillFault& f, const Vocabulary& v) {
 }
 
 std::string words(const scenario::MachineFault& f, const Vocabulary& v) {
-  return with_parameters(v.say(std::string(squall::name_of(f.effect)) + " {}", v.nodes(f.target)),
+  return with_parameters(v.say(std::string(squall::name_of(f.effect)) + " {}",
+                               squall::traits_of(f.effect).words.phrase, v.nodes(f.target)),
                          parameters_of(f.effect));
 }
 
 std::string words(const scenario::ResetFault& f, const Vocabulary& v) {
-  return fmt::format("reset the connections of {}{}", v.nodes(f.target),
-                     f.port == 0 ? "" : fmt::format(" on port {}", f.port));
+  return v.say("reset the connections of {}", node::ConnectionReset::kTraits.words.phrase,
+               v.nodes(f.target)) +
+         (f.port == 0 ? "" : fmt::format(" on port {}", f.port));
 }
 
 std::string words(const scenario::FaultStep& s, const Vocabulary& v) {
   std::string text = std::visit([&v](const auto& fault) { return words(fault, v); }, s.fault);
   if (!s.process.empty()) text += fmt::format(", only its process {}", s.process);
-  if (s.duration) text += v.say(", for {}", duration_text(*s.duration));
+  if (s.duration)
+    text +=
+        v.say(", for {}", ". End that after {}, but go on meanwhile", duration_text(*s.duration));
   return text;
 }
 
 std::string words(const scenario::RestartStep& s, const Vocabulary& v) {
-  return v.say("restart {}", v.nodes(s.target));
+  return v.say("restart {}", "start {} again, if down", v.nodes(s.target));
 }
 
 std::string words(const scenario::HealStep& s, const Vocabulary& v) {
-  if (s.nodes) return v.say("heal the faults of {}", v.nodes(*s.nodes));
-  return s.id.empty() ? v.say("heal all") : v.say("heal {}", s.id);
+  if (s.nodes) return v.say("heal the faults of {}", "end the faults of {}", v.nodes(*s.nodes));
+  return s.id.empty() ? v.say("heal all", "end all faults")
+                      : v.say("heal {}", "end the fault {}", s.id);
 }
 
 std::string words(const scenario::ReleaseStep& s, const Vocabulary&) {
@@ -143,7 +155,7 @@ std::string words(const scenario::ReleaseStep& s, const Vocabulary&) {
 }
 
 std::string words(const scenario::SleepStep& s, const Vocabulary& v) {
-  return v.say("sleep {}{}", duration_text(s.duration),
+  return v.say("sleep {}{}", "wait {}{}", duration_text(s.duration),
                s.longest ? " to " + duration_text(*s.longest) : "");
 }
 
@@ -173,7 +185,7 @@ std::string words(const scenario::MembersStep& s, const Vocabulary& v) {
   const std::string replaced = s.replacing ? " in place of " + v.nodes(*s.replacing) : "";
   switch (s.change) {
     case scenario::MembersStep::Change::add:
-      return v.say("add {}{}", nodes, replaced);
+      return v.say("add {}{}", "add {} to the cluster{}", nodes, replaced);
     case scenario::MembersStep::Change::add_learner:
       return fmt::format("add {} as a learner{}", nodes, replaced);
     case scenario::MembersStep::Change::promote:
@@ -181,7 +193,7 @@ std::string words(const scenario::MembersStep& s, const Vocabulary& v) {
     case scenario::MembersStep::Change::demote:
       return fmt::format("demote {}", nodes);
     case scenario::MembersStep::Change::remove:
-      return v.say("remove {}", nodes);
+      return v.say("remove {}", "remove {} from the cluster", nodes);
   }
   return "";
 }
@@ -203,7 +215,7 @@ std::string words(const scenario::BlockStep& s, const Vocabulary& v) {
   if (s.kind == scenario::BlockStep::Kind::choose) return "choose one of " + steps;
   if (s.kind == scenario::BlockStep::Kind::race) return steps + " in a race";
   if (s.kind == scenario::BlockStep::Kind::while_starting)
-    return v.say("{} while the nodes start", steps);
+    return v.say("{} while the nodes start", "during that first start", steps);
   return steps + (s.kind == scenario::BlockStep::Kind::serial ? " in order" : " in parallel");
 }
 
@@ -216,7 +228,8 @@ std::string words(const scenario::ForEachStep& s, const Vocabulary& v) {
 }
 
 std::string words(const scenario::MarkStep& s, const Vocabulary& v) {
-  return v.say("mark {} as {}", s.nodes ? v.nodes(*s.nodes) : "this moment", s.id);
+  return v.say("mark {} as {}", "pick {}, called {} below",
+               s.nodes ? v.nodes(*s.nodes) : "this moment", s.id);
 }
 
 std::string words(const scenario::ElectStep& s, const Vocabulary& v) {
@@ -325,7 +338,8 @@ std::string describe(const scenario::OperationStep& step, const Vocabulary& v) {
 }
 
 std::string describe(const scenario::Step& step, const Vocabulary& v) {
-  std::string text = step.when ? v.say("when {}: ", v.clause(step.when->condition)) : "";
+  std::string text =
+      step.when ? v.say("when {}: ", "as soon as {}: ", v.clause(step.when->condition)) : "";
   text += std::visit([&v](const auto& action) { return words(action, v); }, step.action);
   return step.name.empty() ? text : fmt::format("{}: {}", step.name, text);
 }

@@ -25,19 +25,20 @@ class Vocabulary {
  public:
   virtual ~Vocabulary() = default;
 
-  // Translates a format string, as gettext does.
-  virtual std::string_view phrase(std::string_view format) const { return format; }
+  virtual bool is_plain() const { return false; }
   virtual std::string nodes(const scenario::Target& target) const { return describe(target); }
   virtual std::string clause(const scenario::Condition& condition) const {
     return describe(condition);
   }
+  // A value of a key, such as a shape of a partition.
+  virtual std::string_view word(std::string_view own) const { return own; }
   virtual std::string client(const std::string& name) const { return name; }
   virtual std::string program(const scenario::SetStep& /*step*/) const { return {}; }
   virtual std::string work(const scenario::RunStep& step) const;
 
   template <class... Values>
-  std::string say(std::string_view format, const Values&... values) const {
-    return fmt::format(fmt::runtime(phrase(format)), values...);
+  std::string say(std::string_view own, std::string_view plain, const Values&... values) const {
+    return fmt::format(fmt::runtime(is_plain() ? plain : own), values...);
   }
 };
 

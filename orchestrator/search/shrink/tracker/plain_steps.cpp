@@ -17,54 +17,14 @@
 namespace search {
 namespace {
 
-// A phrase that is missing here stays as the console has it.
-const std::map<std::string_view, std::string_view> kPlainPhrases = {
-    {"kill -9 {}", "kill {} with SIGKILL"},
-    {"terminate {}", "stop {} with SIGTERM"},
-    {"wipe {}", "kill {} with SIGKILL, and delete the data folder"},
-    {"blackout", "kill all nodes with SIGKILL"},
-    {"restart_all", "stop all nodes with SIGTERM, and start them again"},
-    {"rolling_restart {}", "restart {}, one by one"},
-    {"power_loss {}", "cut the power of {} (writes without an fsync may be lost)"},
-    {"corrupt_file {}", "kill {}, and damage one data file"},
-    {"pause {}", "freeze {} with SIGSTOP"},
-    {"slow {}", "limit the CPU of {}"},
-    {"clock {}", "make the clock of {} wrong"},
-    {"slow_disk {}", "slow down the disk of {}"},
-    {"disk_error {}", "make disk calls of {} fail with an I/O error"},
-    {"disk_full {}", "fill the disk of {}, so that writes fail with ENOSPC"},
-    {"swizzle: {} cut off one by one, every {}",
-     "disconnect {} one by one, every {}, and reconnect them in another order"},
-    {"delay", "delay packets"},
-    {"loss", "drop packets"},
-    {"duplicate", "duplicate packets"},
-    {"reorder", "reorder packets"},
-    {"corrupt", "corrupt packets"},
-    {"bandwidth", "limit the bandwidth"},
-    {"hold", "until the fault ends, hold back packets"},
-    {"partition:", "partition the network:"},
+// Shapes of partitions, calls of the disk, and targets. Any other is clear as a scenario writes it.
+const std::map<std::string_view, std::string_view> kPlainWords = {
     {"bridge", "two halves, and one node that reaches both"},
     {"majorities_ring", "each node reaches a different majority"},
     {"primaries", "each leader is alone"},
-    {" {} cut off", " cut off {}"},
-    {", hears nothing", ", but only for inbound packets"},
-    {", is not heard", ", but only for outbound packets"},
-    {" {} call {} of type {} on {}{}",
-     " just {0} {2} number {1} from now, of the files that match {3}{4}"},
-    {"{} while the nodes start", "during that first start"},
     {"sync", "fsync"},
     {"sync_folder", "folder fsync"},
     {"any", "disk write or fsync"},
-    {", for {}", ". End that after {}, but go on meanwhile"},
-    {"restart {}", "start {} again, if down"},
-    {"heal the faults of {}", "end the faults of {}"},
-    {"heal all", "end all faults"},
-    {"heal {}", "end the fault {}"},
-    {"sleep {}{}", "wait {}{}"},
-    {"mark {} as {}", "pick {}, called {} below"},
-    {"add {}{}", "add {} to the cluster{}"},
-    {"remove {}", "remove {} from the cluster"},
-    {"when {}: ", "as soon as {}: "},
     {"leader", "the leader"},
     {"follower", "a follower"},
     {"followers", "all followers"},
@@ -84,8 +44,9 @@ class PlainWords final : public run::Vocabulary {
       : kind_(scenario::kind_of(scenario.cluster.settings)),
         of_first_(values_for_reader(scenario, {1})) {}
 
-  std::string_view phrase(std::string_view format) const override {
-    return kPlainPhrases.contains(format) ? kPlainPhrases.at(format) : format;
+  bool is_plain() const override { return true; }
+  std::string_view word(std::string_view own) const override {
+    return kPlainWords.contains(own) ? kPlainWords.at(own) : own;
   }
 
   std::string program(const scenario::SetStep& step) const override {
@@ -104,9 +65,9 @@ class PlainWords final : public run::Vocabulary {
       parts.push_back(nodes(part));
     const bool is_list = target.kind == scenario::Target::Kind::list;
     if (!parts.empty()) return fmt::format("{}", fmt::join(parts, is_list ? " and " : " except "));
-    const std::string word = run::describe(target);
-    const std::size_t plus = word.find('+');
-    std::string base(phrase(std::string_view(word).substr(0, plus)));
+    const std::string own = run::describe(target);
+    const std::size_t plus = own.find('+');
+    std::string base(word(std::string_view(own).substr(0, plus)));
     if (plus == std::string::npos) return base;
     return target.number == 1 ? "the next node after " + base
                               : fmt::format("the node {} places after {}", target.number, base);
