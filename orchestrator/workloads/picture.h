@@ -21,6 +21,9 @@ constexpr std::array<std::string_view, 5> words_of(Severity) {
   return {"plain", "good", "open", "documented", "wrong"};
 }
 
+// The places of some violations among the findings.
+using Violations = std::vector<std::size_t>;
+
 struct Picture {
   struct Shape {
     std::size_t lane = 0;
@@ -29,8 +32,7 @@ struct Picture {
     Severity severity = Severity::plain;
     std::uint32_t line = 0;  // of the history
     std::string label{};
-    std::vector<std::size_t>
-        violations{};  // that it shows; the ruling on them decides its severity
+    Violations violations{};  // that it shows; the ruling on them decides its severity
   };
   struct Arrow {
     std::size_t from = 0;  // into `shapes`
@@ -44,6 +46,11 @@ struct Picture {
   std::vector<Shape> shapes;
   std::vector<Arrow> arrows;
 
+  // `meanings` are those of the severities that no violation gives.
+  static Picture titled(std::string title, std::map<Severity, std::string> meanings) {
+    meanings.insert({{Severity::documented, "as documented"}, {Severity::wrong, "violation"}});
+    return {std::move(title), std::move(meanings), {}, {}, {}};
+  }
   std::size_t add_lane(std::string name) {
     lanes.push_back(std::move(name));
     return lanes.size() - 1;

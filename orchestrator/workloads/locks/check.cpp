@@ -21,6 +21,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/workloads/analysis.h"
+#include "orchestrator/workloads/locks/grants.h"
 #include "orchestrator/workloads/shipped.h"
 #include "raft/assert.h"
 
@@ -52,54 +53,20 @@ constexpr Metric kNeverEnds{&kLeaseNeverEnds, "Lease never ends",
 constexpr Metric kIgnoredReleases{&kReleaseIgnored, "Release ignored",
                                   "releases without an effect"};
 
-// Servers round times, so a lease may end early by this fraction of its TTL.
-constexpr int kRoundingParts = 10;
-
-struct Grant {
-  const Call* acquire = nullptr;
-  const Call* last_kept = nullptr;  // its last successful acquire or renew
-  const Call* release = nullptr;    // the first one, whatever its outcome
-  raft::Duration ttl{};
-  std::vector<const Call*> uses{};  // renewals and fenced writes
-  std::vector<std::size_t> violations{};
-
-  std::int64_t token() const { return acquire->reply.token; }
-  raft::Time lasts_until() const { return last_kept->began.at + ttl; }
-  raft::Time surely_until() const { return lasts_until() - ttl / kRoundingParts; }
-  // The lease cannot have been over when `call` had its answer.
-  bool outlasts(const Call& call) const {
-    return call.ended.at < surely_until() && (release == nullptr || call.precedes(*release));
-  }
-};
-
-struct OneLock {
-  std::vector<Grant> grants;       // in the order of their calls
-  std::vector<Grant*> by_answer;   // the same, in the order of their answers
-  std::vector<const Call*> calls;  // acquires and renewals, in the order of their outcomes
-  raft::Duration longest_ttl{};
-};
-
 class LockDecision {
  public:
   LockDecision(const Record& record, const Model& model) : record_(record), model_(model) {}
 
   Analysis decide() {
     collect();
-    analysis_.picture.title = "Locks and their holders, with tokens";
-    analysis_.picture.legend = {{Severity::good, "surely held; a fenced write or a renewal"},
-                                {Severity::plain, "refused"},
-                                {Severity::open, "outcome unknown"},
-                                {Severity::documented, "as documented"},
-                                {Severity::wrong, "violation"}};
     for (auto& [key, lock] : locks_) {
       RAFT_ASSERT(lock.by_answer.size() == lock.grants.size());
       judge_tokens(lock);
       judge_leases(lock);
       judge_end(lock);
       judge_releases(lock);
-      draw_holders(key, lock);
-      draw_uses(key, lock);
     }
+    analysis_.picture = picture_of_locks(locks_, wrong_calls_);
     findings_.tallies = {{kOldTokens, grants_},
                          {kOutdatedWrites, fenced_writes_},
                          {kEndsEarly, grants_},
@@ -438,59 +405,11 @@ class LockDecision {
     }
   }
 
-  // ---- The picture ----
-
-  void add_shape(std::size_t lane, const Call& call, raft::Time to, Severity severity,
-                 std::string label, std::vector<std::size_t> violations = {}) {
-    if (const auto wrong = wrong_calls_.find(&call); wrong != wrong_calls_.end())
-      violations.append_range(wrong->second);
-    analysis_.picture.shapes.push_back({lane, call.ended.at, std::max(call.ended.at, to), severity,
-                                        call.ended.line, std::move(label), std::move(violations)});
-  }
-
-  // A lock needs a second lane only if it had two holders.
-  void draw_holders(const std::string& key, const OneLock& lock) {
-    std::vector<std::pair<std::size_t, raft::Time>> lanes;  // each with the end of its last bar
-    for (const Grant* grant : lock.by_answer) {
-      const Call& call = *grant->acquire;
-      auto lane =
-          std::ranges::find_if(lanes, [&](const auto& one) { return one.second <= call.ended.at; });
-      if (lane == lanes.end())
-        lane = lanes.insert(lane, {analysis_.picture.add_lane(key + " held"), {}});
-      lane->second = grant->lasts_until();
-      if (grant->release != nullptr)
-        lane->second = std::min(lane->second, grant->release->began.at);
-      add_shape(lane->first, call, lane->second, Severity::good,
-                fmt::format("{}, token {}", call.client, grant->token()), grant->violations);
-    }
-  }
-
-  void draw_uses(const std::string& key, const OneLock& lock) {
-    const std::size_t lane = analysis_.picture.add_lane(key + " uses");
-    for (const Grant& grant : lock.grants) {
-      for (const Call* use : grant.uses) {
-        if (!use->ok() && !use->refused) continue;
-        const std::string label =
-            fmt::format("{} with token {}{}", use->op == node::OpKind::renew ? "renewal" : "write",
-                        grant.token(), use->refused ? " refused" : "");
-        add_shape(lane, *use, {}, use->ok() ? Severity::good : Severity::plain,
-                  wrong_calls_.contains(use) ? label : "");
-      }
-    }
-    for (const Call* call : lock.calls) {
-      if (call->op != node::OpKind::acquire || call->ok()) continue;
-      if (call->refused)
-        add_shape(lane, *call, {}, Severity::plain,
-                  wrong_calls_.contains(call) ? "still held" : "");
-      if (!call->failed()) add_shape(lane, *call, {}, Severity::open, "");
-    }
-  }
-
   const Record& record_;
   const Model& model_;
   std::map<std::string, OneLock> locks_;
-  std::vector<raft::Time> answers_;                              // of all locks, sorted
-  std::map<const Call*, std::vector<std::size_t>> wrong_calls_;  // with their violations
+  std::vector<raft::Time> answers_;  // of all locks, sorted
+  WrongCalls wrong_calls_;
   std::set<std::string> endless_keys_;
   std::uint64_t grants_ = 0;
   std::uint64_t ran_out_ = 0;

@@ -84,6 +84,7 @@ class QueueDecision {
       judge(queue);
     conclude(queues.size());
     judge_endings(queues, record_, analysis_);
+    analysis_.picture = picture_of_queues(queues, violations_);
     return std::move(analysis_);
   }
 
@@ -94,7 +95,6 @@ class QueueDecision {
     queue_ = &queue;
     empty_since_ = empty_since(queue, kQuietTimeouts);
     drained_ += empty_since_ != nullptr ? 1U : 0U;
-    const std::size_t lane = analysis_.picture.add_lane(queue.name);
     std::map<std::size_t, Messages> generations;
     for (const auto& [id, message] : queue.messages) {
       if (message.known.call == nullptr) {
@@ -102,15 +102,6 @@ class QueueDecision {
             message.publish != nullptr && message.publish->failed() ? 1U : 0U;
         continue;
       }
-      const Moment at = message.known.call->ended;
-      shapes_[&message] = analysis_.picture.shapes.size();
-      analysis_.picture.shapes.push_back(
-          {.lane = lane,
-           .from = at.at,
-           .to = at.at,
-           .severity = message.deliveries.empty() ? Severity::plain : Severity::good,
-           .line = at.line,
-           .label = id});
       judge_origin(message);
       if (!was_published(message)) continue;
       judge_loss(message);
@@ -152,7 +143,7 @@ class QueueDecision {
     violation.subject_at = message.known.call->ended.at;
     if (forgotten != nullptr) violation.missing = forgotten->as_write();
     if (forgotten != nullptr && forgotten->ok()) violation.acknowledged = forgotten->ended.at;
-    analysis_.picture.shapes.at(shapes_.at(&message)).violations.push_back(analysis_.latest());
+    violations_[&message].push_back(analysis_.latest());
     return violation;
   }
 
@@ -361,18 +352,13 @@ class QueueDecision {
     } else if (deliveries_ == 0) {
       findings.unknown = "no message was delivered, so nothing was judged";
     }
-    analysis_.picture.title = "Messages by their queue, at the time of their publish";
-    analysis_.picture.legend = {{Severity::good, "delivered"},
-                                {Severity::plain, "removed, or not judged"},
-                                {Severity::documented, "as documented"},
-                                {Severity::wrong, "violation"}};
   }
 
   const Record& record_;
   const node::Promises& promises_;
   const QueueHistory* queue_ = nullptr;
   const Call* empty_since_ = nullptr;  // of that queue
-  std::map<const Message*, std::size_t> shapes_;
+  std::map<const Message*, Violations> violations_;
   std::map<const Rule*, std::uint64_t> judged_;  // how often each could have been violated
   std::uint64_t deliveries_ = 0;
   std::uint64_t redeliveries_ = 0;

@@ -2,6 +2,7 @@
 // The calls of one queue, by the messages that they concern.
 #pragma once
 
+#include "orchestrator/workloads/picture.h"
 #include "orchestrator/workloads/record.h"
 
 namespace workloads::queue {
@@ -48,5 +49,8 @@ struct QueueHistory {
 };
 
 std::map<std::string, QueueHistory> queues_in(const Record& record);
+
+Picture picture_of_queues(const std::map<std::string, QueueHistory>& queues,
+                          const std::map<const Message*, Violations>& violations);
 
 }  // namespace workloads::queue

@@ -20,6 +20,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/history/models/set_fates.h"
 #include "orchestrator/workloads/analysis.h"
+#include "orchestrator/workloads/set/picture.h"
 #include "orchestrator/workloads/shipped.h"
 #include "proxy/wire/seconds.h"
 #include "raft/assert.h"
@@ -63,7 +64,7 @@ enum SetAnomaly : std::uint8_t {
 };
 struct SetRule {
   Metric metric;
-  const char* lane = nullptr;
+  const char* fate = nullptr;
 };
 constexpr std::array<SetRule, kSetAnomalies> kSetRules = {{
     {{&kLostElement, "Lost write", "acknowledged writes lost"}, "lost"},
@@ -92,7 +93,10 @@ class SetDecision {
     fates_ = linearizability::fates_of(history_);
     for (const ElementFate& fate : fates_)
       judge(fate);
-    draw();
+    std::ranges::stable_sort(anomalous_, {}, &SetAnomalyOf::severity);
+    analysis_.picture =
+        picture_of_set(record_, fates_, anomalous_,
+                       [this](const SetOperation* one) { return call_of(one).ended; });
     for (std::size_t anomaly = 0; anomaly < kSetAnomalies; ++anomaly) {
       const std::uint64_t of = anomaly == kLost                 ? settled_
                                : anomaly == kLostUnacknowledged ? seen_unacknowledged_
@@ -181,7 +185,7 @@ class SetDecision {
     Violation& violation = analysis_.add(kSetRules[anomaly].metric, std::move(account),
                                          {call(0), call(1), call(2), call(3)});
     violation.subject_at = call_of(is_acknowledged ? fate.add : fate.first_with).ended.at;
-    anomalous_[anomaly].emplace_back(&fate, analysis_.latest());
+    anomalous_.push_back({&fate, anomaly, kSetRules[anomaly].fate, analysis_.latest()});
     return violation;
   }
   Violation& add_miss(SetAnomaly anomaly, const ElementFate& fate, std::string account,
@@ -317,49 +321,6 @@ class SetDecision {
     }
   }
 
-  // A lane for each fate, with a mark at the time of each add.
-  void draw() {
-    Picture& picture = analysis_.picture;
-    picture.title = "Elements by their fate, at the time of their add";
-    picture.legend = {{Severity::good, "kept"},
-                      {Severity::plain, "not judged"},
-                      {Severity::open, "outcome unknown"},
-                      {Severity::documented, "as documented"},
-                      {Severity::wrong, "violation"}};
-    std::map<std::string, std::size_t> lanes;
-    std::set<const ElementFate*> drawn;
-    const auto mark = [&](const ElementFate& fate, const std::string& lane, Severity severity) {
-      const auto [place, is_new] = lanes.try_emplace(lane, picture.lanes.size());
-      if (is_new) picture.add_lane(lane);
-      const Moment at = call_of(fate.add != nullptr ? fate.add : fate.first_with).ended;
-      picture.shapes.push_back(
-          {place->second, at.at, at.at, severity, at.line, record_.elements.texts()[fate.element]});
-      drawn.insert(&fate);
-    };
-    for (std::size_t anomaly = 0; anomaly < kSetAnomalies; ++anomaly) {
-      for (const auto& [fate, violation] : anomalous_[anomaly]) {
-        mark(*fate, kSetRules[anomaly].lane, Severity::plain);
-        picture.shapes.back().violations = {violation};
-      }
-    }
-    for (const ElementFate& fate : fates_) {
-      if (drawn.contains(&fate)) continue;
-      if (fate.add->failed) {
-        mark(fate, "failed", Severity::plain);
-      } else if (!fate.add->completed) {
-        mark(fate, fate.known ? "unanswered, but read" : "unanswered, never read", Severity::open);
-      } else {
-        mark(fate, fate.final_with ? "kept" : "no final read",
-             fate.final_with ? Severity::good : Severity::plain);
-      }
-    }
-    std::vector<std::uint64_t> sizes(picture.lanes.size());
-    for (const Picture::Shape& shape : picture.shapes)
-      ++sizes[shape.lane];
-    for (std::size_t lane = 0; lane < sizes.size(); ++lane)
-      picture.lanes[lane] += ": " + evidence::grouped(sizes[lane]);
-  }
-
   const Record& record_;
   const Model& model_;
   linearizability::SetHistory history_;
@@ -367,8 +328,7 @@ class SetDecision {
   std::vector<ElementFate> fates_;
   // Into `calls_`, by key and node.
   std::map<std::pair<std::uint32_t, raft::NodeId>, std::vector<std::size_t>> final_reads_;
-  // Each element with its violation.
-  std::array<std::vector<std::pair<const ElementFate*, std::size_t>>, kSetAnomalies> anomalous_;
+  std::vector<SetAnomalyOf> anomalous_;
   std::uint64_t reads_ = 0;
   std::uint64_t known_ = 0;  // elements that were acknowledged or read
   std::uint64_t acknowledged_ = 0;

@@ -23,6 +23,7 @@
 #include "orchestrator/workloads/analysis.h"
 #include "orchestrator/workloads/shipped.h"
 #include "orchestrator/workloads/transactions/lists.h"
+#include "orchestrator/workloads/transactions/picture.h"
 #include "raft/assert.h"
 
 namespace workloads {
@@ -107,20 +108,6 @@ Consistency consistency_of(node::Isolation isolation) {
   return Consistency::strict_serializable;
 }
 
-const char* words_for(linearizability::Dependency dependency) {
-  switch (dependency) {
-    case linearizability::kWriteWrite:
-      return "write-write";
-    case linearizability::kWriteRead:
-      return "write-read";
-    case linearizability::kReadWrite:
-      return "read-write";
-    case linearizability::kRealTime:
-      break;
-  }
-  return "real time";
-}
-
 class TransactionDecision {
  public:
   TransactionDecision(const Record& record, const Model& model)
@@ -133,12 +120,6 @@ class TransactionDecision {
   Analysis decide() {
     collect();
     if (!findings_.unknown.empty()) return std::move(analysis_);
-    analysis_.picture.title = "Transactions";
-    analysis_.picture.legend = {{Severity::good, "committed"},
-                                {Severity::plain, "failed"},
-                                {Severity::open, "outcome unknown"},
-                                {Severity::documented, "as documented"},
-                                {Severity::wrong, "violation"}};
     judge_losses();
     if (!model_.writes_once) set_repeated_aside();
     if (model_.keeps_writes) {
@@ -146,7 +127,7 @@ class TransactionDecision {
     } else {
       judge_around_losses();
     }
-    draw_clients();
+    analysis_.picture = picture_of_transactions(record_, calls_, exhibits_, marks_);
     findings_.tallies = {{.metric = kLostAppends, .of = settled_, .shows_zero = true},
                          {kAppendsLostOnNodes, settled_},
                          {kRepeatedTransaction, calls_.size()},
@@ -427,7 +408,11 @@ class TransactionDecision {
         violation.seen = involved.front()->ended.at;
         violation.missing = earliest;
       }
-      if (reported_.size() == 1) draw_anomaly(examined, anomaly, involved);
+      if (reported_.size() > 1) continue;
+      std::ranges::reverse(involved);
+      exhibits_.push_back(examined.found.cycle.empty() ? Exhibit{anomaly.name, involved}
+                                                       : cycle_in(examined));
+      exhibits_.back().violations = {analysis_.latest()};
     }
   }
 
@@ -436,75 +421,22 @@ class TransactionDecision {
     findings_.measured.push_back({fmt::format("transactions in cycles that {} allows", level()),
                                   examined.found.involved.size(), calls_.size(),
                                   "such as " + examined.found.cycle_name});
-    if (reported_.empty()) draw_cycle(examined, Severity::documented, {});
+    if (reported_.empty()) exhibits_.push_back(cycle_in(examined));
   }
 
-  // ---- The picture ----
-
   // With the latest violation.
-  void mark(const Call& call, const char* label) {
-    marks_[&call].label = label;
+  void mark(const Call& call, const char* fate) {
+    marks_[&call].fate = fate;
     marks_[&call].violations.push_back(analysis_.latest());
   }
 
-  // "append t1 c3.17, read t2"
-  std::string steps_of(const Call& call) const {
-    std::string text;
-    for (const ListStep& step : call.steps) {
-      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", step.appends ? "append" : "read",
-                          record_.keys.texts()[step.key]);
-      if (step.appends) text += ' ' + record_.elements.texts()[step.element];
-      if (step.answered && step.list.empty()) text += " (empty)";
-      if (!step.list.empty()) text += " up to " + record_.elements.texts()[step.list.back()];
+  static Exhibit cycle_in(const Examined& examined) {
+    Exhibit cycle{examined.found.cycle_name};
+    for (const auto& step : examined.found.cycle) {
+      cycle.calls.push_back(examined.calls[step.transaction]);
+      cycle.to_next.push_back(step.to_next);
     }
-    return text;
-  }
-
-  void draw_in_own_lane(const Call& call, Severity severity,
-                        const std::vector<std::size_t>& violations) {
-    Picture& picture = analysis_.picture;
-    picture.shapes.push_back({picture.add_lane(call.name()), call.began.at, call.ended.at, severity,
-                              call.ended.line, steps_of(call), violations});
-  }
-
-  // Precondition: the picture is still empty.
-  void draw_cycle(const Examined& examined, Severity severity,
-                  const std::vector<std::size_t>& violations) {
-    const auto& cycle = examined.found.cycle;
-    for (std::size_t i = 0; i < cycle.size(); ++i) {
-      draw_in_own_lane(*examined.calls[cycle[i].transaction], severity, violations);
-      analysis_.picture.arrows.push_back({i, (i + 1) % cycle.size(), words_for(cycle[i].to_next)});
-    }
-    analysis_.picture.title += ", with a cycle: " + examined.found.cycle_name;
-  }
-
-  // It is the latest violation.
-  void draw_anomaly(const Examined& examined, const linearizability::Anomaly& anomaly,
-                    const std::vector<const Call*>& involved) {
-    if (!examined.found.cycle.empty())
-      return draw_cycle(examined, Severity::good, {analysis_.latest()});
-    analysis_.picture.title += ", with an anomaly: " + anomaly.name;
-    for (const auto* call : involved | std::views::reverse)
-      draw_in_own_lane(*call, Severity::good, {analysis_.latest()});
-  }
-
-  void draw_clients() {
-    Picture& picture = analysis_.picture;
-    std::map<std::string, std::size_t> lanes;
-    for (const Call* call : calls_) {
-      const auto [lane, is_new] = lanes.try_emplace(call->client, picture.lanes.size());
-      if (is_new) picture.add_lane(call->client);
-      const Severity severity = call->ok()       ? Severity::good
-                                : call->failed() ? Severity::plain
-                                                 : Severity::open;
-      Picture::Shape shape{lane->second, call->began.at, call->ended.at, severity,
-                           call->ended.line};
-      if (const auto marked = marks_.find(call); marked != marks_.end()) {
-        shape.label = marked->second.label;
-        shape.violations = marked->second.violations;
-      }
-      picture.shapes.push_back(std::move(shape));
-    }
+    return cycle;
   }
 
   const Record& record_;
@@ -514,7 +446,8 @@ class TransactionDecision {
   std::set<const Call*> aside_;                             // the model does not see them
   std::set<std::pair<const Call*, std::uint32_t>> unread_;  // nor their reads of these keys
   std::set<std::string_view> reported_;                     // rules of anomalies
-  std::map<const Call*, Picture::Shape> marks_;
+  std::map<const Call*, WrongTransaction> marks_;
+  std::vector<Exhibit> exhibits_;
   std::optional<std::map<ListElement, raft::Time>> last_reads_;  // when they began
   std::uint64_t committed_ = 0;
   std::uint64_t settled_ = 0;  // committed appends whose list had a final read

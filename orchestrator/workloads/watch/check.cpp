@@ -13,6 +13,8 @@
 #include <array>
 #include <deque>
 #include <map>
+#include <optional>
+#include <ranges>
 #include <set>
 
 #include <fmt/format.h>
@@ -22,6 +24,7 @@
 #include "orchestrator/workloads/shipped.h"
 #include "orchestrator/workloads/watch/revisions.h"
 #include "orchestrator/workloads/watch/silence.h"
+#include "orchestrator/workloads/watch/watchers.h"
 #include "raft/assert.h"
 
 namespace workloads {
@@ -72,48 +75,10 @@ constexpr std::array<Metric, kWatchAnomalies> kWatchRules = {{
     {&kEventIsMissing, "Missing event", "events missing"},
 }};
 
-// An event as a watcher got it.
-struct Arrival {
-  const Call* call = nullptr;
-  const node::WatchEvent* event = nullptr;
-};
-
-struct OneWatcher {
-  std::vector<const Call*> answers;
-  std::vector<Arrival> arrivals;
-  std::size_t lane = 0;
-  bool is_last = true;  // of its client's subscriptions
-
-  // It has not asked for the events up to this revision.
-  std::int64_t floor() const { return answers.front()->asked.after; }
-};
-
-struct WatchedKey {
-  std::map<std::string, const Call*> writes;  // by value
-  std::vector<const Call*> deletes;           // in the order of their invocations
-  std::map<std::pair<std::string, std::int64_t>, OneWatcher>
-      watchers;  // by client and subscription
-  // The first arrival at any watcher.
-  std::map<std::int64_t, Arrival> by_revision;
-  std::map<std::string, Arrival> by_value;
-  // After a loss a revision may be used again. This has the arrivals of its further values.
-  std::multimap<std::int64_t, Arrival> reused;
-
-  const Call* write_of(const Arrival& arrival) const {
-    const auto found = writes.find(arrival.event->value);
-    return found == writes.end() ? nullptr : found->second;
-  }
-  // The latest earlier arrival, at any watcher, of another value with the same revision.
-  const Arrival* rival_of(const Arrival& arrival) const {
-    const Arrival* rival = &by_revision.at(arrival.event->revision);
-    if (*rival->event == *arrival.event) return nullptr;
-    for (auto [one, end] = reused.equal_range(arrival.event->revision);
-         one != end && one->second.event != arrival.event; ++one) {
-      if (*one->second.event != *arrival.event) rival = &one->second;
-    }
-    return rival;
-  }
-};
+constexpr std::array kFatesOfEvents{"never written", "of a failed write", "differs",
+                                    "out of order",  "repeated",          "written again"};
+// The anomaly that a function has reported; nothing if its rule holds.
+using Broken = std::optional<WatchAnomaly>;
 
 // What one watcher has got so far, without duplicates and without events of no write.
 struct Received {
@@ -163,25 +128,15 @@ class WatchDecision {
   Analysis decide() {
     collect();
     if (!findings_.unknown.empty()) return std::move(analysis_);
-    analysis_.picture.title = "Writes, and the events of each watcher with their revisions";
-    analysis_.picture.legend = {{Severity::good, "write or event"},
-                                {Severity::plain, "reconnection"},
-                                {Severity::open, "outcome unknown"},
-                                {Severity::documented, "as documented"},
-                                {Severity::wrong, "violation"}};
     for (auto& [name, key] : keys_) {
-      if (!key.watchers.empty()) draw_writes(name, key);
-      bool begins_client = true;
       for (auto one = key.watchers.begin(); one != key.watchers.end(); ++one) {
         const std::string& client = one->first.first;
-        if (begins_client) analysis_.picture.add_lane(fmt::format("{} {}", name, client));
         const auto next = std::next(one);
         one->second.is_last = next == key.watchers.end() || next->first.first != client;
-        begins_client = one->second.is_last;
-        one->second.lane = analysis_.picture.lanes.size() - 1;
         judge_watcher(key, client, one->second);
       }
     }
+    analysis_.picture = picture_of_watches(keys_);
     for (std::size_t anomaly = 0; anomaly < kWatchAnomalies; ++anomaly) {
       const bool is_of_writes = anomaly == kMissingEvent || anomaly == kSilent;
       findings_.tallies.push_back({kWatchRules[anomaly], is_of_writes ? due_ : events_});
@@ -286,13 +241,18 @@ class WatchDecision {
     if (missing != nullptr) violation.missing = missing->as_write();
     return violation;
   }
+  Broken report(WatchAnomaly anomaly, std::string account, std::initializer_list<const Call*> proof,
+                const Call* missing = nullptr) {
+    add_violation(anomaly, std::move(account), proof, missing);
+    return anomaly;
+  }
   // Either of the two may have been lost.
   static const Call* earlier_of(const Call* one, const Call* other) {
     return one == nullptr || (other != nullptr && other->began.line < one->began.line) ? other
                                                                                        : one;
   }
 
-  void judge_watcher(const WatchedKey& key, const std::string& client, const OneWatcher& watcher) {
+  void judge_watcher(const WatchedKey& key, const std::string& client, OneWatcher& watcher) {
     watchers_ += watcher.is_last ? 1U : 0U;
     if (watcher.answers.empty()) {
       if (!watcher.is_last) return;
@@ -301,19 +261,14 @@ class WatchDecision {
         note_unjudged(client, *write);
       return;
     }
-    for (std::size_t i = 1; i < watcher.answers.size(); ++i) {
-      const Call& call = *watcher.answers[i];
-      if (call.asked.stream == watcher.answers[i - 1]->asked.stream) continue;
-      ++reconnections_;
-      analysis_.picture.shapes.push_back(
-          {watcher.lane, call.began.at, call.began.at, Severity::plain, call.ended.line});
-    }
+    for (const auto [before, call] : std::views::pairwise(watcher.answers))
+      reconnections_ += call->asked.stream != before->asked.stream ? 1U : 0U;
     Received received;
     for (const Arrival& arrival : watcher.arrivals) {
-      const std::size_t before = findings_.violations.size();
-      const char* word = judge_arrival(key, watcher, arrival, received);
-      draw(watcher, *arrival.call, fmt::format("{}{}", arrival.event->revision, word),
-           findings_.violations.size() > before);
+      const Broken broken = judge_arrival(key, watcher, arrival, received);
+      watcher.sightings.push_back({arrival.call, std::to_string(arrival.event->revision),
+                                   broken ? kFatesOfEvents.at(*broken) : nullptr,
+                                   broken ? Violations{analysis_.latest()} : Violations{}});
     }
     due_ += received.in_order.size();
     judge_gaps(key, watcher, received);
@@ -333,22 +288,32 @@ class WatchDecision {
            std::ranges::any_of(record_.incidents.outages(), has_lost_entries);
   }
 
-  // This and the next two report one violation at most, and return its word for the picture.
-  const char* judge_arrival(const WatchedKey& key, const OneWatcher& watcher,
-                            const Arrival& arrival, Received& received) {
-    const Call* call = arrival.call;
-    const node::WatchEvent& event = *arrival.event;
+  // An event breaks one rule at most. Each rule may assume that those before it hold.
+  Broken judge_arrival(const WatchedKey& key, const OneWatcher& watcher, const Arrival& arrival,
+                       Received& received) {
+    if (const Broken broken = judge_was_written(key, arrival)) return broken;
+    if (const Broken broken = judge_comes_once(key, watcher, arrival, received)) return broken;
+    Broken broken = judge_revision_has_one_value(key, arrival);
+    if (!broken) broken = judge_write_has_one_event(key, arrival, received);
+    if (!broken) broken = judge_write_has_not_failed(key, arrival);
+    if (!broken) broken = judge_order(key, arrival, received);
+    received.add(arrival, *key.write_of(arrival));
+    return broken;
+  }
+
+  Broken judge_was_written(const WatchedKey& key, const Arrival& arrival) {
     const Call* write = key.write_of(arrival);
-    const bool lacks_write = write == nullptr || call->precedes(*write);
-    if (lacks_write && may_be_renumbered_delete(key, arrival)) {
-      add_violation(kDisagreement, shown(arrival) + ", but no delete had that revision", {call});
-      return " differs";
-    }
-    if (lacks_write) {
-      add_violation(kEventOfNoWrite, shown(arrival) + ", which nobody had written", {call});
-      return " never written";
-    }
-    if (const auto same = received.events.find({event.revision, write});
+    if (write != nullptr && !arrival.call->precedes(*write)) return {};
+    if (may_be_renumbered_delete(key, arrival))
+      return report(kDisagreement, shown(arrival) + ", but no delete had that revision",
+                    {arrival.call});
+    return report(kEventOfNoWrite, shown(arrival) + ", which nobody had written", {arrival.call});
+  }
+
+  Broken judge_comes_once(const WatchedKey& key, const OneWatcher& watcher, const Arrival& arrival,
+                          const Received& received) {
+    const Call* call = arrival.call;
+    if (const auto same = received.events.find({arrival.event->revision, key.write_of(arrival)});
         same != received.events.end()) {
       const Arrival& first = same->second;
       const std::string account =
@@ -358,60 +323,59 @@ class WatchDecision {
                           : fmt::format("{} from {} at {}", call->name(),
                                         node::node_name(call->node), record_.clock(call->ended.at)),
                       between(*first.call, *call));
-      add_violation(kRepeatedEvent, account, {call, first.call});
-      return " repeated";
+      return report(kRepeatedEvent, account, {call, first.call});
     }
-    if (event.revision <= watcher.floor()) {
-      add_violation(kRepeatedEvent,
-                    fmt::format("{}, although it watches only after revision {}", shown(arrival),
-                                watcher.floor()),
-                    {call});
-      return " repeated";
-    }
-    const char* word = judge_identity(key, arrival, received);
-    if (word == nullptr) word = judge_order(key, arrival, received);
-    received.add(arrival, *write);
-    return word == nullptr ? "" : word;
+    if (arrival.event->revision > watcher.floor()) return {};
+    return report(kRepeatedEvent,
+                  fmt::format("{}, although it watches only after revision {}", shown(arrival),
+                              watcher.floor()),
+                  {call});
   }
 
-  // A revision has one value, and a value one revision.
-  const char* judge_identity(const WatchedKey& key, const Arrival& arrival,
-                             const Received& received) {
-    const Call* call = arrival.call;
-    const Call* write = key.write_of(arrival);
-    const auto differs = [&](WatchAnomaly anomaly, const Arrival& first) {
-      add_violation(anomaly, fmt::format("{}, but {}", shown(first), shown(arrival)),
-                    {call, first.call}, earlier_of(key.write_of(first), write));
-      return anomaly == kDisagreement ? " differs" : " written again";
-    };
-    if (const Arrival* rival = key.rival_of(arrival)) return differs(kDisagreement, *rival);
+  Broken report_difference(WatchAnomaly anomaly, const WatchedKey& key, const Arrival& first,
+                           const Arrival& second) {
+    return report(anomaly, fmt::format("{}, but {}", shown(first), shown(second)),
+                  {second.call, first.call}, earlier_of(key.write_of(first), key.write_of(second)));
+  }
+
+  Broken judge_revision_has_one_value(const WatchedKey& key, const Arrival& arrival) {
+    const Arrival* rival = key.rival_of(arrival);
+    return rival != nullptr ? report_difference(kDisagreement, key, *rival, arrival) : Broken{};
+  }
+
+  Broken judge_write_has_one_event(const WatchedKey& key, const Arrival& arrival,
+                                   const Received& received) {
     if (const auto own = received.by_value.find(arrival.event->value);
         own != received.by_value.end()) {
-      const char* word = differs(kRepeatedWrite, own->second);
+      report_difference(kRepeatedWrite, key, own->second, arrival);
       // Only a loss during the call can have made the server execute it again.
+      const Call& write = *key.write_of(arrival);
       Violation& violation = findings_.violations.back();
-      if (write->ok()) violation.seen = std::min(violation.seen, write->ended.at);
-      return word;
+      if (write.ok()) violation.seen = std::min(violation.seen, write.ended.at);
+      return kRepeatedWrite;
     }
     // Where a write may take effect twice, another watcher may have got the other event first.
     const Arrival& of_value = key.by_value.at(arrival.event->value);
-    if (*of_value.event != *arrival.event && model_.writes_once)
-      return differs(kDisagreement, of_value);
-    if (!write->failed()) return nullptr;
-    add_violation(kEventOfFailedWrite,
-                  fmt::format("{}, although its write {} failed", shown(arrival), write->name()),
-                  {call, write});
-    return " of a failed write";
+    if (*of_value.event == *arrival.event || !model_.writes_once) return {};
+    return report_difference(kDisagreement, key, of_value, arrival);
   }
 
-  const char* judge_order(const WatchedKey& key, const Arrival& arrival, const Received& received) {
-    if (received.in_order.empty()) return nullptr;
+  Broken judge_write_has_not_failed(const WatchedKey& key, const Arrival& arrival) {
+    const Call* write = key.write_of(arrival);
+    if (!write->failed()) return {};
+    return report(kEventOfFailedWrite,
+                  fmt::format("{}, although its write {} failed", shown(arrival), write->name()),
+                  {arrival.call, write});
+  }
+
+  Broken judge_order(const WatchedKey& key, const Arrival& arrival, const Received& received) {
+    if (received.in_order.empty()) return {};
     const Call* write = key.write_of(arrival);
     const Arrival* higher = received.last_above(arrival.event->revision);
     const Call* later_write = key.write_of(received.latest_write);
     RAFT_ASSERT(write != nullptr && later_write != nullptr);
     const bool is_overtaken = write->ok() && write->precedes(*later_write);
-    if (higher == nullptr && !is_overtaken) return nullptr;
+    if (higher == nullptr && !is_overtaken) return {};
     const Arrival& before = higher != nullptr ? *higher : received.latest_write;
     std::string account = fmt::format("{}, and then {}, {}", shown(before), shown(arrival),
                                       between(*before.call, *arrival.call));
@@ -423,13 +387,13 @@ class WatchDecision {
                              write->name(), later_write->name());
       add_violation(kOutOfOrder, account, {arrival.call, before.call, write, later_write}, write);
     }
-    return " out of order";
+    return kOutOfOrder;
   }
 
   // ---- Missing events ----
 
   // Another watcher's event or an acknowledgement shows that a write took effect.
-  void judge_gaps(const WatchedKey& key, const OneWatcher& watcher, const Received& received) {
+  void judge_gaps(const WatchedKey& key, OneWatcher& watcher, const Received& received) {
     // The highest revision and the latest write so far, for each arrival.
     std::vector<std::int64_t> revisions;
     std::vector<std::uint32_t> lines;
@@ -553,20 +517,19 @@ class WatchDecision {
     return arrival.call->precedes(write) || key.write_of(arrival)->precedes(write);
   }
 
-  Violation& add_gap(WatchAnomaly anomaly, std::string account, const OneWatcher& watcher,
-                     const Gap& gap, std::initializer_list<const Call*> proof,
-                     const Call* missing) {
+  Violation& add_gap(WatchAnomaly anomaly, std::string account, OneWatcher& watcher, const Gap& gap,
+                     std::initializer_list<const Call*> proof, const Call* missing) {
     ++due_;
     Violation& violation = add_violation(anomaly, std::move(account), proof, missing);
     violation.subject_at = std::min(violation.seen, gap.written());
     violation.seen = std::max(violation.seen, gap.written());
     const std::string name =
         gap.elsewhere ? std::to_string(gap.elsewhere->event->revision) : gap.write->asked.value;
-    draw(watcher, **proof.begin(), name + " missing", /*is_wrong=*/true);
+    watcher.sightings.push_back({*proof.begin(), name, "missing", {analysis_.latest()}});
     return violation;
   }
 
-  void report_gap(const WatchedKey& key, const OneWatcher& watcher, const Received& received,
+  void report_gap(const WatchedKey& key, OneWatcher& watcher, const Received& received,
                   const Gap& gap) {
     RAFT_ASSERT(gap.next < received.in_order.size());
     const Arrival& after = received.in_order[gap.next];
@@ -589,7 +552,7 @@ class WatchDecision {
   }
 
   // Reports the gap if the watch has answered without events for long enough since the write.
-  bool judge_silence(const WatchedKey& key, const OneWatcher& watcher, const Received& received,
+  bool judge_silence(const WatchedKey& key, OneWatcher& watcher, const Received& received,
                      const Gap& gap, const Silences& silences) {
     const bool is_last = gap.next == received.in_order.size();
     const Call* until = is_last ? nullptr : received.in_order[gap.next].call;
@@ -605,26 +568,6 @@ class WatchDecision {
             {&last, gap.witness(), gap.write}, loss_behind(key, received, gap))
         .late = Timing{silence->first->ended.at, silence->excess};
     return true;
-  }
-
-  // ---- The picture ----
-
-  // `is_wrong`: the mark shows the latest violation.
-  void draw(const OneWatcher& watcher, const Call& call, std::string label, bool is_wrong) {
-    auto& shape = analysis_.picture.shapes.emplace_back(
-        Picture::Shape{watcher.lane, call.ended.at, call.ended.at, Severity::good, call.ended.line,
-                       std::move(label)});
-    if (is_wrong) shape.violations = {analysis_.latest()};
-  }
-
-  void draw_writes(const std::string& name, const WatchedKey& key) {
-    const std::size_t lane = analysis_.picture.add_lane(name + " writes");
-    for (const auto& [value, write] : key.writes) {
-      if (write->failed()) continue;
-      analysis_.picture.shapes.push_back({lane, write->ended.at, write->ended.at,
-                                          write->ok() ? Severity::good : Severity::open,
-                                          write->ended.line, value});
-    }
   }
 
   const Record& record_;
