@@ -28,7 +28,10 @@ while(lines MATCHES "^([^\n]*)\n(.*)$")
   if(verdict STREQUAL "unknown" AND EXISTS "${folder}/result.json")
     file(READ "${folder}/result.json" result)
     string(JSON outcome ERROR_VARIABLE absent GET "${result}" tests 0 outcome)
-    if(outcome STREQUAL "skipped")
+    # GoogleTest also skips the tests of a suite whose setup has failed.
+    file(STRINGS "${folder}/faults.jsonl" trouble
+      REGEX "\"what\":\"(failed|unfinished|step_failed|step_refused)\"")
+    if(outcome STREQUAL "skipped" AND NOT trouble)
       set(skipped TRUE)
     endif()
   endif()

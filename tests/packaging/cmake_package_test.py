@@ -16,6 +16,8 @@ steps: [{fault: kill, target: n1}, {fault: kill, target: n1}]
 ODD_TESTS = """
 TEST(Odd, IsSkipped) { GTEST_SKIP(); }
 TEST(Odd, ExitsEarly) { squall::step("sleep: 1ms"); std::exit(0); }
+struct Typo : testing::Test { static void SetUpTestSuite() { squall::step("slep: 1ms"); } };
+TEST_F(Typo, IsNoSkip) {}
 """
 
 
@@ -57,6 +59,7 @@ class Package(Case):
         self.assertEqual(outcomes.pop("scenario.not_judged"), "fail")
         self.assertEqual(outcomes.pop("simulated.Odd.IsSkipped"), "notrun")
         self.assertEqual(outcomes.pop("simulated.Odd.ExitsEarly"), "fail")
+        self.assertEqual(outcomes.pop("simulated.Typo.IsNoSkip"), "fail")
         self.assertEqual(set(outcomes.values()), {"run"}, outcomes)
         self.assertLessEqual({"simulated." + FAILOVER, "processes." + FAILOVER, "scenario.power_loss",
                               "suite.availability/goes_on_after_a_crash"}, outcomes.keys())

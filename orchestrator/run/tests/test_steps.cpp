@@ -122,8 +122,9 @@ std::string TestSteps::steps_against(const Leftovers& left) const {
       steps += fmt::format("- restart: {}\n", node::node_name(node));
   }
   // A cluster that finds no leader again is for the next test and the checks to judge.
-  return steps + (is_alone ? "- {wait_for: {leader: stable, may_fail: true}, if_supported: true}"
-                           : "- sleep: 1ms");
+  if (!scenario::is_led_by_tests(run_.scenario())) return steps + "- sleep: 1ms";
+  return steps + fmt::format("- {{wait_for: {{leader: {}, may_fail: true}}, if_supported: true}}",
+                             is_alone ? "stable" : "one");
 }
 
 void TestSteps::advance() {
@@ -204,8 +205,8 @@ void TestSteps::on_resolved(int number, const std::vector<raft::NodeId>& nodes) 
   for (const raft::NodeId node : nodes) {
     if (node == node::kClientHost) continue;
     taken->nodes.insert(node);
-    // A node that the test has only looked at may be down for somebody else.
-    if (left != leftovers_.end() && !left->second.faults.empty()) left->second.nodes.insert(node);
+    // A node that is down already is somebody else's to restart.
+    if (left != leftovers_.end() && run_.view().is_running(node)) left->second.nodes.insert(node);
   }
 }
 
