@@ -107,7 +107,5 @@ std::string run_failures_line(const SuiteSummary& summary);
 // With `is_brief` the runs had no lines of their own, and the topics are left out.
 std::string summary_text(const SuiteSummary& summary, bool is_brief);
 std::string summary_markdown(const SuiteSummary& summary);
-// Plain text in HTML and in Markdown.
-std::string markup_escaped(std::string_view raw);
 
 }  // namespace engine

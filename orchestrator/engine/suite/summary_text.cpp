@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/engine/output/markdown.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/evidence/describe.h"
@@ -42,23 +43,6 @@ std::string label_of(const SuiteSummary::Case& one) {
                             : fmt::format("{}, {}", one.path, fmt::join(one.varied, ", "));
 }
 
-// The first row has the headings.
-std::string table_in_markdown(const std::vector<std::vector<std::string>>& rows,
-                              const std::string& note) {
-  std::string text;
-  for (const std::vector<std::string>& row : rows) {
-    const bool is_heading = text.empty();
-    text += is_heading ? "\n|" : "|";
-    for (const std::string& cell : row)
-      text += fmt::format(" {} |", markup_escaped(cell));
-    text += '\n';
-    if (is_heading)
-      text +=
-          fmt::format("|---|{}\n", fmt::join(std::vector<std::string>(row.size() - 1, "--:|"), ""));
-  }
-  return note.empty() ? text : text + '\n' + markup_escaped(note) + '\n';
-}
-
 // The id stands for the rule's statement, which leaves the room to what happened.
 std::string what_happened(const RunRecord& run) {
   std::string message = run.proof.message;
@@ -81,30 +65,29 @@ std::string companion_lines(std::string_view title,
 std::string causes_in_markdown(const std::vector<FailureCause>& causes) {
   std::string text = causes.empty() ? "" : "\n";
   for (const FailureCause& cause : causes) {
-    text += fmt::format("- **{}** in {}{}: {}\n", markup_escaped(cause.signature),
+    text += fmt::format("- **{}** in {}{}: {}\n", without_markup(cause.signature),
                         evidence::count(cause.count, "run"), cause.is_known() ? ", known" : "",
-                        markup_escaped(on_one_line(what_happened(cause.example))));
+                        without_markup(on_one_line(what_happened(cause.example))));
     for (const FailureCause::Companion& one : cause.exceptions)
-      text += fmt::format("  - {}: {}\n", kAfterException, markup_escaped(text_of(one)));
+      text += fmt::format("  - {}: {}\n", kAfterException, without_markup(text_of(one)));
     for (const FailureCause::Companion& one : cause.consequences)
-      text += fmt::format("  - {}: {}\n", kConsequence, markup_escaped(text_of(one)));
+      text += fmt::format("  - {}: {}\n", kConsequence, without_markup(text_of(one)));
   }
   return text;
 }
 
-// `layout` gets the topic, and then the scenarios that passed, failed, were unknown or not
-// reached, and were skipped.
-std::string topic_rows(const SuiteSummary& summary, fmt::string_view layout) {
-  std::string text;
-  std::vector<SuiteSummary::Topic> rows = summary.topics;
-  rows.push_back({"all", summary.totals});
-  for (const auto& [name, counts] : rows) {
-    text += fmt::format(fmt::runtime(layout), name, counts[SuiteSummary::kPassed],
-                        counts[SuiteSummary::kFailed],
-                        counts[SuiteSummary::kUndecided] + counts[SuiteSummary::kNotReached],
-                        counts[SuiteSummary::kSkipped]);
+using TextRows = std::vector<std::vector<std::string>>;
+
+TextRows topic_rows(const SuiteSummary& summary) {
+  TextRows rows{{"topic", "passed", "failed", "unknown", "skipped"}};
+  std::vector<SuiteSummary::Topic> topics = summary.topics;
+  topics.push_back({"all", summary.totals});
+  for (const auto& [name, counts] : topics) {
+    const auto [failed, undecided, not_reached, passed, skipped] = counts;
+    rows.push_back({name, std::to_string(passed), std::to_string(failed),
+                    std::to_string(undecided + not_reached), std::to_string(skipped)});
   }
-  return text;
+  return rows;
 }
 
 // The first few scenarios whose runs ended so, each with its reason.
@@ -176,16 +159,6 @@ std::string skip_lines(const std::vector<SuiteSummary::Skips>& skips) {
 
 }  // namespace
 
-// A numeric reference is plain text in HTML and in Markdown.
-std::string markup_escaped(std::string_view raw) {
-  std::string text;
-  for (const char c : report::printable(raw)) {
-    const bool is_markup = std::string_view("&<>\"\\`*[]|~!@$").contains(c);
-    text += is_markup ? fmt::format("&#{};", int{c}) : std::string(1, c);
-  }
-  return text;
-}
-
 std::string text_of_failure(const FailureCause& cause) {
   constexpr std::size_t kMessageLines = 6;
   const RunRecord& run = cause.example;
@@ -216,9 +189,10 @@ std::string summary_text(const SuiteSummary& summary, bool is_brief) {
   if (is_brief) {
     parts.push_back(reasons_for(summary, SuiteSummary::kUndecided));
   } else {
-    constexpr const char* kRow = "{:<14}{:>9}{:>9}{:>9}{:>9}\n";
-    parts.push_back(fmt::format(kRow, "topic", "passed", "failed", "unknown", "skipped") +
-                    topic_rows(summary, kRow));
+    parts.emplace_back();
+    for (const std::vector<std::string>& row : topic_rows(summary))
+      parts.back() +=
+          fmt::format("{:<14}{:>9}\n", row.front(), fmt::join(row.begin() + 1, row.end(), ""));
   }
   parts.push_back(reasons_for(summary, SuiteSummary::kNotReached));
   parts.push_back(skipped_midway_lines(summary));
@@ -236,34 +210,35 @@ std::string summary_text(const SuiteSummary& summary, bool is_brief) {
 
 std::string summary_markdown(const SuiteSummary& summary) {
   std::string out = fmt::format("**{}** {}{}\n", word_for(summary.exit_code),
-                                summary.system.empty() ? "" : markup_escaped(summary.system) + ": ",
+                                summary.system.empty() ? "" : without_markup(summary.system) + ": ",
                                 summary.score());
   for (const std::string& note : summary.notes)
-    out += '\n' + markup_escaped(note) + '\n';
+    out += '\n' + without_markup(note) + '\n';
   out += causes_in_markdown(summary.causes);
   if (!summary.run_failures.empty())
-    out += "\n<pre>" + markup_escaped(summary.run_failures) + "</pre>\n";
-  out += table_in_markdown(summary.comparison.rows,
-                           fmt::format("{}", fmt::join(summary.comparison.notes, " ")));
-  if (!summary.rules.empty()) out += "\n| rule | source | result |\n|---|---|---|\n";
+    out += fenced_block(summary.run_failures, summary.run_failures.size() * 4);
+  const auto add_table = [&out](const TextRows& rows, std::string_view alignment,
+                                const std::string& note = {}) {
+    out += markdown_table(rows, alignment);
+    if (rows.size() > 1 && !note.empty()) out += '\n' + without_markup(note) + '\n';
+  };
+  add_table(summary.comparison.rows,
+            "--:", fmt::format("{}", fmt::join(summary.comparison.notes, " ")));
+  TextRows rules{{"rule", "source", "result"}};
   for (const SuiteSummary::RuleRow& row : summary.rules)
-    out += fmt::format("| {} | {} | {} |\n", row.rule->title, row.rule->source, row.status());
-  if (const std::string footnote = footnote_of(summary.rules); !footnote.empty())
-    out += "\n\\" + footnote;
-  if (!summary.handlers.states.empty())
-    out +=
-        table_in_markdown(summary.handlers.rows(),
-                          fmt::format("{}: {}.", summary.handlers.score(), legend_of_handlers()));
-  out += "\n| topic | passed | failed | unknown | skipped |\n|---|--:|--:|--:|--:|\n";
-  out += topic_rows(summary, "| {} | {} | {} | {} | {} |\n");
-  if (summary.totals[SuiteSummary::kPassed] < summary.cases.size())
-    out += "\n| scenario | outcome | reason |\n|---|---|---|\n";
+    rules.push_back({std::string(row.rule->title), std::string(row.rule->source), row.status()});
+  add_table(rules, "---",
+            footnote_of(summary.rules).empty() ? "" : std::string(SuiteSummary::kDoubt));
+  add_table(summary.handlers.rows(),
+            "--:", fmt::format("{}: {}.", summary.handlers.score(), legend_of_handlers()));
+  add_table(topic_rows(summary), "--:");
+  TextRows others{{"scenario", "outcome", "reason"}};
   for (const SuiteSummary::Case& one : summary.cases) {
-    if (one.outcome == SuiteSummary::kPassed) continue;
-    out += fmt::format("| {} | {} | {} |\n", markup_escaped(label_of(one)),
-                       SuiteSummary::kOutcomeNames.at(one.outcome),
-                       markup_escaped(on_one_line(one.reason)));
+    if (one.outcome != SuiteSummary::kPassed)
+      others.push_back({label_of(one), std::string(SuiteSummary::kOutcomeNames.at(one.outcome)),
+                        on_one_line(one.reason)});
   }
+  add_table(others, "---");
   return out;
 }
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/engine/output/markdown.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/search/campaign/soak_text.h"
@@ -53,8 +54,8 @@ std::string section_of(const Group& group) {
   details += "\nrun it again: " + group.run_again;
   return fmt::format("\n### {} {} in {}\n{}{}",
                      group.is_known ? "KNOWN" : engine::word_for(exit_code_of(group.verdict)),
-                     without_markup(group.check), evidence::count(group.count, "seed"),
-                     fenced_block(group.message), fenced_block(details));
+                     engine::without_markup(group.check), evidence::count(group.count, "seed"),
+                     engine::fenced_block(group.message), engine::fenced_block(details));
 }
 
 }  // namespace
@@ -111,22 +112,25 @@ std::string soak_markdown(const SoakOutcome& outcome) {
   constexpr std::size_t kMaxSections = 50;
   const Campaign& campaign = outcome.campaign;
   std::string text = fmt::format("## squall soak: {}\n", engine::word_for(outcome.exit_code));
-  text += fenced_block(fmt::format("{}\ncommit of squall: {}", outcome.title, campaign.commit));
+  text +=
+      engine::fenced_block(fmt::format("{}\ncommit of squall: {}", outcome.title, campaign.commit));
   text += fmt::format("\n**{}**\n", totals_text(campaign));
   if (campaign.seeds > 0) text += '\n';
   for (const std::string& fact : facts_of(campaign))
-    text += fmt::format("- {}\n", without_markup(fact));
+    text += fmt::format("- {}\n", engine::without_markup(fact));
   if (!campaign.events.empty()) {
     std::string table = events_table(campaign);
     table.pop_back();  // the block ends its last line itself
-    text += fenced_block(table);
+    text += engine::fenced_block(table);
   }
-  if (!outcome.trouble.empty()) text += "\n### Not complete\n" + fenced_block(outcome.trouble);
+  if (!outcome.trouble.empty())
+    text += "\n### Not complete\n" + engine::fenced_block(outcome.trouble);
   for (const engine::RunRecord& late : outcome.seeds.uncounted()) {
     text += fmt::format(
         "\n### {} {} in seed {}, not counted\n{}{}", late.figures.is_known ? "KNOWN" : "FAIL",
-        without_markup(late.check), late.seed, fenced_block(late.message),
-        fenced_block(fmt::format("evidence: {}\nrun it again: {}", late.folder, late.run_again)));
+        engine::without_markup(late.check), late.seed, engine::fenced_block(late.message),
+        engine::fenced_block(
+            fmt::format("evidence: {}\nrun it again: {}", late.folder, late.run_again)));
   }
   std::vector<Group> groups = campaign.groups;
   std::stable_partition(groups.begin(), groups.end(), [](const auto& group) {

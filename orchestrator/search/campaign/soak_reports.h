@@ -51,9 +51,4 @@ std::string soak_junit(const SoakOutcome& outcome);
 // GitHub's Markdown, within the 1 MiB that the summary of a step may have.
 std::string soak_markdown(const SoakOutcome& outcome);
 
-// It begins with a blank line. A longer text is cut.
-std::string fenced_block(std::string_view raw, std::size_t max_bytes = 3000);
-// On one line. A longer text is cut.
-std::string without_markup(std::string_view raw, std::size_t max_columns = 300);
-
 }  // namespace search

@@ -7,10 +7,10 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/engine/output/markdown.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
-#include "orchestrator/search/campaign/soak_reports.h"
 #include "orchestrator/search/shrink/tracker/tracker_report.h"
 #include "orchestrator/workloads/workload.h"
 
@@ -144,7 +144,7 @@ class StepList {
   void add_sentence(const std::string& sentence) {
     // Markdown nests an item that is indented to the text of its parent.
     text_ += fmt::format("{:{}}{}. {}\n", "", 4 * (numbers_.size() - 1), ++numbers_.back(),
-                         without_markup(sentence, 1000));
+                         engine::without_markup(sentence, 1000));
   }
 
   void add(scenario::Step step) {

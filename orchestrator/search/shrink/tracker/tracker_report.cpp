@@ -14,13 +14,13 @@
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/known_secrets.h"
+#include "orchestrator/engine/output/markdown.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/writer.h"
-#include "orchestrator/search/campaign/soak_reports.h"
 #include "proxy/wire/strings.h"
 #include "raft/assert.h"
 
@@ -122,11 +122,11 @@ std::string setup_section(const scenario::Scenario& scenario) {
       commands += commands_of_node(scenario, node);
   }
   commands.pop_back();
-  std::string text =
-      fmt::format("\n## Setup\n\n{} on {}.{}\n{}", without_markup(engine::system_of(scenario)),
-                  without_markup(engine::provenance_of(scenario, false).value().kernel),
-                  is_mixed ? "" : " The other nodes differ only in their names and addresses.",
-                  fenced_block(commands, kMaxBlockBytes));
+  std::string text = fmt::format(
+      "\n## Setup\n\n{} on {}.{}\n{}", engine::without_markup(engine::system_of(scenario)),
+      engine::without_markup(engine::provenance_of(scenario, false).value().kernel),
+      is_mixed ? "" : " The other nodes differ only in their names and addresses.",
+      engine::fenced_block(commands, kMaxBlockBytes));
   std::vector<std::string> variables;
   for (const auto& [name, value] : kind.server().spec.environment)
     variables.push_back(fmt::format("{}={}", name, values_for_reader(scenario, {1}).fill(value)));
@@ -135,7 +135,7 @@ std::string setup_section(const scenario::Scenario& scenario) {
       fmt::format("{}.{}", fmt::join(variables, " "),
                   comments_on(variables, engine::text_of_file(kind.file).value_or("")));
   return text + fmt::format("\nThe servers and the test client have these variables: {}\n",
-                            without_markup(listed, 1000));
+                            engine::without_markup(listed, 1000));
 }
 
 // Nobody else has a kind that squall does not ship.
@@ -147,7 +147,7 @@ std::string own_files_section(const scenario::Scenario& scenario) {
     text += fmt::format(
         "\nIt needs the kind file {} in the same folder, with the {}files that "
         "it names. The reporter should attach them.\n",
-        without_markup(std::filesystem::path(kind->file).filename().string()),
+        engine::without_markup(std::filesystem::path(kind->file).filename().string()),
         kind->takes_requests() ? "driver and the other " : "");
   }
   if (scenario.tests)
@@ -167,7 +167,7 @@ std::string without_local_paths(std::string text, const scenario::Scenario& scen
   }
   for (const std::string& folder : folders) {
     if (std::ranges::count(folder, '/') < 2) continue;  // such as /data, which the setup uses
-    for (const std::string& written : {folder + '/', without_markup(folder + '/', 1000)})
+    for (const std::string& written : {folder + '/', engine::without_markup(folder + '/', 1000)})
       text = squall::replaced(std::move(text), written, "./");
   }
   return text;
@@ -218,9 +218,9 @@ std::string TrackerReport::text() const {
       "{}: {}", engine::system_of(scenario),
       broken.detail.empty() ? fmt::format("broken guarantee: {}", rule->statement) : broken.detail);
   const std::string whole =
-      fmt::format("# {}\n{}\n## Steps\n\n{}\n## Expected\n\n{}\n{}{}", without_markup(title, 160),
-                  setup_section(scenario), plain_steps(scenario), expected_by(*rule), results(),
-                  how_to_repeat());
+      fmt::format("# {}\n{}\n## Steps\n\n{}\n## Expected\n\n{}\n{}{}",
+                  engine::without_markup(title, 160), setup_section(scenario),
+                  plain_steps(scenario), expected_by(*rule), results(), how_to_repeat());
   std::string shared = engine::for_sharing(whole);
   if (shared != whole)
     shared += fmt::format("\n`{}` stands for a value that may be secret. Use one of your own.\n",
@@ -236,21 +236,21 @@ std::string TrackerReport::results() const {
   const checks::Result result = checks::judge(run.folder);
   const auto failed =
       std::ranges::find(result.checks, inquiry_.check(), &checks::CheckResult::name);
-  if (failed == result.checks.end()) return text + fenced_block(run.message);
-  text += fmt::format("\n{}\n",
-                      without_markup(failed->message.substr(0, failed->message.find('\n')), 1000));
+  if (failed == result.checks.end()) return text + engine::fenced_block(run.message);
+  text += fmt::format("\n{}\n", engine::without_markup(
+                                    failed->message.substr(0, failed->message.find('\n')), 1000));
   const DecisiveLines lines = decisive_lines(run.folder, *failed);
   if (!lines.events.empty()) {
     text +=
         "\nThe last faults, and with `>` the events that prove it. `c2/7` is request 7 of client "
         "2.\n" +
-        fenced_block(lines.events);
+        engine::fenced_block(lines.events);
   }
   if (!lines.output.empty())
     text += fmt::format("\nThe log of {} at that time:\n{}", node::node_name(lines.node),
-                        fenced_block(lines.output, kMaxBlockBytes));
+                        engine::fenced_block(lines.output, kMaxBlockBytes));
   for (const std::string& caveat : scenario::caveats_for(shrunk_.best()))
-    text += fmt::format("\n{}\n", without_markup(caveat, 1000));
+    text += fmt::format("\n{}\n", engine::without_markup(caveat, 1000));
   return text;
 }
 
@@ -259,7 +259,8 @@ std::string TrackerReport::how_to_repeat() const {
   std::string text = fmt::format(
       "\n## How to repeat it\n\nThe test tool squall (commit {}) runs these steps against the "
       "unmodified binary{}.",
-      without_markup(inquiry_.options().commit), rate.simulated ? ", in simulated time" : "");
+      engine::without_markup(inquiry_.options().commit),
+      rate.simulated ? ", in simulated time" : "");
   if (rate.runs > 0)
     text += fmt::format(" With other random seeds, the scenario {}.", rate_text(rate));
   text += of_single_versions_;
@@ -268,13 +269,13 @@ std::string TrackerReport::how_to_repeat() const {
                         in_real_time_->runs);
   std::string yaml = scenario::write_yaml(shrunk_.tree());
   yaml.pop_back();
-  text += " Save it as `shrunk.yaml`:\n" + fenced_block(yaml, 3 * kMaxBlockBytes);
+  text += " Save it as `shrunk.yaml`:\n" + engine::fenced_block(yaml, 3 * kMaxBlockBytes);
   const char* flags = engine::cluster_flags(rate.simulated, false);
   std::string commands = fmt::format("squall run {}--until-fail shrunk.yaml", flags);
   if (rate.failed > 0)
     commands += fmt::format("\nsquall confirm {}--failed {}/{} --binary FIXED_BINARY shrunk.yaml",
                             flags, rate.failed, rate.runs);
-  return text + own_files_section(shrunk_.best()) + fenced_block(commands);
+  return text + own_files_section(shrunk_.best()) + engine::fenced_block(commands);
 }
 
 }  // namespace search

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts any text into GitHub's Markdown, so that it stays text.
+#include "orchestrator/engine/output/markdown.h"
+
 #include <fmt/format.h>
 
-#include "orchestrator/search/campaign/soak_reports.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"
 
-namespace search {
+namespace engine {
 
 // Nothing in a fenced block is markup, and only as many backticks as began it can end it.
 std::string fenced_block(std::string_view raw, std::size_t max_bytes) {
@@ -27,4 +27,18 @@ std::string without_markup(std::string_view raw, std::size_t max_columns) {
   return text;
 }
 
-}  // namespace search
+std::string markdown_table(const std::vector<std::vector<std::string>>& rows,
+                           std::string_view alignment) {
+  if (rows.size() < 2) return {};
+  std::string text = "\n";
+  for (const std::vector<std::string>& row : rows) {
+    for (const std::string& cell : row)
+      text += fmt::format("| {} ", without_markup(cell));
+    text += "|\n";
+    for (std::size_t i = 0; &row == rows.data() && i <= row.size(); ++i)
+      text += i == row.size() ? "|\n" : fmt::format("|{}", i == 0 ? "---" : alignment);
+  }
+  return text;
+}
+
+}  // namespace engine
