@@ -65,7 +65,8 @@ squall_part(report PCH model_pch PUBLIC checks run history text scenario PRIVATE
 
 # A survey consists of runs, and a run needs the survey of its kind, so they are one library.
 squall_part(engine PCH model_pch HEADERS orchestrator/survey PUBLIC report
-  PRIVATE cluster inspect supervisor node_client cereal::cereal PkgConfig::PROTOBUF Threads::Threads)
+  PRIVATE cluster inspect supervisor node_client cereal::cereal PkgConfig::PROTOBUF Threads::Threads
+    nlohmann_json::nlohmann_json)
 file(GLOB survey CONFIGURE_DEPENDS survey/*.cpp)
 target_sources(engine PRIVATE ${survey})
 

@@ -15,11 +15,12 @@
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/stored/as_written.h"
 #include "orchestrator/engine/suite/commands_again.h"
-#include "orchestrator/engine/suite/page/summary_page.h"
 #include "orchestrator/engine/suite/suite.h"
+#include "orchestrator/engine/suite/suite_page.h"
 #include "orchestrator/engine/suite/summary.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/console_log.h"
+#include "orchestrator/report/html/page.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/files.h"
@@ -202,15 +203,12 @@ bool has_variants(const std::vector<engine::ScenarioFile>& files) {
 void write_page(const engine::SuiteSummary& summary, const std::vector<engine::ScenarioFile>& files,
                 bool is_suite, std::chrono::system_clock::time_point began,
                 const engine::RunOptions& options, report::ConsoleLog& console) {
-  const auto background = engine::suite_page::background_of(summary, files, options);
-  if (!is_suite && !has_variants(files) && background.combined.empty()) return;
+  if (!is_suite && !has_variants(files) && !engine::has_combinations(summary)) return;
   const fs::path page = options.out / "suite.html";
   engine::make_folder_among_runs(page, options.out);
-  const std::chrono::duration<double> took = std::chrono::system_clock::now() - began;
-  const std::string html = engine::summary_page(
-      summary, background,
-      {engine::setting_text("", options.simulate), options.commit, began, took.count()});
-  if (!engine::write_output(page, engine::for_sharing(html)) || options.quiet) return;
+  const std::string html =
+      report::html_page({engine::suite_page_data(summary, files, options, began)});
+  if (!engine::write_output(page, html) || options.quiet) return;
   const char* content = has_variants(files) ? "the table as a plot"
                         : is_suite          ? "all rules and scenarios"
                                             : "the combinations as a grid";

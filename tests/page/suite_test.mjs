@@ -36,13 +36,6 @@ function pageOf(out, words, exitCode) {
 }
 const suite = pageOf("suite", ["away.yaml", "readers", "guide/longer_log_is_not_newer"], 1);
 
-// open() waits for the panels of a run, and this page has none.
-async function open(t, url) {
-  await t.page.addInitScript(() => {
-    if (location.pathname.endsWith("suite.html")) window.squall = {panels: []};
-  });
-  await t.open(url);
-}
 const shown = (t) => t.texts("#scenarios [data-status]:not([hidden]) td > a");
 const controls = async (t) =>
   [await t.page.inputValue("#filter input"), ...await t.texts("[aria-pressed=true]")];
@@ -54,7 +47,7 @@ async function goBack(t) {
 }
 
 await pageTest("suite: the search and the filter outlast a visit to a run", async (t) => {
-  await open(t, suite);
+  await t.open(suite);
   const link = t.page.locator("#scenarios").getByRole("link", {name: "away: killed, another"});
   const run = await link.evaluate(({href}) => href);
   await t.open(run);
@@ -77,7 +70,7 @@ await pageTest("suite: the search and the filter outlast a visit to a run", asyn
 });
 
 await pageTest("suite: the search finds a rule, and the scenarios that aim at it", async (t) => {
-  await open(t, suite);
+  await t.open(suite);
   const rules = () => t.texts("#rules [data-words]:not([hidden]) b");
   const aim = await t.page.locator("tr", {hasText: "longer_log_is_not_newer"})
     .locator("dt:text('aims at') + dd").textContent();
@@ -95,7 +88,7 @@ await pageTest("suite: the search finds a rule, and the scenarios that aim at it
 });
 
 await pageTest("suite: a passed row has its purpose, its folder and its commands", async (t) => {
-  await open(t, suite);
+  await t.open(suite);
   const row = t.page.locator("tr", {hasText: "away: killed, the value"});
   await row.getByRole("link", {name: "away"}).click();
   await t.open(t.page.url());
@@ -108,7 +101,7 @@ await pageTest("suite: a passed row has its purpose, its folder and its commands
 });
 
 await pageTest("suite: the grid shows which part fails, and leads to each run", async (t) => {
-  await open(t, suite);
+  await t.open(suite);
   assert.deepEqual(await t.texts("#grid-1 .parts > *"), ["how", "killed 1 of 2 failed",
     "cut_off 1 of 2 failed", "reads", "the_value", "another 2 of 2 failed"]);
   const column = (name) => t.page.locator("#grid-1").getByRole("link", {name});
@@ -127,7 +120,7 @@ await pageTest("suite: the grid shows which part fails, and leads to each run", 
 });
 
 await pageTest("suite: the theme outlasts a reload, and needs no storage", async (t) => {
-  await open(t, suite);
+  await t.open(suite);
   await t.press("Dark / light");
   await t.open(suite);
   assert.equal(await theme(t), "dark");
@@ -142,13 +135,13 @@ await pageTest("suite: the theme outlasts a reload, and needs no storage", async
 });
 
 await pageTest("suite: the plot has the table's numbers, and fits a narrow window", async (t) => {
-  await open(t, pageOf("settings", ["load.yaml", "--repeat", "2", "--set", `note=a,${kHostile}`,
+  await t.open(pageOf("settings", ["load.yaml", "--repeat", "2", "--set", `note=a,${kHostile}`,
     "--set", "cluster.nodes=3,5"], 0));
   const plot = t.page.locator("figure", {hasText: "failover"});
   assert.deepEqual(await plot.locator("div").allTextContents(),
     ["a, 3", "a, 5", `${kHostile}, 3`, `${kHostile}, 5`]);
-  assert.deepEqual(await plot.locator("svg:not(.axis) text").allTextContents(),
-    await t.texts("#comparison tr:nth-child(odd) td:nth-child(3)"));  // the others are the worst
+  assert.deepEqual(await plot.locator("output").allTextContents(),
+    (await t.texts("#comparison tr:nth-child(odd) td:nth-child(3)")).map((text) => text.trim()));  // the others are the worst
   assert.ok((await plot.locator(".mean").first().boundingBox()).width > 0);
   assert.ok(await t.page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
   await t.accessible();

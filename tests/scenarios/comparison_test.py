@@ -46,7 +46,7 @@ class Comparison(Daily):
                 self.assertAlmostEqual(row[name]["deviation"], statistics.stdev(values), 2)
                 self.assertAlmostEqual(row[name]["max"], max(values), 2)
         self.assertLess(rows[0]["outage_seconds"]["max"], rows[1]["outage_seconds"]["min"])
-        self.assertIn('id="comparison"', (self.folder / "runs/suite.html").read_text())
+        self.assertIn('"settings":[', (self.folder / "runs/suite.html").read_text())
 
     def test_lists_multiply_and_a_failure_keeps_to_its_row(self):
         self.write("s.yaml", "version: 1\nname: s\nvariables: {seen: a}\n"

@@ -30,11 +30,4 @@ std::string html_page(const std::vector<std::string>& runs) {
   return text;
 }
 
-std::string_view page_style() {
-  constexpr std::string_view kOpen = "<style>";
-  const std::string_view page = squall::embedded_text(kPage);
-  const std::size_t begin = page.find(kOpen) + kOpen.size();
-  return page.substr(begin, page.find("</style>") - begin);
-}
-
 }  // namespace report

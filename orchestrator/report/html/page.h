@@ -3,15 +3,12 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace report {
 
-// With the data of one run (PageData::json), or of two to compare, the page needs no other file.
-// Without any, it asks the server that sent it: see commands/web_server.h.
+// With the data of one run (PageData::json), of two to compare, or of a suite, the page needs no
+// other file. Without any, it asks the server that sent it: see commands/web_server.h.
 std::string html_page(const std::vector<std::string>& runs);
-// Its CSS.
-std::string_view page_style();
 
 }  // namespace report

@@ -19,7 +19,7 @@ const licences = await Promise.all(["uplot", "kdbush", "fflate"].map(async (name
   `/* Contains ${name}:\n${(await readFile(here(`node_modules/${name}/LICENSE`), "utf8")).trim()}\n*/\n`));
 const plots = await readFile(here("node_modules/uplot/dist/uPlot.min.css"), "utf8");
 let page = await readFile(here("page.html"), "utf8");
-page = fill(page, "/*STYLE*/", plots.trim() + (await bundle("style.css")));
+page = fill(page, "/*STYLE*/", plots.trim() + (await bundle("style.css")) + (await bundle("suite.css")));
 page = fill(page, "/*SCRIPT*/", `${licences.join("")}${(await bundle("src/main.js")).replaceAll("</script", "<\\/script")}`);
 
 if (process.argv.includes("--check")) {

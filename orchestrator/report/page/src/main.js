@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// One bundle makes three pages: a report if the file has data, else the list of runs or the live cluster.
+// One bundle makes four pages: a report or a suite if the file has data, else the list of runs or the live cluster.
 
 import {element} from "./dom.js";
 import {Run} from "./model.js";
 import {showPlay} from "./play.js";
 import {showReport} from "./report.js";
 import {showRuns} from "./runs.js";
+import {showSuite} from "./suite.js";
 import {startTheme} from "./theme.js";
 import {token} from "./token.js";
 
@@ -15,8 +16,9 @@ const parse = (text) => JSON.parse(text.replace(/"seed":(\d+)/, '"seed":"$1"'));
 async function start(main) {
   startTheme(document.querySelector("#theme"));
   if (["/play", "/report"].includes(location.pathname)) document.querySelector("h1").after(element("a", {href: `/#token=${token()}`}, "Runs"));
-  const runs = [...document.querySelectorAll("script[type='application/json']")].map(({textContent}) => new Run(parse(textContent)));
-  const panels = await (runs.length ? showReport(runs, main) : location.pathname === "/play" ? showPlay(main) : showRuns(main));
+  const data = [...document.querySelectorAll("script[type='application/json']")].map(({textContent}) => parse(textContent));
+  const panels = await (data[0]?.suite ? showSuite(data[0].suite, main) : data.length ? showReport(data.map((one) => new Run(one)), main)
+    : location.pathname === "/play" ? showPlay(main) : showRuns(main));
   requestAnimationFrame(() => window.squall = {panels, shownAfter: performance.now()});  // for the browser's console, and for tests
 }
 start(document.querySelector("main"));

@@ -21,6 +21,7 @@ export function startTheme(toggle) {
   const system = matchMedia("(prefers-color-scheme: dark)");
   const follow = () => setTheme((chosenTheme.read() ?? (system.matches ? "dark" : "light")) === "dark");
   system.addEventListener("change", follow);
+  addEventListener("pageshow", (event) => event.persisted && follow());  // another page may have changed it
   toggle.addEventListener("click", () => {
     setTheme(document.documentElement.dataset.theme !== "dark");
     chosenTheme.write(document.documentElement.dataset.theme);

@@ -130,7 +130,8 @@ int squall_in(const fs::path& folder, const std::string& arguments, const char* 
 // The files of all runs, without the time in the names of the run folders.
 Contents without_times(const fs::path& out) {
   const std::regex time("[0-9]{8}T[0-9]{6}Z-");
-  const std::regex occasion("<time>[^<]*|report " + out.filename().string());
+  const std::regex occasion(R"re("began":"[^"]*|"seconds":[^,}]*|report )re" +
+                            out.filename().string());
   Contents files;
   for (auto& [path, text] : files_in(out)) {
     if (path == "suite.html")

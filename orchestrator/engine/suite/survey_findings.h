@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+// What suite.html tells of the survey of a server. Pure.
+#pragma once
+
+#include <nlohmann/json.hpp>
+
+#include "orchestrator/survey/surveyed_kind.h"
+
+namespace engine {
+
+nlohmann::json survey_findings(const std::string& kind, const WireSurvey& survey);
+
+}  // namespace engine
