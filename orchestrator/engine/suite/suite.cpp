@@ -31,8 +31,6 @@
 namespace engine {
 namespace {
 
-constexpr std::chrono::milliseconds kRedrawInterval{100};
-
 // Collects everything that a worker prints on one of its streams.
 class CapturedStream {
  public:
@@ -127,10 +125,11 @@ class RunningSuite {
     if (!options_.quiet && !options_.is_brief) print(Colour::faint, report::numbers_legend());
     if (shows_marks())
       print(Colour::faint, "(. passed, F failed, ? unknown, n not reached, s skipped)");
-    for (start_runs(); workers_.busy() > 0; start_runs()) {
-      if (is_live_) table_.draw(progress_.text(elapsed()));
-      if (const auto done = workers_.wait_for(kRedrawInterval)) on_done(*done);
-    }
+    workers_.run({[this] { start_runs(); }, std::bind_front(&RunningSuite::on_done, this),
+                  [this](auto /*late*/) {
+                    if (is_live_) table_.draw(progress_.text(elapsed()));
+                  }});
+    table_.erase();
     if (workers_.signal() != 0) result_.exit_code = kSignalled + workers_.signal();
     print_summary();
     return std::move(result_);
@@ -264,7 +263,7 @@ class RunningSuite {
   std::string account_;  // of the first run that did not pass
   bool has_failure_ = false;
   bool has_failed_fast_ = false;
-  std::size_t marks_ = 0;          // on the current line
+  std::size_t marks_ = 0;  // on the current line
   std::string why_stopped_;
 };
 
@@ -278,8 +277,9 @@ RunRecord run_in_worker(const Suite& suite, const report::ConsoleStyle& style) {
     worker.output_error = report::standard_output().error();
     return worker.encode();
   });
+  Workers::Done done;
   workers.start(0);
-  const Workers::Done done = workers.wait();
+  workers.run({[] {}, [&done](const Workers::Done& only) { done = only; }});
   report::ConsoleLog console(style);
   WorkerReport worker = report_of(done, suite, workers.signal(), console);
   report::standard_output().note_error(worker.output_error);

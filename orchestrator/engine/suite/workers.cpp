@@ -112,9 +112,14 @@ std::optional<std::size_t> Workers::slot_of_this_process() {
   return this_worker.slot;
 }
 
-Workers::Done Workers::wait() {
-  while (true) {
-    if (auto done = wait_for(std::chrono::seconds(1))) return *std::move(done);
+void Workers::run(const Schedule& schedule) {
+  constexpr std::chrono::milliseconds kTick{100};
+  for (schedule.start_tasks(); busy() > 0; schedule.start_tasks()) {
+    const std::chrono::microseconds due = proxy::monotonic_now() + kTick;
+    const std::optional<Done> done = wait_for(kTick);
+    const std::chrono::microseconds late = proxy::monotonic_now() - due;
+    if (done) schedule.on_done(*done);
+    if (schedule.on_tick) schedule.on_tick(late);
   }
 }
 

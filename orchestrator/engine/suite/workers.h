@@ -52,10 +52,15 @@ class Workers {
     std::string output;
     WorkerEnd end;
   };
-  // Blocks until a worker has finished. Passes SIGINT and SIGTERM on to all workers.
-  Done wait();
-  // The same, but waits at most this long, and may return nullopt earlier.
-  std::optional<Done> wait_for(std::chrono::milliseconds patience);
+  struct Schedule {
+    std::function<void()> start_tasks;  // as many as may run now
+    std::function<void(const Done&)> on_done;
+    // After each task and between them. It gets the time by which this process woke up late.
+    std::function<void(std::chrono::microseconds late)> on_tick{};
+  };
+  // The loop of a suite, a soak and a shrinker. It ends when no task runs and none starts, and
+  // passes SIGINT and SIGTERM on to all workers.
+  void run(const Schedule& schedule);
   // The last such signal, or 0.
   int signal() const { return signal_; }
 
@@ -68,6 +73,8 @@ class Workers {
     std::size_t slot = 0;
   };
 
+  // It may return nullopt before its patience is over.
+  std::optional<Done> wait_for(std::chrono::milliseconds patience);
   const Worker& worker_of(std::uint64_t task) const;
   // Reads a part of the worker's output. Returns true at its end.
   static bool read_output(Worker& worker);

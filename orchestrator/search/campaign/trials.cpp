@@ -122,17 +122,8 @@ class SeriesRun {
   explicit SeriesRun(const TrialSeries& series) : series_(series) {}
 
   int run() {
-    for (start_batches(); workers_.busy() > 0; start_batches()) {
-      const raft::Time due = proxy::monotonic_now() + kTrialProgressInterval;
-      const std::optional<engine::Workers::Done> done = workers_.wait_for(kTrialProgressInterval);
-      keep_pace(proxy::monotonic_now() - due);
-      if (workers_.signal() != 0 && series_.on_signal && !std::exchange(has_told_signal_, true))
-        series_.on_signal(workers_.signal());
-      pipe_.receive(unreported_);
-      if (done) on_done(*done);
-      look_for_slow_trials();
-      report();
-    }
+    workers_.run({[this] { start_batches(); }, std::bind_front(&SeriesRun::on_done, this),
+                  std::bind_front(&SeriesRun::on_tick, this)});
     for (const auto& [place, trial] : finished_) {
       const bool may_be_unique = is_in_real_time_ && series_.report_early;
       if ((workers_.signal() != 0 || may_be_unique || previewed_.contains(place)) &&
@@ -165,6 +156,15 @@ class SeriesRun {
   };
 
   unsigned jobs() const { return pace_ ? pace_->jobs() : std::max(series_.jobs, 1U); }
+
+  void on_tick(raft::Duration late) {
+    keep_pace(late);
+    if (workers_.signal() != 0 && series_.on_signal && !std::exchange(has_told_signal_, true))
+      series_.on_signal(workers_.signal());
+    pipe_.receive(unreported_);
+    look_for_slow_trials();
+    report();
+  }
 
   void keep_pace(raft::Duration late) {
     if (!pace_) return;
@@ -267,6 +267,7 @@ class SeriesRun {
   }
 
   void on_done(const engine::Workers::Done& done) {
+    pipe_.receive(unreported_);
     const Batch batch = std::move(batches_.extract(done.task).mapped());
     std::istringstream lines(done.output);
     auto place = batch.places.begin();
