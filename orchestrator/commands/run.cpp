@@ -235,6 +235,13 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
   }
   if (files.size() + skipped.size() > 1)
     summary.run_failures = engine::command_for_failures(options, result.runs);
+  // A few scenarios of the user's own do not try to cover Raft's rules.
+  if (engine::scenarios_among(files) <= kMaxListed &&
+      std::ranges::none_of(files,
+                           [](const auto& file) { return scenario::is_shipped(file.path); })) {
+    summary.rules.clear();
+    summary.handlers = {};
+  }
   if (is_suite) print_summary(summary, options, console);
   if (!is_suite) console.prose(engine::run_failures_line(summary));
   for (const std::string& note : summary.notes)
