@@ -52,12 +52,12 @@ class Expectations final : public Check {
 
   Conclusion conclude(const Ending&) override {
     Conclusion conclusion =
-        having_seen(fmt::format("{} judged", evidence::count(seen_, "expectation")));
+        having_seen(fmt::format("{} checked", evidence::count(seen_, "expectation")));
     ledger().count(kUnmet, seen_);
     conclusion.applies = seen_ > 0;
     if (is_undecided_) {
-      conclusion.unknown = fmt::format("A limit could not be judged. {}.", impossible_);
-      conclusion.gist = fmt::format("a limit could not be judged: {}.", obstacle_);
+      conclusion.unknown = fmt::format("A limit could not be checked. {}.", impossible_);
+      conclusion.gist = fmt::format("a limit could not be checked: {}.", obstacle_);
     } else if (!impossible_.empty()) {
       conclusion.unknown =
           fmt::format("{}The scenario could not go on. {}.", advice(), impossible_);

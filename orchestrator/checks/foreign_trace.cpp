@@ -116,7 +116,7 @@ Result ForeignTrace::finish(const std::string& doubt) {
     check.verdict = violations_.contains(name) ? Verdict::fail
                     : judged_[name] == 0       ? Verdict::unknown
                                                : Verdict::pass;
-    if (check.verdict == Verdict::unknown) check.message = "saw nothing to judge";
+    if (check.verdict == Verdict::unknown) check.message = "saw nothing to check";
     if (check.verdict != Verdict::fail) continue;
     check.message = violations_.at(name).message;
     check.broken = {{violations_.at(name).rule}};

@@ -68,7 +68,7 @@ class NoStaleRead final : public Check {
     Conclusion conclusion;
     ledger().count(kOldState, reads_);
     conclusion.applies = reads_ > 0;
-    if (reads_ > 0) conclusion.saw = fmt::format("{} judged", evidence::count(reads_, "read"));
+    if (reads_ > 0) conclusion.saw = fmt::format("{} checked", evidence::count(reads_, "read"));
     return conclusion;
   }
 

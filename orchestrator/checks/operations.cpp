@@ -114,7 +114,7 @@ void WireCoverage::add(const WireCoverage& more) {
 }
 
 std::string WireCoverage::text() const {
-  if (messages == 0) return "Raft's rules were not judged on the wire: " + problem;
+  if (messages == 0) return "Raft's rules were not checked on the wire: " + problem;
   const std::uint64_t permille = undecoded == 0 ? 1000 : 1000 * decoded / (decoded + undecoded);
   return fmt::format("on the wire: {}, {:g}% of the bytes decoded{}",
                      evidence::count(messages, "Raft message"), static_cast<double>(permille) / 10,
@@ -146,7 +146,7 @@ std::vector<std::string> Operations::notes() const {
   constexpr std::size_t kMaxShapes = 3;
   for (std::size_t i = 0; i < std::min(indeterminate.size(), kMaxShapes); ++i)
     all.push_back(indeterminate[i].text());
-  if (lacks_assertions) all.emplace_back("no server wrote an assertion, so none was judged");
+  if (lacks_assertions) all.emplace_back("no server wrote an assertion, so none was checked");
   if (!why_not_deterministic.empty()) all.push_back("not deterministic: " + why_not_deterministic);
   return all;
 }

@@ -185,7 +185,7 @@ CheckResult rule_on(std::string check, const Findings& findings, const replay::R
     result.verdict = Verdict::not_applicable;
   } else if (!findings.unknown.empty() || findings.saw.empty()) {
     result.verdict = Verdict::unknown;
-    result.message = findings.unknown.empty() ? "saw nothing to judge" : findings.unknown;
+    result.message = findings.unknown.empty() ? "saw nothing to check" : findings.unknown;
     result.gist = findings.gist;
   }
   RAFT_ASSERT((result.verdict == Verdict::fail) == !result.broken.empty());

@@ -18,7 +18,8 @@ squall::Result<search::Rate> rate_before_the_fix(const ConfirmOptions& options) 
   if (options.failed.empty()) {
     // A simulated scenario fails at least with its own seed.
     if (rate && !rate->simulated && rate->failed == 0)
-      return squall::Error{"the scenario did not fail on processes, so a pass would prove nothing"};
+      return squall::Error{
+          "the scenario did not fail on real processes, so a pass would prove nothing"};
     if (rate && (rate->simulated || !options.simulate)) return *rate;
     return squall::Error{"the file does not say how often it failed: give --failed K/N"};
   }

@@ -36,17 +36,17 @@ std::string missing_classes(const scenario::NodeKind& kind) {
 }
 
 std::string where_it_runs(const scenario::NodeKind& kind) {
-  const char* const both = "on processes and simulated";
+  const char* const both = "on real processes and simulated";
   if (!kind.program().argument.empty())  // its program is still to be named
-    return scenario::runs_in_simulator(kind) ? both : "on processes";
+    return scenario::runs_in_simulator(kind) ? both : "on real processes";
   scenario::Scenario plain;
   plain.cluster.settings.kind = kind;
   std::string missing = engine::why_not_here(plain, false);
   if (missing.empty()) missing = missing_classes(kind);
   if (!missing.empty()) return "not here: " + missing;
-  if (!scenario::runs_in_simulator(kind)) return "on processes";
+  if (!scenario::runs_in_simulator(kind)) return "on real processes";
   missing = engine::why_not_here(plain, true);
-  return missing.empty() ? both : "on processes; not simulated: " + missing;
+  return missing.empty() ? both : "on real processes; not simulated: " + missing;
 }
 
 std::string kind_text(const scenario::NodeKind& kind) {

@@ -94,7 +94,7 @@ std::string reply_for_missing_key(const checks::Result& result, const std::files
   }
   if (!cites_empty_read) return {};
   return fmt::format(
-      "squall takes the reply {} for a missing key, since the survey got it for a key that nobody "
+      "squall takes the reply {} for a missing key, since it got that for a key that nobody "
       "wrote. If it can also mean that a read has failed, state `missing` under `read`.",
       missing->condition);
 }

@@ -220,7 +220,7 @@ void run_and_judge(const ResolvedScenario& resolved, const ScenarioRunOptions& o
   const proxy::Descriptor live = mark_as_live(run.folder);
   const cluster::WrittenAtOnce interrupted(
       evidence::RunFolder{run.folder}.result(),
-      error_json("squall was interrupted before it had judged the run", resolved, options));
+      error_json("squall was interrupted before it had checked the run", resolved, options));
   const int signal = play(resolved, options, console, run);
   const bool has_real_files = !options.simulate || resolved.has_scheduled_kind;
   if (signal == 0 && has_real_files && run.result.verdict != checks::Verdict::pass &&

@@ -63,7 +63,7 @@ Result<ReadHistory> read_etcd(std::span<const HistoryFile> files, const ReadOpti
   read.left_out = by_key.left_out;
   read.history = std::move(by_key.history);
   read.notes.emplace_back(
-      "etcd's requests are judged key by key, and then all together in the order of their "
+      "etcd's requests are checked key by key, and then all together in the order of their "
       "revisions; watches are not read");
   if (options.initial.value_or("nil") != "nil") {
     read.doubts.emplace_back(
@@ -162,7 +162,7 @@ Result<void> read_register(std::string_view text, const ReadOptions& options, Re
   }
   if (!built.unordered_keys.empty()) {
     read.doubts.push_back(fmt::format(
-        "the versions of key {}{} are not judged, only the values: squall cannot tell which "
+        "the versions of key {}{} are not checked, only the values: squall cannot tell which "
         "operations made them",
         report::brief(read.history.keys[built.unordered_keys.front()]),
         built.unordered_keys.size() == 1

@@ -71,7 +71,7 @@ std::vector<std::string> suspension_notes(const std::vector<LedgerEntry>& ledger
   std::vector<std::string> notes;
   notes.reserve(by_reason.size());
   for (const auto& [reason, group] : by_reason) {
-    notes.push_back(fmt::format("not judged{}, because {}: {}",
+    notes.push_back(fmt::format("not checked{}, because {}: {}",
                                 group.is_partial ? fmt::format(" from {:.1f} s", group.since) : "",
                                 reason, fmt::join(group.rules, ", ")));
   }

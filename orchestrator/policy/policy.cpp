@@ -76,7 +76,7 @@ std::optional<Excuse> forgotten_entries_for(const Violation& violation, const re
     const std::string name = node::node_name(outage.node);
     return Excuse{"power_loss", "the power loss of " + name, outage.where,
                   fmt::format("The kind allows that {} loses entries that it has acknowledged, and "
-                              "Raft promises no progress then",
+                              "Raft guarantees no progress then",
                               name)};
   }
   return std::nullopt;
@@ -382,7 +382,7 @@ std::optional<Excuse> Policy::lost_storage(const Violation& violation) const {
     const std::string name = node::node_name(wipe->node);
     return Excuse{"wipe", "the wipe of " + name, wipe->where,
                   fmt::format("The scenario wiped {} while the cluster counted on its disk, and "
-                              "Raft promises nothing then",
+                              "Raft guarantees nothing then",
                               name)};
   }
   if (violation.broken.rule->permits(by::kOwnDamage) && !violation.nodes.empty()) {

@@ -190,7 +190,7 @@ std::optional<DiskHistory::Effect> DiskHistory::fatal_damage(std::size_t members
     for (const auto& [node, latest] : damaged)
       nodes.push_back(node);
     return Effect{
-        fmt::format("The files of a majority were damaged, {}, and Raft promises nothing then",
+        fmt::format("The files of a majority were damaged, {}, and Raft guarantees nothing then",
                     evidence::names_of_nodes(nodes)),
         harm.where, harm.at};
   }

@@ -137,7 +137,7 @@ std::string scenario_table(const fs::path& folder, const std::vector<std::string
     ++listed;
   }
   if (listed == 0) return {};
-  return fmt::format("{}\n{}, about {} on processes with one job\n", text,
+  return fmt::format("{}\n{}, about {} on real processes with one job\n", text,
                      evidence::count(listed, "scenario"), rough_time(total));
 }
 

@@ -610,7 +610,7 @@ bool Interpreter::advance_step() {
     const Workload* workload = context_.workload();
     if (workload && workload->model().judged() > 0) {
       conclude({true, workload->model().invariant(),
-                evidence::count(workload->model().judged(), "answer") + " judged",
+                evidence::count(workload->model().judged(), "answer") + " checked",
                 Expectation::About::safety});
     }
     end(RunEnded::Reason::completed);

@@ -29,7 +29,7 @@ void clerk_fields(Form& f, OperationStep& step) {
           "a clerk has one open operation: 'past_snapshot' and 'near_snapshot' need 'wait: true'");
   const bool expects = step.swapped || (step.kind == node::OpKind::get && step.value);
   f.check(step.wait || !expects, {"wait"},
-          "the step cannot judge a result that it does not wait for: use the condition 'operation' "
+          "the step cannot check a result that it does not wait for: use the condition 'operation' "
           "later");
   if (f.reading() != nullptr) f.reading()->clerks.insert(step.client);
 }

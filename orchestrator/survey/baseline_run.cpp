@@ -262,7 +262,7 @@ FinishedRun run_for_survey(const scenario::Scenario& scenario, ScenarioRunOption
   options.is_brief = true;
   report::ConsoleLog silent({.prose = false, .redraw = ::isatty(STDERR_FILENO) == 1});
   options.on_step = [&](int step) {
-    silent.show_progress(fmt::format("surveying the server: {}, {}", scenario.name,
+    silent.show_progress(fmt::format("detecting the server's protocol: {}, {}", scenario.name,
                                      step == 0 ? "starting" : fmt::format("step {}", step)));
   };
   options.on_step(0);

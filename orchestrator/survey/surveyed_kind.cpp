@@ -31,7 +31,7 @@ bool passes_on_signal(int exit_code) {
 }
 
 WireSurvey interrupted_survey(int exit_code) {
-  return {.questions = {"The survey was interrupted."}, .interrupted_with = exit_code};
+  return {.questions = {"Protocol detection was interrupted."}, .interrupted_with = exit_code};
 }
 
 // The timers of a kind without a time scale may be far longer than the run.
@@ -185,7 +185,8 @@ WireSurvey survey_quietly(const NodeKind& kind, unsigned nodes, bool simulate) {
     found.was_cut = run.was_too_slow;
     if (found.was_cut)
       found.notes.emplace_back(
-          "The survey was cut short, because a node kept itself busy. Does it retry without a "
+          "Protocol detection was cut short, because a node kept itself busy. Does it retry "
+          "without a "
           "pause, or forward a request to itself?");
     const bool is_unreadable = !found.questions.empty() && found.wire.rpc.framing.empty();
     if (has_broken_off || validation.has_seen_second_election || is_unreadable) break;

@@ -46,10 +46,10 @@ Unjudged read_trace(std::istream& file, const TraceMapping& mapping, checks::For
     }
   }
   if (unjudged.doubts > 1)
-    unjudged.doubt += fmt::format("; {} lines are not judged", unjudged.doubts);
+    unjudged.doubt += fmt::format("; {} lines are not checked", unjudged.doubts);
   if (!file.eof()) {
     unjudged.doubt = fmt::format(
-        "line {} {}; the rest of the trace is not judged", number,
+        "line {} {}; the rest of the trace is not checked", number,
         file.bad() ? "cannot be read"
                    : fmt::format("is longer than the limit of {} MiB", kMaxTraceLineBytes >> 20));
   }

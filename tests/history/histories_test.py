@@ -131,7 +131,7 @@ class Events(Case):
                 f"[0 :invoke :read [nil nil]] [0 :ok :read [{n} 3]]\n" for n in versions[1:])
         self.judge(PASS, history(1, 1, 1))
         self.judge(FAIL, history(1, 2, 1), says="line 3 received version 1")
-        self.judge(UNKNOWN, history("nil", 1), says="versions of key register are not judged")
+        self.judge(UNKNOWN, history("nil", 1), says="versions of key register are not checked")
 
     def test_a_transaction_needs_no_function(self):
         steps = [("invoke", "[:append 1 5]"), ("ok", "[:append 1 5]"), ("invoke", "[:r 1 nil]")]

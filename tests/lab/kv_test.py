@@ -62,7 +62,7 @@ class Services(KvCase):
     def test_a_repeated_append_is_followed_through_its_calls_and_entries(self):
         self.run_mistake(
             "no_duplicate_detection", self.steps(LOST_REPLIES),
-            "The service broke its promise.* append of \"k1\":.* "
+            "The service broke its guarantee.* append of \"k1\":.* "
             "calls n\\d: Do {Op:Append.* "
             "n\\d: Start returns index (\\d+) .* applyCh delivers this command at index \\1 .* "
             "the call to n\\d fails.* Start returns index")
@@ -109,7 +109,7 @@ class Thorough(KvCase):
         steps = "put: {key: x, times: 3}, {fault: blackout, restart_after: 0ms}, put: {key: y}"
         said = self.run_kv(FAIL, self.steps(steps, ""), "--simulate",
                            of_raft=MISTAKES_OF_RAFT["log_not_persisted"],
-                           says="Raft broke its promise")
+                           says="Raft broke its guarantee")
         self.assertNotIn("The service broke", said)
 
     def test_a_leader_that_never_steps_down_is_not_blamed_on_the_service(self):

@@ -43,4 +43,4 @@ class Lockstep(Case):
 
     def test_disk_faults_need_processes(self):
         self.squall(USAGE, "run", "--simulate", "--kind", RAFT,
-                    ROOT / "scenarios/disk/power_loss.yaml", says="only on processes")
+                    ROOT / "scenarios/disk/power_loss.yaml", says="only on real processes")

@@ -35,7 +35,7 @@ std::string StepWatchdog::complaint(const std::string& place) const {
                                 : fmt::format("{} MiB of output", kMaxOutput >> 20);
   return fmt::format(
       "{} within {}. It probably spins{}, and virtual time passes only while a program waits. Run "
-      "it on processes, without --simulate",
+      "it on real processes, without --simulate",
       kEndlessStep, limit, place.empty() ? "" : " at " + place);
 }
 

@@ -210,7 +210,7 @@ void ask_about_batches(Validation& validation, const std::vector<ObservedCall>& 
   const Mapper mapper(validation.spec);
   for (const ObservedCall& one : calls) {
     if (const std::string doubt = mapper.doubt_on_batch(one.call); !doubt.empty())
-      return validation.questions.push_back("In the survey, " + doubt + '.');
+      return validation.questions.push_back("During protocol detection, " + doubt + '.');
   }
 }
 

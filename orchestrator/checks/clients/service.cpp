@@ -156,7 +156,7 @@ class ServiceMetFaults final : public Check {
   std::string lack_of_service() const {
     RAFT_ASSERT(finishing_);
     if (!first_invoked_ || *first_invoked_ >= *finishing_) return {};
-    if (!first_served_ && !converges_) return "no operation succeeded, so nothing was judged";
+    if (!first_served_ && !converges_) return "no operation succeeded, so nothing was checked";
     // A server has shown before the first step that it serves.
     if (!last_fault_ || has_formed_) return {};
     const raft::Time needed_by = in_force_.empty() ? *last_fault_ : *finishing_;

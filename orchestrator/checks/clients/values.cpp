@@ -117,7 +117,7 @@ class ByValues : public Check {
 
   Conclusion judged_reads() const {
     if (reads_ == 0) return {{}, {}, false};
-    return having_seen(fmt::format("{} judged by value", evidence::count(reads_, "read")));
+    return having_seen(fmt::format("{} checked by value", evidence::count(reads_, "read")));
   }
   std::uint64_t writes() const { return writes_; }
   // The finish repeats such a read until the node has caught up, or its time is over.

@@ -157,7 +157,7 @@ class DiskFaultsTookEffect final : public Check {
       if (has_met && !strike.empty()) ++effects[name];
       effective += has_met ? 1 : 0;
       if (miss == nullptr || miss->may_not_match || !missed_.empty()) continue;
-      missed_ = miss->sentence() + " (is the node's data outside its state folder?)";
+      missed_ = miss->sentence() + " (is the node's data outside its data directory?)";
     }
     for (const auto& [fault, had_effect, has_ended] : lasting_) {
       effective += had_effect ? 1 : 0;

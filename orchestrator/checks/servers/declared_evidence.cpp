@@ -51,7 +51,7 @@ class DeclaredEvidence final : public Check {
     const bool is_mute = has_peers() && totals.messages == 0;
     if (!why_undecoded_.empty()) {
       return fmt::format(
-          "{} between the nodes could not be decoded, so Raft's rules were not judged there: {}. "
+          "{} between the nodes could not be decoded, so Raft's rules were not checked there: {}. "
           "`squall kinds --verify` tests the kind's `wire`",
           is_mute ? "the traffic" : "some traffic", why_undecoded_);
     }
@@ -72,7 +72,7 @@ class DeclaredEvidence final : public Check {
                             !(departs_from(kEarlyAck) && departs_from(kVoteNotDurable));
     if (!owes_syncs || !why_no_syncs_) return {};
     return fmt::format(
-        "the kind promises to survive a power loss, but no fsync could be judged{}{}",
+        "the kind promises to survive a power loss, but no fsync could be checked{}{}",
         why_no_syncs_->empty() ? "" : ": ", *why_no_syncs_);
   }
 

@@ -104,7 +104,7 @@ void WireCheck::report_if_decided(Violation violation) {
     return suspend(rule, violation.seen,
                    "the server breaks it routinely, which the runs with a power loss report");
   if (is_left_to_experiment(rule))
-    return suspend(rule, violation.seen, "an experiment of the survey decides it");
+    return suspend(rule, violation.seen, "an experiment before the runs decides it");
   if (is_on_syncs || !is_undecided(rule)) return report(std::move(violation));
   if (!question_.empty()) return;
   question_ = fmt::format(
@@ -304,7 +304,7 @@ bool WireCheck::judges_syncs(const Rule& rule, const Step& step) {
   if (!run().incidents().promises().survives_power_loss) return false;  // the kind has no such rule
   if (step.server.is_blind) return judges(rule, step.event.at, kUndecoded);
   if (is_left_to_experiment(rule))
-    return judges(rule, step.event.at, "the survey's power loss at such a promise did no harm");
+    return judges(rule, step.event.at, "a power loss just after such a reply did no harm");
   return judges(rule, step.event.at, step.server.sees_syncs ? "" : "no fsyncs could be seen");
 }
 

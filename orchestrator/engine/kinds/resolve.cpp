@@ -83,7 +83,7 @@ std::string why_only_on_processes(const scenario::Scenario& scenario) {
 std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate) {
   if (!simulate) return supervisor::why_no_supervisor();
   return kind.program().lockstep
-             ? "the files of a program in lockstep meet disk faults only on processes"
+             ? "the files of a program in lockstep meet disk faults only on real processes"
              : "";
 }
 
@@ -104,8 +104,8 @@ bool reproduces(const scenario::Scenario& scenario, bool simulate) {
 }
 
 std::string setting_text(const std::string& system, bool simulate) {
-  return fmt::format("{}{}{}", simulate ? "simulated" : "on processes", system.empty() ? "" : ", ",
-                     system);
+  return fmt::format("{}{}{}", simulate ? "simulated" : "on real processes",
+                     system.empty() ? "" : ", ", system);
 }
 
 ResolvedScenario resolve_kinds(scenario::Scenario scenario, bool simulate, KindSurveys& surveys) {

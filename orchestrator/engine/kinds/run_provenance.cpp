@@ -158,7 +158,7 @@ void compare_with_kept_run(const std::filesystem::path& file, const scenario::Sc
   std::vector<std::string> found;
   if (const auto run = run_started_in(folder.root)) {
     if (simulate != (run->cluster == "simulated"))
-      found.emplace_back(simulate ? "it ran on processes, and this one is simulated"
+      found.emplace_back(simulate ? "it ran on real processes, and this one is simulated"
                                   : "it was simulated, and this one lacks --simulate");
     if (!run->commit.empty() && run->commit != commit)
       found.push_back(fmt::format("squall's commit was {}, and is {}", run->commit, commit));

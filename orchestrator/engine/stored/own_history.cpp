@@ -85,7 +85,7 @@ linearizability::ReadHistory judged_by_its_check(const WorkloadRun& run) {
   read.workload = run.workload;
   read.judgement = size.counts();
   read.notes.push_back(fmt::format(
-      "judged by the check {}, with the run's faults and its kind's promises", run.workload));
+      "evaluated by the check {}, with the run's faults and its kind's promises", run.workload));
   bool has_verdict = false;
   for (const checks::CheckResult& check : result.checks) {
     const bool is_own = check.name == run.workload;
@@ -101,7 +101,7 @@ linearizability::ReadHistory judged_by_its_check(const WorkloadRun& run) {
     for (const checks::Amount& amount : check.documented)
       read.notes.push_back("as documented: " + checks::text_of(amount));
   }
-  if (!has_verdict) read.doubts.emplace_back("no check has judged this workload");
+  if (!has_verdict) read.doubts.emplace_back("no check covers this workload");
   return read;
 }
 
@@ -140,7 +140,7 @@ squall::Result<std::string> rewrite_for_models(std::string& text) {
   text = std::move(rewritten);
   registers.erase("probe");
   if (registers.empty()) return std::string();
-  return fmt::format("the operations on the register {} are not judged",
+  return fmt::format("the operations on the register {} are not checked",
                      evidence::in_quotes(*registers.begin()));
 }
 

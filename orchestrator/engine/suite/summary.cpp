@@ -161,7 +161,7 @@ std::string SuiteSummary::RuleRow::status() const {
   if (violations > 0) return fmt::format("VIOLATED in {}", evidence::grouped(violations));
   if (is_in_doubt()) return "IN DOUBT*";
   if (has_held()) return "held " + evidence::count(held, "time");
-  return was_never_exercised() ? "never exercised" : "not judged";
+  return was_never_exercised() ? "never exercised" : "not checked";
 }
 
 SuiteSummary::SuiteSummary(const RunRecords& runs, const std::vector<SkippedScenario>& skipped,

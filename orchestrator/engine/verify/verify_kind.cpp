@@ -58,7 +58,7 @@ std::string suspects_in(const std::string& library) {
 
 std::string suspects_of(const scenario::NodeKind& kind) {
   if (!scenario::is_scheduled(kind)) return suspects_in(kind.library().path);
-  return "Look for a file outside its state folder, or random numbers from the CPU (rdrand).";
+  return "Look for a file outside its data directory, or random numbers from the CPU (rdrand).";
 }
 
 int verify_repetition(const scenario::NodeKind& kind, unsigned nodes,

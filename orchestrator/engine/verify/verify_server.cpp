@@ -65,7 +65,7 @@ void list_unjudged(const FinishedRun& run, Page& page) {
   for (const checks::CheckResult& check : run.result.checks)
     if (check.verdict == checks::Verdict::not_applicable) names.push_back(check.name);
   if (!names.empty())
-    print_detail(page, fmt::format("Nothing to judge for {}.", fmt::join(names, ", ")));
+    print_detail(page, fmt::format("Nothing to check for {}.", fmt::join(names, ", ")));
 }
 
 // `failed` has the numbers of the failed steps, each with what it should have shown.
@@ -238,7 +238,7 @@ class Verification {
       print_detail(page_,
                    fmt::format("The reply {} may mean a missing key, or a read that "
                                "has failed. So it is indeterminate, and only reads that return "
-                               "a value are judged.",
+                               "a value are checked.",
                                *ambiguous));
     if (is_ok && verify_step.word == "wire") list_unjudged(run, page_);
     if (is_ok) return;

@@ -244,7 +244,7 @@ ReplayResult replay(const Report& report, std::uint64_t budget) {
     if (!request.answered || request.type != Request::Type::transaction || request.revision != 0)
       continue;
     return {.doubt = fmt::format("the answer in {} has no Revision, so only the values of single "
-                                 "keys are judged",
+                                 "keys are checked",
                                  report.place_of(request))};
   }
   return Replay(report, budget).run();

@@ -158,9 +158,10 @@ void WireState::on_totals(Server& server, const evidence::WireTotals& totals) {
   is_built_in_ = is_built_in_ && totals.is_built_in;
   server.sees_syncs = server.sees_syncs && totals.sees_syncs;
   if (!totals.sees_syncs)
-    note_problem(totals.why_no_syncs.empty() ? "fsyncs were not judged: no file in {state} matches "
-                                               "`log_files`, or this machine allows no supervisor"
-                                             : "fsyncs were not judged: " + totals.why_no_syncs);
+    note_problem(totals.why_no_syncs.empty()
+                     ? "fsyncs were not checked: no file in {state} matches "
+                       "`log_files`, or this machine allows no supervisor"
+                     : "fsyncs were not checked: " + totals.why_no_syncs);
   if (totals.problem.empty()) return;
   server.is_blind = true;
   note_problem("could not decode a connection: " + totals.problem);

@@ -218,14 +218,15 @@ std::string trace_of_operation(const std::string& name, const ServiceEvidence& s
 
 std::string blame_for_answers(const checks::Result& result, const ServiceEvidence& seen) {
   if (first_with(checks::Verdict::pass, checks::about::kReplicas, result) == nullptr)
-    return "The check state_machine_safety did not judge this run, so Raft or the service may be "
+    return "The check state_machine_safety did not apply to this run, so Raft or the service may "
+           "be "
            "at fault.";
   if (!seen.remark.empty())
     return fmt::format(
-        "Raft or the service broke its promise: {}, and the service must then not "
+        "Raft or the service broke its guarantee: {}, and the service must then not "
         "execute it.",
         seen.remark);
-  return "The service broke its promise, in its server or in its clerk. Raft gave all nodes the "
+  return "The service broke its guarantee, in its server or in its clerk. Raft gave all nodes the "
          "same entry at each index, in order. squall cannot look into snapshots.";
 }
 
@@ -293,7 +294,7 @@ std::string service_failure_report(const std::filesystem::path& folder,
   if (const auto* check = first_with(checks::Verdict::fail,
                                      checks::about::kLeaders | checks::about::kReplicas, result)) {
     return indented(
-        fmt::format("Raft broke its promise ({}), so the service could not keep its own.",
+        fmt::format("Raft broke its guarantee ({}), so the service could not keep its own.",
                     check->name),
         2);
   }

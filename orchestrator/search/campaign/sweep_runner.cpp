@@ -119,7 +119,8 @@ class Sweep {
     discard(plain, false);
     points_ = options_.simulate ? points.all() : points.sample();
     if (!points_.empty()) return engine::kPass;
-    console_.warn("The steps of the scenario change no file in a state folder: nothing to sweep.");
+    console_.warn(
+        "The steps of the scenario change no file in a data directory: nothing to sweep.");
     return engine::kUnknown;
   }
 

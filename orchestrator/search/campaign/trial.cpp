@@ -121,7 +121,7 @@ std::string account_of_interrupted(const checks::Result& result) {
   for (const checks::CheckResult& check : result.checks) {
     if (check.verdict == checks::Verdict::unknown &&
         !checks::is_about(check.name, checks::about::kEvidenceFiles))
-      text += report::indented(fmt::format("not judged: {}: {}", check.name, check.message), 2);
+      text += report::indented(fmt::format("not checked: {}: {}", check.name, check.message), 2);
   }
   const auto passed =
       std::ranges::count(result.checks, checks::Verdict::pass, &checks::CheckResult::verdict);
@@ -308,7 +308,7 @@ Trial unjudged_trial(const TrialRequest& request, int signal) {
   Trial trial;
   trial.verdict = TrialVerdict::interrupted;
   trial.signal = static_cast<std::uint64_t>(signal);
-  trial.account = "  the checks did not finish in time; 'squall check' judges the folder\n";
+  trial.account = "  the checks did not finish in time; 'squall check' checks the folder\n";
   if (!engine::begins_in_memory(request.scenario, request.options))
     trial.folder = abandoned_folder(request, true);
   return trial;

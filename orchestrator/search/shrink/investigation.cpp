@@ -63,12 +63,13 @@ Reruns fastest_failing_cluster(const Reruns& found_on, scenario::Scenario& scena
     seed = simulated.first_failing_seed(scenario, sample_size(scenario, true));
   } catch (const evidence::HarnessError&) {  // these nodes run only as processes
   } catch (const ShrinkTimeIsUp&) {
-    inquiry.say("No simulated run has failed alike in time, so squall shrinks it on processes.");
+    inquiry.say(
+        "No simulated run has failed alike in time, so squall shrinks it on real processes.");
     return found_on;
   }
   scenario.seed = seed.value_or(scenario.seed);
   inquiry.say(seed ? "It fails in the simulator too, so squall shrinks it there."
-                   : "No simulated run fails alike, so squall shrinks it on processes.");
+                   : "No simulated run fails alike, so squall shrinks it on real processes.");
   return seed ? simulated : found_on;
 }
 

@@ -62,7 +62,7 @@ Rate replay_on_processes(const Reruns& simulated, Shrinking& shrinking, Shrinker
   const Shrinker* best = &named;
   Rate rate = processes.with_own_seed(named.best(), inquiry.options().confirm);
   if (rate.runs == 0) {
-    inquiry.print("\n--shrink-for leaves no time for a replay on processes.\n");
+    inquiry.print("\n--shrink-for leaves no time for a replay on real processes.\n");
     return rate;
   }
   // The names fit only if the same nodes win the elections.

@@ -391,7 +391,7 @@ class LockDecision {
         evidence::grouped(tried_outdated_));
     const bool changed_hands =
         std::ranges::any_of(locks_, [](const auto& one) { return one.second.grants.size() > 1; });
-    if (!changed_hands) findings_.unknown = "no lock was granted twice, so nothing was judged";
+    if (!changed_hands) findings_.unknown = "no lock was granted twice, so nothing was checked";
     for (const auto& [key, lock] : locks_) {
       const auto by_finish = [](const Call* call) { return call->is_final(); };
       const auto succeeds = [](const Call* call) { return call->is_final() && call->ok(); };

@@ -345,12 +345,12 @@ class QueueDecision {
                                evidence::count(changes_, "administrative change"),
                                evidence::count(queues, "queue"), drained_);
     if (undrained_ > 0) {
-      findings.unknown = fmt::format("the drain did not end, so the loss of {} was not judged",
+      findings.unknown = fmt::format("the drain did not end, so the loss of {} was not checked",
                                      evidence::count(undrained_, "message"));
     } else if (drained_ == 0) {
       findings.unknown = "no queue was drained, so no loss could show";
     } else if (deliveries_ == 0) {
-      findings.unknown = "no message was delivered, so nothing was judged";
+      findings.unknown = "no message was delivered, so nothing was checked";
     }
   }
 

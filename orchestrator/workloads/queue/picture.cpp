@@ -6,9 +6,9 @@ namespace workloads::queue {
 
 Picture picture_of_queues(const std::map<std::string, QueueHistory>& queues,
                           const std::map<const Message*, Violations>& violations) {
-  Picture picture =
-      Picture::titled("Messages by their queue, at the time of their publish",
-                      {{Severity::good, "delivered"}, {Severity::plain, "removed, or not judged"}});
+  Picture picture = Picture::titled(
+      "Messages by their queue, at the time of their publish",
+      {{Severity::good, "delivered"}, {Severity::plain, "removed, or not checked"}});
   for (const auto& [name, queue] : queues) {
     const std::size_t lane = picture.add_lane(queue.name);
     for (const auto& [id, message] : queue.messages) {

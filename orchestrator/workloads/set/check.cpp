@@ -310,12 +310,13 @@ class SetDecision {
         fmt::format("{} and {} of {}", evidence::count(acknowledged_, "acknowledged add"),
                     evidence::count(reads_, "read"), evidence::count(history_.keys.size(), "set"));
     if (!unsettled_sets_.empty()) {
-      findings_.saw += fmt::format("; {} in {} had no final read, so their loss was not judged",
+      findings_.saw += fmt::format("; {} in {} had no final read, so their loss was not checked",
                                    evidence::count(acknowledged_ - settled_, "add"),
                                    evidence::count(unsettled_sets_.size(), "set"));
     }
     if (covered_ == 0) {
-      findings_.unknown = "no add was acknowledged before a read of its set, so nothing was judged";
+      findings_.unknown =
+          "no add was acknowledged before a read of its set, so nothing was checked";
     } else if (settled_ == 0 && !model_.fresh_set_reads) {
       findings_.unknown = "reads may be stale and no set had a final read, so no loss could show";
     }

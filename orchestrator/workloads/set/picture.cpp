@@ -14,7 +14,7 @@ Picture picture_of_set(const Record& record, const std::vector<ElementFate>& fat
                        const std::function<Moment(const linearizability::SetOperation*)>& end_of) {
   Picture picture = Picture::titled("Elements by their fate, at the time of their add",
                                     {{Severity::good, "kept"},
-                                     {Severity::plain, "not judged"},
+                                     {Severity::plain, "not checked"},
                                      {Severity::open, "outcome unknown"}});
   std::map<std::string, std::size_t> lanes;
   std::set<const ElementFate*> drawn;

@@ -133,7 +133,7 @@ class TransactionDecision {
                          {kRepeatedTransaction, calls_.size()},
                          {kForkedRead, calls_.size()}};
     findings_.saw =
-        fmt::format("{} of {} committed, on {}, judged as {}", evidence::grouped(committed_),
+        fmt::format("{} of {} committed, on {}, checked as {}", evidence::grouped(committed_),
                     evidence::count(calls_.size(), "transaction"),
                     evidence::count(record_.keys.texts().size(), "list"), level());
     if (settled_ == 0) findings_.saw += "; no list had a final read, so losses were not counted";
@@ -141,7 +141,7 @@ class TransactionDecision {
       findings_.unknown = "reads may be stale and no list had a final read, so no loss could show";
     if (!saw_something_)
       findings_.unknown =
-          "no committed transaction read another one's append, so nothing was judged";
+          "no committed transaction read another one's append, so nothing was checked";
     return std::move(analysis_);
   }
 

@@ -149,7 +149,7 @@ class WatchDecision {
       findings_.saw += fmt::format("; {} had no time to get the last write",
                                    evidence::count(behind_, "watcher"));
     }
-    if (events_ == 0) findings_.unknown = "no watcher got an event, so nothing was judged";
+    if (events_ == 0) findings_.unknown = "no watcher got an event, so nothing was checked";
     if (!doubt_.empty()) findings_.unknown = doubt_;
     return std::move(analysis_);
   }

@@ -62,7 +62,7 @@ class Play {
       if (await act("do", input.value)) input.value = "";
     };
     this.controls = element("fieldset", {"aria-label": "Cluster"},
-      element("div.title", element("h2", `${run.nodes.length} nodes, ${state.simulated ? "simulated" : "on processes"}`), this.time,
+      element("div.title", element("h2", `${run.nodes.length} nodes, ${state.simulated ? "simulated" : "on real processes"}`), this.time,
         state.simulated && element("span.tools", this.toggle, button("Step", () => act("step"), {title: "Go on until the next event"}), speed),
         button("Finish and judge", () => act("finish"))),
       element("div.nodes", this.cards.map(({box}) => box)),

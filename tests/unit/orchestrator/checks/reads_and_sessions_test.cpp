@@ -68,7 +68,7 @@ TEST_F(ReadsThatBypassTheLog, pass_with_the_value_at_their_index) {
     expect_pass(check);
   }
   EXPECT_EQ(run_.check("exactly_once").saw, "3 commands, 0 retries, 2 answers");
-  EXPECT_EQ(run_.check("no_stale_read").saw, "2 reads judged");
+  EXPECT_EQ(run_.check("no_stale_read").saw, "2 reads checked");
 }
 
 TEST_F(ReadsThatBypassTheLog, pass_with_an_older_value_if_the_newer_write_is_concurrent) {

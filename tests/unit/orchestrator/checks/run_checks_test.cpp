@@ -207,7 +207,7 @@ TEST_F(Expectations, pass_if_all_are_met) {
              "\"number\":1,\"text\":\"a leader\",\"met\":true,\"observed\":\"n1\","
              "\"about\":\"time\"");
   expect(Verdict::pass, "expectations", "");
-  EXPECT_EQ(run_.check("expectations").saw, "1 expectation judged");
+  EXPECT_EQ(run_.check("expectations").saw, "1 expectation checked");
 }
 
 TEST_F(Expectations, fail_the_run_if_one_about_safety_is_not_met) {

@@ -20,7 +20,7 @@ using testing::Not;
 class ConfirmTest : public testing::Test {
  protected:
   engine::ScenarioRunOptions processes() const {
-    return {false, false, folder_.path(), engine::Keep::failed, "on processes"};
+    return {false, false, folder_.path(), engine::Keep::failed, "on real processes"};
   }
 
   cluster::TemporaryFolder folder_;
