@@ -174,7 +174,7 @@ class ServiceMetFaults final : public Check {
     const raft::Duration timeout = 2 * run().course().settings().longest_timeout;
     const bool had_time_to_write = first_attempt_ && *first_attempt_ + timeout < *finishing_;
     if (had_time_to_write && !was_written)
-      return "no write was acknowledged before the finish, so the reads had nothing to find";
+      return "no write was acknowledged before the final reads, so the reads had nothing to find";
     if (!first_written_ || !first_fault_ || last_observed_ >= first_fault_) return {};
     return "no read was answered after the first fault, so a lost write would not have shown";
   }
