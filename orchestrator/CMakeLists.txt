@@ -131,8 +131,9 @@ file(CREATE_LINK ../../../bin/squall-step ${CMAKE_BINARY_DIR}/lib/squall/for_tes
 
 squall_use_pch(model_pch squall)
 squall_optimize("${SQUALL_COLD}" node_process node_output node_decoders node_rpc node_client
-  node_hosts node_loop text catalog policy workloads scenario supervisor inspect run traces report engine
-  debugging search web commands squall step_command squall-step squall-client squall-node squall-proxy)
+  node_hosts node_loop text catalog policy workloads scenario supervisor inspect run traces report
+  engine debugging search web commands squall step_command squall-step squall-client squall-node
+  squall-proxy)
 squall_optimize(-O1 history)
 
 # squall looks for the shipped scenarios in ../share/squall, seen from its program.

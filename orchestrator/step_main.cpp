@@ -3,6 +3,7 @@
 // squall's libraries would cost ten times as much, and leaves all else to squall.
 #include <algorithm>
 #include <cstdio>
+#include <exception>
 #include <filesystem>
 #include <string_view>
 #include <vector>
@@ -12,7 +13,7 @@
 #include "orchestrator/commands/step.h"
 #include "orchestrator/engine/exit_codes.h"
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) try {
   std::vector<std::string_view> words(argv + std::min(argc, 1), argv + argc);
   const bool json = std::erase(words, "--json") == 1;
   const bool is_step = words.size() == 2 && words[0] == "step";
@@ -24,5 +25,8 @@ int main(int argc, char** argv) {
       std::filesystem::read_symlink("/proc/self/exe", none).replace_filename("squall");
   ::execv(squall.c_str(), argv);
   std::perror(squall.c_str());
+  return engine::kHarnessError;
+} catch (const std::exception& error) {
+  std::fprintf(stderr, "squall: %s\n", error.what());
   return engine::kHarnessError;
 }

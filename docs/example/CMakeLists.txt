@@ -11,7 +11,7 @@ find_package(GTest REQUIRED)
 
 option(LOSE_WRITES "Plant a bug: the server replicates nothing" OFF)
 add_executable(server server.cpp)
-target_compile_definitions(server PRIVATE LOSE_WRITES=$<BOOL:${LOSE_WRITES}>)
+target_compile_definitions(server PRIVATE $<$<BOOL:${LOSE_WRITES}>:LOSE_WRITES>)
 
 add_executable(store_test store_test.cpp)
 target_link_libraries(store_test PRIVATE squall::step GTest::gtest_main)

@@ -4,11 +4,13 @@
 // majority, by the algorithm of Attiya, Bar-Noy and Dolev. The first member that answers leads.
 // Keys and values have no spaces.
 #include <compare>
+#include <cstdint>
 #include <cstdlib>
 #include <format>
 #include <fstream>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <sstream>
 #include <thread>
 #include <vector>
@@ -83,7 +85,9 @@ class Store {
   }
 
   std::optional<Version> keep_on_majority(const std::string& key, const Version& version) {
-    if (LOSE_WRITES) return keep(key, version);
+#ifdef LOSE_WRITES
+    return keep(key, version);
+#endif
     const std::string request = std::format("keep {} {} {}", key, version.value, version.number);
     Version newest;
     std::size_t answers = 0;

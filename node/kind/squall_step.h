@@ -123,8 +123,8 @@ inline StepResult ask(const std::string& test, std::string_view step) {
     if (word == "node") result.nodes.push_back(text);
     if (word == "leader") result.leader = text;
     if (word == "observed") result.observed = text;
-    if (word == "failed") throw StepError(prefix + "failed: " + text, false);
-    if (word == "refused") throw StepError(prefix + "was refused: " + text, true);
+    if (word == "failed") throw StepError((prefix + "failed: ").append(text), false);
+    if (word == "refused") throw StepError((prefix + "was refused: ").append(text), true);
     if (word == "done") return result;
   }
   throw StepError("the run has ended", true);

@@ -33,7 +33,7 @@ void count_actions(const replay::Incidents& incidents, Operations& operations) {
 
 std::string advice_on(const node::UnclearReply& reply, replay::UnclearReplies::Fates fates) {
   if (fates.appended > 0)
-    return fmt::format("{} does not mean that the write was rejected: the entry of such a write was replicated. {}",
+    return fmt::format("{} is not a rejection: the entry of such a write was replicated. {}",
                        reply.condition,
                        reply.doubt == node::UnclearReply::Doubt::none
                            ? "A timeout or a loss of leadership is normal, and needs no change."

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # cmake -P run_or_skip.cmake -- SQUALL run ...
-# Exits with the code for a skipped test if GoogleTest has skipped the test, or if a built-in scenario
-# has not reached its situation. That is no failure in a suite, and no pass either.
+# Exits with the code for a skipped test if GoogleTest has skipped the test, or if a built-in
+# scenario has not reached its situation. That is no failure in a suite, and no pass either.
 cmake_policy(VERSION 4.4)
 
 set(command "")

@@ -223,9 +223,9 @@ YamlNode SchemaSampler::map(const std::function<void(Form&)>& fields) {
 
 std::string if_it_has(std::string_view key, std::string_view value, const std::string& then,
                       const std::string& otherwise) {
-  return fmt::format(
-      R"({{"if": {{"required": ["{0}"], "properties": {{"{0}": {1}}}}}, "then": {2}, "else": {3}}})",
-      key, value, then, otherwise);
+  return fmt::format(R"({{"if": {{"required": ["{0}"], "properties": {{"{0}": {1}}}}}, )"
+                     R"("then": {2}, "else": {3}}})",
+                     key, value, then, otherwise);
 }
 
 // `speaks` decides which keys a kind has.

@@ -57,7 +57,8 @@ class Editor(unittest.TestCase):
         return {item["label"] for item in result["items"]}
 
     def test_it_offers_the_words_of_each_type_of_file(self):
-        row = re.search(r"\| `fault` \| one of (.*?) \|", (ROOT / "docs/reference/steps.md").read_text())
+        steps = (ROOT / "docs/reference/steps.md").read_text()
+        row = re.search(r"\| `fault` \| one of (.*?) \|", steps)
         faults = set(row[1].split(", "))
         self.assertIn("kill", faults)
         for text, words in [

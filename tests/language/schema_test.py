@@ -35,7 +35,8 @@ class Schema(unittest.TestCase):
                      "{fault: loss, percent: 101}", "expect: {leader: three}",
                      "serial: [{fault: kill, target: n1, percent: 5}]"]:
             self.assertFalse(is_valid(step), step)
-        for file in ["{name: k, speaks: ip, comand: [a]}", "{name: k, speaks: ip, ready: {prot: 1}}",
+        for file in ["{name: k, speaks: ip, comand: [a]}",
+                     "{name: k, speaks: ip, ready: {prot: 1}}",
                      "{name: k, speaks: pi}", "{grammar: g, motives: {}}"]:
             self.assertFalse(VALIDATOR.is_valid(yaml.safe_load(file)), file)
 

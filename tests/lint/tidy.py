@@ -61,6 +61,8 @@ def calls(root: Path, build: Path, paths: list[str]) -> list[list[str]]:
             unit_of_test = built_in.get(root / path, path)
             key = (nearest(root / path, flags) + library,
                    unit_of_test if path.startswith("tests/") else "")
+            if path.startswith("docs/"):  # a user's program, which has only the installed headers
+                key = (("-std=c++23", f"-I{root}/node/kind", *library), path)
             # Each processor defines the same functions, and arm64 needs its own headers.
             if cpu := re.match(r"orchestrator/supervisor/cpu/(\w+)/", path):
                 key = (key[0] + (FOR_ARM64 if cpu[1] == "arm64" else ()), cpu[1])

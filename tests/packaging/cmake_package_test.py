@@ -33,7 +33,8 @@ class Package(Case):
         self.call("cmake", "--build", "my build")
 
     def outcomes(self, pattern="."):
-        subprocess.run(["ctest", "--test-dir", "my build", "--output-junit", "r.xml", "-R", pattern],
+        subprocess.run(["ctest", "--test-dir", "my build", "--output-junit", "r.xml",
+                        "-R", pattern],
                        cwd=self.folder, capture_output=True, check=False)
         report = ElementTree.parse(self.folder / "my build/r.xml")
         return {case.get("name"): case.get("status") for case in report.iter("testcase")}
@@ -61,7 +62,8 @@ class Package(Case):
         self.assertEqual(outcomes.pop("simulated.Odd.ExitsEarly"), "fail")
         self.assertEqual(outcomes.pop("simulated.Typo.IsNoSkip"), "fail")
         self.assertEqual(set(outcomes.values()), {"run"}, outcomes)
-        self.assertLessEqual({"simulated." + FAILOVER, "processes." + FAILOVER, "scenario.power_loss",
+        self.assertLessEqual({"simulated." + FAILOVER, "processes." + FAILOVER,
+                              "scenario.power_loss",
                               "suite.availability/goes_on_after_a_crash"}, outcomes.keys())
         self.assertEqual(self.run_all_tests(), self.run_all_tests())
 

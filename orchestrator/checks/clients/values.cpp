@@ -149,7 +149,7 @@ class ByValues : public Check {
   void judge_extra_effects(const Metric& metric, std::string_view statement,
                            const evidence::Operation& read, const Parts& parts) {
     constexpr const char* kHadFailed =
-        " that had failed. A reply after which a write may still commit does not count as a rejection";
+        " that had failed. A reply after which a write may still commit is not a rejection";
     std::set<const ValueWrite*> seen;
     for (const ValueWrite* write : parts.writes) {
       if ((seen.insert(write).second && !write->failed) || !repeated_.insert(write).second)

@@ -7,6 +7,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
 
 #include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/run_again.h"

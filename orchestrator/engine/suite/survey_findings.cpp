@@ -5,6 +5,8 @@
 #include <set>
 #include <tuple>
 
+#include <nlohmann/json.hpp>
+
 #include "node/client/connection_trial.h"
 #include "node/client/reply_shapes.h"
 #include "node/wire/rpc/survey.h"

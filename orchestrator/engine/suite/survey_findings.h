@@ -2,7 +2,7 @@
 // What suite.html tells of the survey of a server. Pure.
 #pragma once
 
-#include <nlohmann/json.hpp>
+#include <nlohmann/json_fwd.hpp>
 
 #include "orchestrator/survey/surveyed_kind.h"
 

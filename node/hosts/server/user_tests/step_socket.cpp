@@ -96,7 +96,7 @@ std::vector<TestReport> StepSocket::read(std::uint64_t& last_ticket) {
     }
     if (one.ticket != 0 || std::ranges::count(one.request, '\0') < 2) return false;
     one.ticket = ++last_ticket;
-    const std::string_view name = one.request.c_str();
+    const std::string_view name(one.request.data(), one.request.find('\0'));
     TestReport& report =
         reports.emplace_back(TestReport{.what = TestNews::step, .ticket = one.ticket});
     report.test.name = squall::first_bytes(name, kMaxNameBytes);

@@ -7,6 +7,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
 
 #include "node/client/reply_shapes.h"
 #include "orchestrator/engine/suite/survey_findings.h"
