@@ -75,7 +75,7 @@ std::optional<Wipe> first_amnesiac(const Course& course) {
     const Wipe wipe{killed->node, (*fault)->at, (*fault)->where};
     // Without the nodes' logs the members are unknown. A wiped node uses the first configuration.
     if (!now.committed() || is_counted_on(killed->node, now) ||
-        evidence::is_quorum(now.configurations().front().configuration, wiped)) {
+        evidence::is_quorum(now.first_configuration(), wiped)) {
       return wipe;
     }
     forgotten[killed->node] = forgotten_by(wipe, now);

@@ -107,16 +107,25 @@ void Surroundings::reset_timer(Server& server, const Change& change) {
 }
 
 void Surroundings::configure(Configured configured, raft::Time now) {
-  for (Configured& earlier : configurations_)
-    if (earlier.by == configured.by && earlier.until == kNever) earlier.until = now;
-  configurations_.push_back(std::move(configured));
+  if (latest_.empty()) first_configuration_ = configured.configuration;
+  const auto [latest, is_first] = latest_.try_emplace(configured.by);
+  if (!is_first) replaced_.emplace_back(std::move(latest->second)).until = now;
+  latest->second = std::move(configured);
+}
+
+std::vector<const Surroundings::Configured*> Surroundings::configurations_after(
+    raft::Time since) const {
+  std::vector<const Configured*> found;
+  for (auto one = replaced_.rbegin(); one != replaced_.rend() && one->until > since; ++one)
+    found.push_back(&*one);
+  for (const auto& [by, one] : latest_)
+    if (one.until > since) found.push_back(&one);
+  return found;
 }
 
 const Surroundings::Configured* Surroundings::committed() const {
-  const auto found =
-      std::find_if(configurations_.rbegin(), configurations_.rend(),
-                   [](const Configured& c) { return c.by == raft::NodeId{} && c.until == kNever; });
-  return found == configurations_.rend() ? nullptr : &*found;
+  const auto found = latest_.find(raft::NodeId{});
+  return found == latest_.end() ? nullptr : &found->second;
 }
 
 raft::Time Surroundings::heard_until(raft::NodeId node, raft::NodeId except) const {

@@ -61,7 +61,10 @@ class Surroundings {
     evidence::Configuration configuration;
     raft::Time until = kNever;
   };
-  const std::vector<Configured>& configurations() const { return configurations_; }
+  // Those that held at some moment after `since`.
+  std::vector<const Configured*> configurations_after(raft::Time since) const;
+  // That of the first line of a node.
+  const evidence::Configuration& first_configuration() const { return first_configuration_; }
   // The latest committed configuration; null before the first line of a node.
   const Configured* committed() const;
 
@@ -81,7 +84,9 @@ class Surroundings {
   std::size_t next_ = 0;
   Connectivity network_;
   std::map<raft::NodeId, Server> servers_;
-  std::vector<Configured> configurations_;
+  std::map<raft::NodeId, Configured> latest_;  // by Configured::by
+  std::vector<Configured> replaced_;           // in the order of their ends
+  evidence::Configuration first_configuration_;
 };
 
 }  // namespace replay

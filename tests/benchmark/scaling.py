@@ -66,6 +66,14 @@ SIZES: dict[str, Callable[[int], Scenario]] = {
     "value size": lambda n: {"workload": {**LOAD, "rate": 100, "value_size": 50_000 * n}},
     "operations": lambda n: {"steps": [{"sleep": f"{6 * n}s"}]},
     "steps": lambda n: {"workload": {**LOAD, "rate": 20}, "steps": failovers(30 * n)},
+    "membership changes": lambda n: {
+        "cluster": {"nodes": 4, "voters": ["n1", "n2", "n3"]}, "workload": {**LOAD, "rate": 5},
+        "steps": [{"repeat": {"times": 200 * n, "steps": [{"add": "n4"}, {"remove": "n4"},
+                                                          {"sleep": "400ms"}]}}]},
+    # Without snapshots, Raft itself replays the whole log at each restart.
+    "leader kills": lambda n: {
+        "cluster": {"nodes": 3, "snapshot_threshold": 100}, "workload": {**LOAD, "rate": 5},
+        "steps": [{"repeat": {"times": 300 * n, "steps": failovers(1)}}]},
     "log lines": lambda n: {"log_network": "all", "steps": [{"sleep": f"{2 * n}s"}]},
 }
 SERVER_SIZES: dict[str, Callable[[int], Scenario]] = {

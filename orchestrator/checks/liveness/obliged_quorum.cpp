@@ -17,7 +17,10 @@ class Search {
  public:
   Search(const replay::Surroundings& now, const replay::ElectionSettings& settings,
          raft::Time since)
-      : now_(now), settings_(settings), since_(since) {}
+      : now_(now),
+        settings_(settings),
+        since_(since),
+        configurations_(now.configurations_after(since)) {}
 
   Nodes run(const Nodes& excused) const {
     const auto* committed = now_.committed();
@@ -41,10 +44,9 @@ class Search {
   Nodes among(Nodes quorum, const evidence::Configuration& members) const {
     keep_connected(quorum, now_.network(), since_);
     keep_electable(quorum);
-    const bool enough = std::all_of(
-        now_.configurations().begin(), now_.configurations().end(), [&](const auto& configured) {
-          return !was_committed(configured) || is_quorum(configured.configuration, quorum);
-        });
+    const bool enough = std::ranges::all_of(configurations_, [&](const Configured* configured) {
+      return !was_committed(*configured) || is_quorum(configured->configuration, quorum);
+    });
     const Nodes& all = now_.network().nodes();
     const bool disturbed = std::any_of(all.begin(), all.end(), [&](raft::NodeId node) {
       return !has(quorum, node) && disturbs(node, quorum, members);
@@ -56,9 +58,9 @@ class Search {
   // committed. A node that lacks the change may have the newest log and still start no election.
   bool is_joining(raft::NodeId node) const {
     bool known = false;
-    for (const Configured& used : now_.configurations()) {
-      if (used.by != node || used.until <= since_) continue;
-      if (used.index <= now_.committed()->index || !has(used.configuration.voters, node))
+    for (const Configured* used : configurations_) {
+      if (used->by != node) continue;
+      if (used->index <= now_.committed()->index || !has(used->configuration.voters, node))
         return false;
       known = true;
     }
@@ -69,24 +71,22 @@ class Search {
   bool are_connected(raft::NodeId a, raft::NodeId b) const {
     return now_.network().steady_since(a, b) <= since_;
   }
-  bool was_committed(const Configured& configured) const {
-    return configured.by == raft::NodeId{} && configured.until > since_;
+  static bool was_committed(const Configured& configured) {
+    return configured.by == raft::NodeId{};
   }
 
   // Removes the nodes that can't win an election with the votes of these nodes, because they have
   // appended a later configuration.
   void keep_electable(Nodes& nodes) const {
     raft::Index oldest{std::numeric_limits<std::uint64_t>::max()};
-    for (const Configured& configured : now_.configurations())
-      if (was_committed(configured)) oldest = std::min(oldest, configured.index);
+    for (const Configured* configured : configurations_)
+      if (was_committed(*configured)) oldest = std::min(oldest, configured->index);
     for (;;) {
-      const auto stuck = std::find_if(
-          now_.configurations().begin(), now_.configurations().end(), [&](const Configured& c) {
-            return c.until > since_ && c.index > oldest && has(nodes, c.by) &&
-                   !is_quorum(c.configuration, nodes);
-          });
-      if (stuck == now_.configurations().end()) return;
-      std::erase(nodes, stuck->by);
+      const auto stuck = std::ranges::find_if(configurations_, [&](const Configured* c) {
+        return c->index > oldest && has(nodes, c->by) && !is_quorum(c->configuration, nodes);
+      });
+      if (stuck == configurations_.end()) return;
+      std::erase(nodes, (*stuck)->by);
     }
   }
 
@@ -112,6 +112,7 @@ class Search {
   const replay::Surroundings& now_;
   const replay::ElectionSettings& settings_;
   raft::Time since_;
+  std::vector<const Configured*> configurations_;  // that have held since then
 };
 
 }  // namespace
