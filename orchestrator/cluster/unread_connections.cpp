@@ -53,10 +53,13 @@ std::vector<proxy::Connection> unread_connections_in(const std::string& table,
 std::vector<proxy::Connection> unread_connections_of(pid_t process,
                                                      const node::AddressBook& addresses) {
   std::string tables;
-  for (const char* name : {"tcp", "tcp6"}) {
+  const auto text_of = [process](const char* name) {
     std::ifstream file(fmt::format("/proc/{}/net/{}", process, name));
-    tables.append(std::istreambuf_iterator<char>(file), {});
-  }
+    return std::string(std::istreambuf_iterator<char>(file), {});
+  };
+  // Even an empty table takes milliseconds, since the kernel visits all of its buckets.
+  if (!text_of("sockstat").contains("TCP: inuse 0 ")) tables += text_of("tcp");
+  if (!text_of("sockstat6").contains("TCP6: inuse 0\n")) tables += text_of("tcp6");
   return unread_connections_in(tables, addresses);
 }
 
