@@ -59,6 +59,25 @@ report::Merge::Files choose_span(const evidence::RunFolder& run, const report::P
   return {.nodes = run.logged_nodes(), .from = start + from, .to = start + focus + kAfter};
 }
 
+// The rows are freed before the caller copies the text.
+std::string unmasked_data_of(const evidence::RunFolder& run, const report::PageOptions& options,
+                             bool is_compared, const report::Secrets& secrets) {
+  const fs::path& folder = run.root;
+  report::PageData data(result_line_of(folder), options);
+  report::Merge merge(folder, choose_span(run, options, data));
+  while (const auto event = merge.next())
+    data.add(*event);
+  std::vector<std::string> quotes;
+  for (const report::QuotedTraceback& traceback : report::tracebacks(folder))
+    quotes.push_back(traceback.sentence);
+  std::ranges::copy(report::server_errors(folder), std::back_inserter(quotes));
+  data.quote(quotes);
+  if (is_compared) data.label(fs::proximate(folder).string());
+  data.plot(evidence::read_resources(folder));
+  data.mask_tables(secrets);
+  return data.json(merge.damage());
+}
+
 }  // namespace
 
 std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
@@ -74,20 +93,8 @@ std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
     if (!why.empty()) {
       throw std::runtime_error(fmt::format("cannot read {}: {}", folder.string(), why));
     }
-    report::PageData data(result_line_of(folder), options);
-    report::Merge merge(folder, choose_span(run, options, data));
-    while (const auto event = merge.next())
-      data.add(*event);
-    std::vector<std::string> quotes;
-    for (const report::QuotedTraceback& traceback : report::tracebacks(folder))
-      quotes.push_back(traceback.sentence);
-    std::ranges::copy(report::server_errors(folder), std::back_inserter(quotes));
-    data.quote(quotes);
-    if (runs.size() > 1) data.label(fs::proximate(folder).string());
-    data.plot(evidence::read_resources(folder));
     const report::Secrets secrets = secrets_of_run(folder);
-    data.mask_tables(secrets);
-    all.push_back(secrets.masked(data.json(merge.damage())));
+    all.push_back(secrets.masked(unmasked_data_of(run, options, runs.size() > 1, secrets)));
   }
   return all;
 }
