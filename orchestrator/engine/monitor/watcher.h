@@ -4,10 +4,13 @@
 #include <algorithm>
 #include <ctime>
 
+#include "node/hosts/server/lifecycle/output_limit.h"
 #include "orchestrator/engine/monitor/cpu.h"
 #include "orchestrator/engine/monitor/read_ahead.h"
+#include "orchestrator/engine/monitor/slow_simulation.h"
 #include "orchestrator/engine/monitor/stack_saver.h"
 #include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/evidence/run_folder.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/seconds.h"
 
@@ -36,6 +39,7 @@ class Watcher final : public run::RunObserver {
     if (stacks_) stacks_->on_event(event, since_start);
   }
   void on_progress(const run::Counts& counts, raft::Duration since_start) override {
+    simulated_ = since_start;
     if (stacks_) stacks_->on_progress(since_start);
     if (!progress_) return console_.clients(counts, since_start);
     if (since_start < next_poll_) return;
@@ -56,6 +60,7 @@ class Watcher final : public run::RunObserver {
   bool too_costly() override {
     constexpr unsigned kEventsPerPoll = 256;  // reading the CPU time costs more than most events
     if (programs_) return programs_->is_spent();
+    if (real_deadline_) tell_if_slow();
     was_too_slow_ = real_deadline_ && proxy::monotonic_now() > *real_deadline_;
     if (was_too_slow_) return true;
     return cpu_deadline_ && ++events_ % kEventsPerPoll == 0 && std::clock() > *cpu_deadline_;
@@ -96,6 +101,20 @@ class Watcher final : public run::RunObserver {
 
  private:
   static constexpr std::chrono::seconds kRealTimeOfBriefSteps{20};
+
+  void tell_if_slow() {
+    const raft::Duration real = proxy::monotonic_now() - began_;
+    if (!slow_.is_due(real, simulated_)) return;
+    const evidence::RunFolder run{folder_};
+    std::vector<raft::NodeId> flooding = run.logged_nodes();
+    std::erase_if(flooding, [&run](raft::NodeId node) {
+      std::error_code gone;
+      return std::filesystem::file_size(run.node_output(node), gone) <
+                 node::OutputLimit::kFirstBytes ||
+             gone;
+    });
+    console_.warn(SlowSimulation::text(real, simulated_, flooding));
+  }
 
   bool is_decided() {
     constexpr int kRunTimePerJudgingTime = 15;
@@ -156,6 +175,9 @@ class Watcher final : public run::RunObserver {
   std::optional<std::clock_t> cpu_deadline_;
   std::optional<raft::Time> real_deadline_;
   std::optional<CpuBudget> programs_;
+  const raft::Time began_ = proxy::monotonic_now();
+  raft::Duration simulated_{};
+  SlowSimulation slow_;
   unsigned events_ = 0;
 };
 

@@ -11,7 +11,9 @@ namespace node {
 
 class OutputLimit {
  public:
-  explicit OutputLimit(std::size_t first_bytes = 16 << 20, std::size_t last_bytes = 64 << 10)
+  static constexpr std::size_t kFirstBytes = 16 << 20;
+
+  explicit OutputLimit(std::size_t first_bytes = kFirstBytes, std::size_t last_bytes = 64 << 10)
       : room_(first_bytes), last_bytes_(last_bytes) {}
 
   // Returns the text to write now.
