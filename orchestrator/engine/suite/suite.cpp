@@ -2,6 +2,7 @@
 #include "orchestrator/engine/suite/suite.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <numeric>
 #include <sstream>
@@ -187,6 +188,7 @@ class RunningSuite {
     if (options_.fail_fast && run.is_new_failure()) has_failed_fast_ = true;
     result_.exit_code = worse(result_.exit_code, code);
     result_.runs.push_back(std::move(run));
+    if (report::standard_output().error() == EPIPE) why_stopped_ = "nobody reads the output.";
     if (why_stopped_.empty()) why_stopped_ = why_hopeless(result_.runs);
   }
 

@@ -123,6 +123,13 @@ void Workers::run(const Schedule& schedule) {
   }
 }
 
+void Workers::interrupt(int signal) {
+  if (signal_ != 0) return;
+  signal_ = signal;
+  for (const Worker& worker : workers_)
+    stop(worker.task);
+}
+
 std::optional<Workers::Done> Workers::wait_for(std::chrono::milliseconds patience) {
   if (repeat_signal_at_) patience = std::chrono::milliseconds(10);
   std::vector<pollfd> fds{{interrupts_.fd(), POLLIN, 0}};

@@ -61,6 +61,8 @@ class Workers {
   // The loop of a suite, a soak and a shrinker. It ends when no task runs and none starts, and
   // passes SIGINT and SIGTERM on to all workers.
   void run(const Schedule& schedule);
+  // Ends the tasks as if this signal had come, unless one has.
+  void interrupt(int signal);
   // The last such signal, or 0.
   int signal() const { return signal_; }
 

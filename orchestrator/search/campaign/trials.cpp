@@ -2,6 +2,8 @@
 #include "orchestrator/search/campaign/trials.h"
 
 #include <algorithm>
+#include <cerrno>
+#include <csignal>
 #include <fstream>
 #include <map>
 #include <memory>
@@ -16,6 +18,7 @@
 
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/suite/workers.h"
+#include "orchestrator/report/terminal.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/load_meter.h"
 #include "orchestrator/survey/surveyed_kind.h"
@@ -159,6 +162,8 @@ class SeriesRun {
 
   void on_tick(raft::Duration late) {
     keep_pace(late);
+    // A search may last for hours, and `--resume` continues it.
+    if (report::standard_output().error() == EPIPE) workers_.interrupt(SIGPIPE);
     if (workers_.signal() != 0 && series_.on_signal && !std::exchange(has_told_signal_, true))
       series_.on_signal(workers_.signal());
     pipe_.receive(unreported_);
