@@ -303,6 +303,11 @@ int run(engine::RunOptions options) {
     return engine::kUsage;
   }
   for (const engine::ScenarioFile& file : *files) {
+    // The test takes a sixth of the time to a suite's first run, and no shipped file is near a
+    // limit.
+    const bool sets_only_kind =
+        options.overrides.size() == (engine::has_other_kind(options) ? 1 : 0);
+    if (sets_only_kind && scenario::is_shipped(file.path)) continue;
     if (const std::string why = engine::why_not_storable(file.scenario); !why.empty()) {
       console.warn(fmt::format("{}: {}", file.path, why));
       return engine::kUsage;

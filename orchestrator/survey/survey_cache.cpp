@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <fstream>
 #include <set>
+#include <sstream>
 
 #include <cereal/archives/binary.hpp>
 #include <cereal/types/string.hpp>
@@ -11,11 +12,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/stat.h>
-#include <unistd.h>
 #include <xxhash.h>
 
 #include "node/hosts/server/lifecycle/server_machine.h"
 #include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/engine/output/cache_file.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/survey/proto_imports.h"
 
@@ -91,12 +92,10 @@ void transfer_survey(Archive& archive, std::string& wire, Survey& survey) {
 }  // namespace
 
 SurveyCache::SurveyCache(const scenario::NodeKind& kind, unsigned nodes, bool simulate) {
-  constexpr std::uint64_t kSlots = 1024;  // so the cache needs no cleaning
-  const fs::path caches = node::cache_folder(node::exported_variables());
-  const auto stamps = caches.empty() ? std::nullopt : stamps_of_server(kind);
+  const auto stamps = stamps_of_server(kind);
   if (!stamps) return;
   const std::string use = fmt::format("{} {} {}", kind.source, nodes, simulate);
-  file_ = caches / "surveys" / std::to_string(hash_of_text(use) % kSlots);
+  file_ = cache_file("surveys", use);
   fingerprint_ = hash_of_text(fmt::format(
       "{}", std::tuple(use, *stamps, stamp_of("/proc/self/exe"), kind.command,
                        kind.time_scale.value_or(0), text_of_file(kind.file).value_or(""),
@@ -124,22 +123,12 @@ std::optional<WireSurvey> SurveyCache::load() const try {
 }
 
 void SurveyCache::store(const WireSurvey& survey) const {
-  if (file_.empty()) return;
-  std::error_code error;
-  fs::create_directories(file_.parent_path(), error);
-  fs::permissions(file_.parent_path(), fs::perms::owner_all, error);  // it quotes replies
-  if (error) return;
-  const fs::path draft = fmt::format("{}.{}", file_.string(), ::getpid());
-  try {
-    std::ofstream file(draft, std::ios::binary);
-    cereal::BinaryOutputArchive archive(file);
-    std::string wire = node::encode_server_spec({.wire = survey.wire});
-    archive(fingerprint_);
-    transfer_survey(archive, wire, survey);
-    if (file.flush()) fs::rename(draft, file_, error);
-  } catch (const cereal::Exception&) {  // the disk is full, and the next command surveys again
-  }
-  fs::remove(draft, error);
+  std::ostringstream bytes;
+  cereal::BinaryOutputArchive archive(bytes);
+  std::string wire = node::encode_server_spec({.wire = survey.wire});
+  archive(fingerprint_);
+  transfer_survey(archive, wire, survey);
+  store_in_cache(file_, bytes.view());
 }
 
 }  // namespace engine

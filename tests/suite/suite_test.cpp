@@ -37,8 +37,8 @@ class ManyRuns : public testing::Test {
     return {std::istreambuf_iterator<char>(file), {}};
   }
   std::string command(const std::string& arguments) {
-    return fmt::format("cd '{}' && GITHUB_ACTIONS={} exec '{}' {}", folder_.path().string(),
-                       on_github_, SQUALL_BINARY, arguments);
+    return fmt::format("cd '{}' && XDG_CACHE_HOME=\"$PWD/cache\" GITHUB_ACTIONS={} exec '{}' {}",
+                       folder_.path().string(), on_github_, SQUALL_BINARY, arguments);
   }
   // Returns the exit code; out_ has stdout.
   int squall(const std::string& arguments) {
@@ -70,6 +70,33 @@ TEST_F(ManyRuns, with_fail_fast_end_at_the_first_failure_that_is_not_known) {
   EXPECT_THAT(out_, HasSubstr(R"({"event":"summary","runs":2,)"));
   EXPECT_EQ(squall(run + " --known 'when bad.yaml: expectations.unmet'"), engine::kUnknown);
   EXPECT_THAT(out_, HasSubstr(R"({"event":"summary","runs":3,)"));
+}
+
+TEST_F(ManyRuns, begin_with_what_failed_last_time) {
+  const auto runs_until_failure = [this] {
+    EXPECT_EQ(squall("run --simulate --jobs 1 --json --fail-fast --keep never ."), engine::kFail);
+    const std::string key = R"({"event":"summary","runs":)";
+    return std::stoi(out_.substr(out_.find(key) + key.size()));
+  };
+  write("bad", "steps:\n  - sleep: 30s\n  - expect: {leader: none}\n");
+  EXPECT_EQ(runs_until_failure(), 3);
+  EXPECT_EQ(runs_until_failure(), 1);
+  // A damaged cache costs only the order.
+  for (const auto& file :
+       std::filesystem::directory_iterator(folder_.path() / "cache/squall/suites"))
+    std::ofstream(file.path()) << std::string(40, '\xff');
+  EXPECT_EQ(runs_until_failure(), 3);
+}
+
+TEST_F(ManyRuns, and_soaks_end_when_their_reader_has_gone) {
+  write("short", "steps:\n  - agree: {nodes: 3}\n");
+  for (const char* endless : {"run --simulate --json --until-fail short.yaml",
+                              "soak --simulate --json --seeds 1000000"}) {
+    const std::string line =
+        fmt::format("({}); echo $? >'{}/code'", command(endless), folder_.path().string());
+    EXPECT_EQ(std::system(fmt::format("({}) 2>/dev/null | head -1 >/dev/null", line).c_str()), 0);
+    EXPECT_EQ(std::stoi(read("code")), engine::kSignalled + SIGPIPE) << endless;
+  }
 }
 
 TEST_F(ManyRuns, end_with_a_command_that_runs_only_the_failures) {

@@ -5,11 +5,16 @@
 #include <chrono>
 #include <list>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/combinations.h"
+#include "orchestrator/scenario/language.h"
 #include "proxy/wire/seconds.h"
 
 namespace engine {
@@ -22,9 +27,12 @@ constexpr double kStartCost = 10;
 constexpr double kOperationCost = 0.05;  // on each node
 constexpr double kUnlimitedRate = 200;   // of each client, with `rate: 0`
 constexpr double kChanceOfCondition = 0.25;
-constexpr double kWorthOfRepetition = 0.4;
-// Most bugs break a rule that a scenario aims at, and a combination costs about twice as much.
-constexpr std::size_t kAimedPerCombination = 10;
+constexpr double kMinCost = 0.001;
+// Most bugs need a situation that somebody has built a file for. Its combinations share that worth.
+constexpr double kWeightOfSituation = 3;
+constexpr double kWeightOfAim = 1;
+constexpr double kWeightOfDetail = 0.25;
+constexpr double kWeightOfReachedPoint = 0.1;  // a run reaches about thirty
 
 // Such a loop is a wait, and its limits are far beyond what a correct server needs.
 void cut_loops_with_until(Steps& steps) {
@@ -66,44 +74,48 @@ double operations_of(const scenario::WorkloadSpec& load, double seconds) {
   return most > 0 ? std::min(in_time, most) : in_time;
 }
 
+// What a scenario exercises, with a weight for each thing.
+using Features = std::map<std::string, double>;
+
+Features declared_features(const ScenarioFile& file) {
+  Features features;
+  for (const std::string& point : file.scenario.points)
+    features["aim " + point] = kWeightOfAim;
+  const std::filesystem::path path = file.path;
+  const auto with_parts = scenario::file_with_parts_of(path);
+  const bool builds_situation = with_parts || !file.scenario.points.empty();
+  features["file " + with_parts.value_or(path).string()] =
+      builds_situation ? kWeightOfSituation : 2 * kWeightOfDetail;
+  if (with_parts) {
+    for (const std::string& part : scenario::parts_in_name(path.stem()))
+      features["part " + (*with_parts / part).string()] = kWeightOfDetail;
+  }
+  std::set<std::string_view> faults;
+  for (const scenario::Step* step : scenario::all_steps(file.scenario.steps)) {
+    if (const auto* fault = std::get_if<scenario::FaultStep>(&step->action))
+      faults.insert(scenario::name_of(*fault));
+  }
+  for (const std::string_view fault : faults)
+    features[fmt::format("fault {}", fault)] = kWeightOfDetail;
+  // Some bugs show only under load, or need one fault on top of another.
+  features[fmt::format("mix {} {}", faults, file.scenario.workload.has_value())] = kWeightOfDetail;
+  return features;
+}
+
 struct Waiting {
   ScenarioFile file;
+  std::optional<PastRun> past{};
   double cost = 0;
-  std::vector<std::string> parts{};  // of a combination, each with the path of its file
-};
+  std::vector<std::pair<double*, double>> features{};  // the novelty of each, and its weight
 
-Waiting waiting_for_turn(ScenarioFile file) {
-  Waiting one{.file = std::move(file)};
-  one.cost = expected_cost(one.file.scenario);
-  const std::filesystem::path path = one.file.path;
-  if (const auto with_parts = scenario::file_with_parts_of(path)) {
-    for (const std::string& part : scenario::parts_in_name(path.stem()))
-      one.parts.push_back(*with_parts / part);
-  }
-  return one;
-}
-
-// Next comes the combination that has the most new parts for its cost.
-std::list<Waiting> by_novelty(std::list<Waiting> waiting) {
-  std::map<std::string, double> worth;  // of the parts that earlier ones had; a new one has 1
-  const auto worth_of = [&worth](const std::string& part) -> double& {
-    return worth.try_emplace(part, 1).first->second;
-  };
-  const auto worth_per_cost = [&](const Waiting& one) {
+  bool has_failed() const { return past && past->has_failed; }
+  double worth_per_cost() const {
     double sum = 0;
-    for (const std::string& part : one.parts)
-      sum += worth_of(part);
-    return sum / one.cost;
-  };
-  std::list<Waiting> sorted;
-  while (!waiting.empty()) {
-    const auto best = std::ranges::max_element(waiting, {}, worth_per_cost);
-    for (const std::string& part : best->parts)
-      worth_of(part) *= kWorthOfRepetition;
-    sorted.splice(sorted.end(), waiting, best);
+    for (const auto& [novelty, weight] : features)
+      sum += *novelty * weight;
+    return sum / cost;
   }
-  return sorted;
-}
+};
 
 }  // namespace
 
@@ -116,30 +128,37 @@ double expected_cost(scenario::Scenario scenario) {
          cost_of_steps(scenario.steps, nodes);
 }
 
-void put_telling_first(std::vector<ScenarioFile>& files) {
-  std::list<Waiting> aimed;
-  std::list<Waiting> combinations;
-  std::list<Waiting> others;
+void put_telling_first(std::vector<ScenarioFile>& files, const PastRunOf& past_run_of) {
+  std::list<Waiting> waiting;
   for (ScenarioFile& file : std::exchange(files, {})) {
-    Waiting one = waiting_for_turn(std::move(file));
-    std::list<Waiting>& group = !one.parts.empty()                 ? combinations
-                                : one.file.scenario.points.empty() ? others
-                                                                   : aimed;
-    group.push_back(std::move(one));
+    std::optional<PastRun> past = past_run_of(file);
+    waiting.push_back({std::move(file), std::move(past)});
   }
-  const auto is_cheaper = [](const Waiting& a, const Waiting& b) { return a.cost < b.cost; };
-  aimed.sort(is_cheaper);
-  others.sort(is_cheaper);
-  combinations = by_novelty(std::move(combinations));
-  const auto take = [&files](std::list<Waiting>& group, std::size_t count) {
-    for (; count > 0 && !group.empty(); --count, group.pop_front())
-      files.push_back(std::move(group.front().file));
-  };
-  while (!aimed.empty() || !combinations.empty()) {
-    take(aimed, kAimedPerCombination);
-    take(combinations, 1);
+  // Otherwise the few that ran before a --fail-fast would look better than all others.
+  const bool is_measured =
+      std::ranges::all_of(waiting, [](const Waiting& one) { return one.past.has_value(); });
+  std::map<std::string, double> novelty;  // 1 for a feature that no earlier scenario had
+  for (Waiting& one : waiting) {
+    Features features = declared_features(one.file);
+    one.cost = std::max(expected_cost(one.file.scenario), kMinCost);
+    if (is_measured && one.past) {
+      one.cost = std::max(one.past->seconds, kMinCost);
+      for (const unsigned point : one.past->points)
+        features[fmt::format("reached {}", point)] = kWeightOfReachedPoint;
+    }
+    for (const auto& [name, weight] : features)
+      one.features.emplace_back(&novelty.try_emplace(name, 1).first->second, weight);
   }
-  take(others, others.size());
+  while (!waiting.empty()) {
+    const auto best = std::ranges::max_element(waiting, {}, [](const Waiting& one) {
+      return std::pair(one.has_failed(), one.has_failed() ? -one.cost : one.worth_per_cost());
+    });
+    // 1, 1/2, 1/3 and so on: a second way to a rule is still worth a try.
+    for (const auto& [of_feature, weight] : best->features)
+      *of_feature /= 1 + *of_feature;
+    files.push_back(std::move(best->file));
+    waiting.erase(best);
+  }
 }
 
 }  // namespace engine

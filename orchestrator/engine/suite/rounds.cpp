@@ -16,6 +16,7 @@
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/suite/commands_again.h"
 #include "orchestrator/engine/suite/order.h"
+#include "orchestrator/engine/suite/past_runs.h"
 #include "orchestrator/engine/suite/service_meter.h"
 #include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/engine/suite/summary.h"
@@ -201,13 +202,7 @@ class Rounds {
       : files_(std::move(files)),
         options_(options),
         style_(style),
-        has_several_(scenarios_among(files_) > 1) {
-    // Files that the user names one by one keep their order.
-    const auto is_named = [&options](const ScenarioFile& file) {
-      return std::ranges::contains(options.paths, file.path);
-    };
-    if (!std::ranges::all_of(files_, is_named)) put_telling_first(files_);
-  }
+        has_several_(scenarios_among(files_) > 1) {}
 
   SuiteResult run_all(std::size_t skipped) const {
     Suite suite{std::bind_front(&Rounds::plan, this), std::bind_front(&Rounds::perform, this),
@@ -335,7 +330,16 @@ void print_caveats(const std::vector<ScenarioFile>& files, const SuiteResult& re
 SuiteResult run_rounds(const std::vector<ScenarioFile>& files, std::size_t skipped,
                        const RunOptions& options, const report::ConsoleStyle& style,
                        report::ConsoleLog& console) {
-  SuiteResult result = Rounds(files, options, style).run_all(skipped);
+  const PastRuns past(files, options.simulate);
+  // Files that the user names one by one keep their order.
+  const auto is_named = [&options](const ScenarioFile& file) {
+    return std::ranges::contains(options.paths, file.path);
+  };
+  std::vector<ScenarioFile> ordered = files;
+  if (!std::ranges::all_of(files, is_named))
+    put_telling_first(ordered, std::bind_front(&PastRuns::of, &past));
+  SuiteResult result = Rounds(std::move(ordered), options, style).run_all(skipped);
+  past.store(files, result.runs);
   if (result.runs.size() > 1) print_caveats(files, result, console);
   BrokenRules seen;
   for (const RunRecord& run : result.runs)

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/engine/suite/order.h"
 
+#include <map>
+#include <ranges>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -16,17 +19,45 @@ ScenarioFile file_that_sleeps(const char* path, int seconds) {
   return file;
 }
 
+using Past = std::map<std::string, PastRun>;
+
+std::vector<std::string> order_of(std::vector<ScenarioFile> files, const Past& past = {}) {
+  put_telling_first(files, [&past](const ScenarioFile& file) {
+    return past.contains(file.path) ? std::optional(past.at(file.path)) : std::nullopt;
+  });
+  return files | std::views::transform(&ScenarioFile::path) | std::ranges::to<std::vector>();
+}
+
 TEST(SuiteOrder, has_scenarios_with_points_first_and_then_the_cheapest) {
-  std::vector files{file_that_sleeps("loaded", 2), file_that_sleeps("large", 2),
-                    file_that_sleeps("long", 3), file_that_sleeps("short", 2),
-                    file_that_sleeps("aimed", 20)};
-  files[0].scenario.workload.emplace();
-  files[1].scenario.cluster.nodes = 5;
-  files[4].scenario.points = {"log.shorter"};
-  put_telling_first(files);
-  const auto at = [](const char* path) { return testing::Field(&ScenarioFile::path, path); };
-  EXPECT_THAT(
-      files, testing::ElementsAre(at("aimed"), at("short"), at("long"), at("large"), at("loaded")));
+  std::vector files{file_that_sleeps("large", 2), file_that_sleeps("long", 3),
+                    file_that_sleeps("short", 2), file_that_sleeps("aimed", 20)};
+  files[0].scenario.cluster.nodes = 5;
+  files[3].scenario.points = {"log.shorter"};
+  EXPECT_THAT(order_of(files), testing::ElementsAre("aimed", "short", "long", "large"));
+}
+
+TEST(SuiteOrder, tries_another_point_before_the_same_one_again) {
+  std::vector files{file_that_sleeps("first", 1), file_that_sleeps("again", 2),
+                    file_that_sleeps("other", 3)};
+  files[0].scenario.points = files[1].scenario.points = {"log.shorter"};
+  files[2].scenario.points = {"vote.rival"};
+  EXPECT_THAT(order_of(files), testing::ElementsAre("first", "other", "again"));
+}
+
+TEST(SuiteOrder, begins_with_the_cheapest_of_those_that_failed) {
+  const std::vector files{file_that_sleeps("new", 1), file_that_sleeps("slow", 90),
+                          file_that_sleeps("fast", 50), file_that_sleeps("passed", 2)};
+  const Past past{{"slow", {.has_failed = true}}, {"fast", {.has_failed = true}}, {"passed", {}}};
+  EXPECT_THAT(order_of(files, past), testing::ElementsAre("fast", "slow", "new", "passed"));
+}
+
+TEST(SuiteOrder, uses_the_measurements_once_every_scenario_has_them) {
+  const std::vector files{file_that_sleeps("a", 1), file_that_sleeps("b", 2),
+                          file_that_sleeps("c", 3)};
+  Past past{{"b", {.seconds = 1, .points = {1, 2}}}, {"c", {.seconds = 1, .points = {3, 4, 5}}}};
+  EXPECT_THAT(order_of(files, past), testing::ElementsAre("a", "b", "c"));
+  past["a"] = {.seconds = 1, .points = {3, 4}};
+  EXPECT_THAT(order_of(files, past), testing::ElementsAre("c", "b", "a"));
 }
 
 TEST(SuiteOrder, counts_each_round_of_a_loop_unless_a_condition_ends_it) {
