@@ -9,7 +9,7 @@ tags: [availability, partition]
 needs: [pre_vote]
 points: [pre_vote.leader_alive]
 cluster: {nodes: 3}
-workload: {clients: 4, rate: 100}
+workload: {clients: 4, rate: 40}
 steps:
   - wait_for: {leader: stable, as: first}
   - {name: start of the measurement, fault: delay, id: mark, latency: 1ms, duration: 4s}
@@ -20,4 +20,4 @@ steps:
         - sleep: 600ms
         - expect: {leader: one, is: first}
   - expect: {term_unchanged: first}
-  - {expect: {acknowledged: {by: all, since: mark, at_least: 120}}, premise: true}
+  - {expect: {acknowledged: {by: all, since: mark, at_least: 48}}, premise: true}

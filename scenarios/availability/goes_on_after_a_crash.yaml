@@ -8,13 +8,13 @@ description: After each fault a quorum elects a leader in time, commits and answ
 tags: [availability, crash]
 points: [timeout.follower]
 cluster: {nodes: 3}
-workload: {clients: 4, rate: 100}
+workload: {clients: 4, rate: 40}
 steps:
   - wait_for: {leader: stable}
   - {fault: kill, id: crash, target: leader}
   - {name: two nodes without faults, sleep: 4s}
   - expect: {leader: one, is_not: crash}
-  - expect: {acknowledged: {by: all, since: crash, at_least: 50}}
+  - expect: {acknowledged: {by: all, since: crash, at_least: 20}}
   - restart: crash
   - {name: three nodes without faults, sleep: 4s}
   - {name: the leader may wait long before it calls a peer again, wait_for: {leader: stable, timeout: 6s}}

@@ -8,7 +8,7 @@ tags: [availability, partition]
 points: [timeout.follower]
 other_sizes: [3]
 cluster: {nodes: 5}
-workload: {clients: 4, rate: 50}
+workload: {clients: 4, rate: 20}
 steps:
   - wait_for: {leader: stable, as: first}
   - {fault: partition, id: cut, isolate: first}

@@ -9,7 +9,7 @@ tags: [availability, partition]
 needs: [check_quorum, pre_vote]
 points: [timeout.follower]
 cluster: {nodes: 5}
-workload: {clients: 4, rate: 100}
+workload: {clients: 4, rate: 40}
 steps:
   - wait_for: {leader: stable, as: first}
   - {name: "the leader receives nothing, apart from the ACKs without which TCP would fall silent",

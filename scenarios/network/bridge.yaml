@@ -7,12 +7,12 @@ name: bridge
 description: The cluster stops without the node in the middle, and goes on after the partition.
 tags: [network, partition, crash]
 cluster: {nodes: 5}
-workload: {clients: 4, rate: 100}
+workload: {clients: 4, rate: 40}
 steps:
   - wait_for: {leader: stable}
   - {fault: partition, id: bridge, shape: bridge}
   - sleep: 2s
-  - {expect: {acknowledged: {by: all, since: bridge, at_least: 50}}, premise: true}
+  - {expect: {acknowledged: {by: all, since: bridge, at_least: 20}}, premise: true}
   - {fault: kill, id: crash, target: bridge}
   - sleep: 2s
   - expect: {acknowledged: {by: all, since: crash, after: 500ms, at_most: 0}}

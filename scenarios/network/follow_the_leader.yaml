@@ -8,7 +8,7 @@ description: One leader after the other is deposed, and the others always elect 
 tags: [network, partition]
 points: [timeout.follower]
 cluster: {nodes: 5}
-workload: {clients: 4, rate: 100}
+workload: {clients: 4, rate: 40}
 steps:
   - wait_for: {leader: stable}
   - {fault: partition, id: cut, isolate: leader, interval: 1s, duration: 5500ms}

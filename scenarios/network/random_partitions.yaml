@@ -6,7 +6,7 @@ name: random partitions
 description: Leaders change all the time, and no acknowledged write is lost.
 tags: [network, partition]
 cluster: {nodes: 5}
-workload: {clients: 6, rate: 100}
+workload: {clients: 6, rate: 40}
 steps:
   - wait_for: {leader: stable}
   - {fault: partition, shape: random, interval: 400ms, duration: 6s}

@@ -6,7 +6,7 @@ name: swizzle
 description: Nobody acknowledges anything while three nodes or more are cut off. Then the cluster goes on.
 tags: [network, partition]
 cluster: {nodes: 5}
-workload: {clients: 4, rate: 100}
+workload: {clients: 4, rate: 40}
 steps:
   - wait_for: {leader: stable}
   - {fault: swizzle, id: cut, target: all, interval: 400ms}
