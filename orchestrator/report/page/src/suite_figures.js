@@ -37,7 +37,8 @@ export function grids(files, cases, short) {
   const shown = files.map(({file, dimensions}) => ({file, dimensions, runs: cases.filter((one) =>
     one.file === file && one.parts.length === dimensions.length &&
     one.parts.every((/** @type {string} */ part, /** @type {number} */ i) =>
-      dimensions[i].parts.includes(part)))})).filter(({runs}) => runs.length > 1);
+      dimensions[i].parts.includes(part)))})).filter(({runs}) => runs.length > 1)
+    .sort((a, b) => among(b.runs, "failed") - among(a.runs, "failed"));
   /** @type {(runs: Data[]) => string[]} */
   const outcomesOf = (runs) => kOutcomes.filter((outcome) => among(runs, outcome) > 0);
   return shown.length > 0 && [
