@@ -62,7 +62,7 @@ std::string why_too_late(const Scenario& running, const std::vector<scenario::St
       {is_new(scenario::is_steered_by_wire), "steps that follow Raft on the wire"}};
   for (const auto& [is_lacking, what] : needs) {
     if (is_lacking)
-      return fmt::format("a run prepares for {} at its start, and only if its scenario has that",
+      return fmt::format("only a scenario file can have {}, because the run must prepare for it",
                          what);
   }
   return {};

@@ -87,7 +87,7 @@ class OneNode(Case):
     def test_reads_without_an_acknowledged_write_are_no_pass(self):
         self.run_steps(UNKNOWN, ["takes_no_writes"], "sleep: 1s",
                        "workload: {rate: 100, give_up_after: 50ms, request_timeout: 50ms}",
-                       says="no write was acknowledged before the finish")
+                       says="no write was acknowledged before the final reads")
 
     def test_a_log_in_the_state_folder_is_not_the_data(self):
         self.run_steps(UNKNOWN, ["never_syncs", "logs_here"], "put: {key: x}, " + POWER_LOSS,
