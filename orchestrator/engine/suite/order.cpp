@@ -28,8 +28,10 @@ constexpr double kOperationCost = 0.05;  // on each node
 constexpr double kUnlimitedRate = 200;   // of each client, with `rate: 0`
 constexpr double kChanceOfCondition = 0.25;
 constexpr double kMinCost = 0.001;
-// Most bugs need a situation that somebody has built a file for. Its combinations share that worth.
-constexpr double kWeightOfSituation = 3;
+// Most bugs need a situation that somebody has built a file for.
+constexpr double kWeightOfSituation = 8;
+constexpr double kWeightOfCombinedFile = 6;  // its combinations share that
+constexpr double kWeightOfOtherFile = 0.5;
 constexpr double kWeightOfAim = 1;
 constexpr double kWeightOfDetail = 0.25;
 constexpr double kWeightOfReachedPoint = 0.1;  // a run reaches about thirty
@@ -83,9 +85,10 @@ Features declared_features(const ScenarioFile& file) {
     features["aim " + point] = kWeightOfAim;
   const std::filesystem::path path = file.path;
   const auto with_parts = scenario::file_with_parts_of(path);
-  const bool builds_situation = with_parts || !file.scenario.points.empty();
-  features["file " + with_parts.value_or(path).string()] =
-      builds_situation ? kWeightOfSituation : 2 * kWeightOfDetail;
+  features["file " + with_parts.value_or(path).string()] = with_parts ? kWeightOfCombinedFile
+                                                           : file.scenario.points.empty()
+                                                               ? kWeightOfOtherFile
+                                                               : kWeightOfSituation;
   if (with_parts) {
     for (const std::string& part : scenario::parts_in_name(path.stem()))
       features["part " + (*with_parts / part).string()] = kWeightOfDetail;
