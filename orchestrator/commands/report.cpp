@@ -26,6 +26,15 @@ int report_error(std::string_view text, int exit_code) {
   return exit_code;
 }
 
+// Printing copies its text twice. A piece ends between two columns, so no secret is cut in two.
+void print_in_pieces(std::string_view json, engine::Page& page) {
+  for (std::size_t end = 0; (end = json.find("],\"")) != std::string_view::npos;) {
+    page.print(json.substr(0, end + 1));
+    json.remove_prefix(end + 1);
+  }
+  page.print(json);
+}
+
 }  // namespace
 
 int report(const ReportOptions& options) {
@@ -39,7 +48,7 @@ int report(const ReportOptions& options) {
     engine::Page page(true);
     if (options.json) {
       for (const std::string& run : data)
-        page.print(run);
+        print_in_pieces(run, page);
       return engine::kPass;
     }
     const fs::path out =
