@@ -39,7 +39,7 @@ class Watcher final : public run::RunObserver {
     if (stacks_) stacks_->on_event(event, since_start);
   }
   void on_progress(const run::Counts& counts, raft::Duration since_start) override {
-    simulated_ = since_start;
+    if (real_deadline_) tell_if_slow(since_start);
     if (stacks_) stacks_->on_progress(since_start);
     if (!progress_) return console_.clients(counts, since_start);
     if (since_start < next_poll_) return;
@@ -60,7 +60,6 @@ class Watcher final : public run::RunObserver {
   bool too_costly() override {
     constexpr unsigned kEventsPerPoll = 256;  // reading the CPU time costs more than most events
     if (programs_) return programs_->is_spent();
-    if (real_deadline_) tell_if_slow();
     was_too_slow_ = real_deadline_ && proxy::monotonic_now() > *real_deadline_;
     if (was_too_slow_) return true;
     return cpu_deadline_ && ++events_ % kEventsPerPoll == 0 && std::clock() > *cpu_deadline_;
@@ -102,9 +101,9 @@ class Watcher final : public run::RunObserver {
  private:
   static constexpr std::chrono::seconds kRealTimeOfBriefSteps{20};
 
-  void tell_if_slow() {
+  void tell_if_slow(raft::Duration simulated) {
     const raft::Duration real = proxy::monotonic_now() - began_;
-    if (!slow_.is_due(real, simulated_)) return;
+    if (!slow_.is_due(real, simulated)) return;
     const evidence::RunFolder run{folder_};
     std::vector<raft::NodeId> flooding = run.logged_nodes();
     std::erase_if(flooding, [&run](raft::NodeId node) {
@@ -113,7 +112,7 @@ class Watcher final : public run::RunObserver {
                  node::OutputLimit::kFirstBytes ||
              gone;
     });
-    console_.warn(SlowSimulation::text(real, simulated_, flooding));
+    console_.warn(SlowSimulation::text(real, simulated, flooding));
   }
 
   bool is_decided() {
@@ -176,7 +175,6 @@ class Watcher final : public run::RunObserver {
   std::optional<raft::Time> real_deadline_;
   std::optional<CpuBudget> programs_;
   const raft::Time began_ = proxy::monotonic_now();
-  raft::Duration simulated_{};
   SlowSimulation slow_;
   unsigned events_ = 0;
 };
