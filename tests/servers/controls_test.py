@@ -184,7 +184,7 @@ class KeptSurveys(designs_test.Designs):
     def surveys(self, command, setup="PEERS=lines"):
         """Whether a run of this kind wrote a survey."""
         def kept():
-            return {(file, file.stat().st_mtime_ns) for file in self.folder.glob("cache/*/*/*")}
+            return {(file, file.stat().st_mtime_ns) for file in self.folder.glob("cache/*/surveys/*")}
 
         keys = setups.kind(setup)
         keys["command"][0] = command
@@ -202,7 +202,7 @@ class KeptSurveys(designs_test.Designs):
             file.write(b"rebuilt")
         self.assertTrue(self.surveys("{here}/server"))
         self.assertTrue(self.surveys("{here}/server", "PEERS=lines HABIT=envelope"))
-        for file in self.folder.glob("cache/*/*/*"):
+        for file in self.folder.glob("cache/*/surveys/*"):
             file.write_bytes(file.read_bytes()[:40])
         self.assertTrue(self.surveys("{here}/server", "PEERS=lines HABIT=envelope"))
 

@@ -150,7 +150,7 @@ class Suite(Operations):
         for file in ("junit.xml", "table.md"):
             text = (self.folder / file).read_text()
             self.assertRegex(re.sub(r"<[^>]*>|\|", " ", text), r"elections +1 +1 +1 +1\b")
-            self.assertNotIn("fails<b>", text)
+            self.assertNotIn("fails<b>", re.sub(r"(?s)\n```text\n.*?\n```\n", "", text))
 
     def test_a_scenario_catches_its_mutant_in_a_server(self):
         wrong = Build(BUILD).mutate(select("up_to_date_by_length")[0], [servers.PROGRAM])

@@ -43,7 +43,7 @@ def n3_is_down():
 class TestFixture:
     @pytest.mark.parametrize("turn", [1, 2])
     def test_lasts(self, turn):
-        step("[expect: {down: n3}, expect: {leader: one}, fault: blackout]")
+        step("[expect: {down: n3}, wait_for: {leader: one}, fault: blackout]")
 """
 
 
