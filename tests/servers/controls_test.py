@@ -184,7 +184,8 @@ class KeptSurveys(designs_test.Designs):
     def surveys(self, command, setup="PEERS=lines"):
         """Whether a run of this kind wrote a survey."""
         def kept():
-            return {(file, file.stat().st_mtime_ns) for file in self.folder.glob("cache/*/surveys/*")}
+            files = self.folder.glob("cache/*/surveys/*")
+            return {(file, file.stat().st_mtime_ns) for file in files}
 
         keys = setups.kind(setup)
         keys["command"][0] = command

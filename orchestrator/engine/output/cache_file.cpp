@@ -11,6 +11,7 @@
 #include <xxhash.h>
 
 #include "node/hosts/program/environment.h"
+#include "node/hosts/server/lifecycle/server_machine.h"
 
 namespace engine {
 

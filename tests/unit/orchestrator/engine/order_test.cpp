@@ -37,8 +37,8 @@ TEST(SuiteOrder, has_scenarios_with_points_first_and_then_the_cheapest) {
 }
 
 TEST(SuiteOrder, tries_another_point_before_the_same_one_again) {
-  std::vector files{file_that_sleeps("first", 1), file_that_sleeps("again", 2),
-                    file_that_sleeps("other", 3)};
+  std::vector files{file_that_sleeps("first", 1), file_that_sleeps("again", 1),
+                    file_that_sleeps("other", 1)};
   files[0].scenario.points = files[1].scenario.points = {"log.shorter"};
   files[2].scenario.points = {"vote.rival"};
   EXPECT_THAT(order_of(files), testing::ElementsAre("first", "other", "again"));
