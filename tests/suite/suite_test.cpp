@@ -99,6 +99,12 @@ TEST_F(ManyRuns, and_soaks_end_when_their_reader_has_gone) {
   }
 }
 
+TEST_F(ManyRuns, that_lose_their_reader_report_no_pass) {
+  const std::string run = command("run --simulate --json --repeat 9999 --markdown s.md good.yaml");
+  EXPECT_EQ(std::system(fmt::format("({}) 2>/dev/null | head -1 >/dev/null", run).c_str()), 0);
+  EXPECT_THAT(read("s.md"), testing::StartsWith("**INTERRUPTED**"));
+}
+
 TEST_F(ManyRuns, end_with_a_command_that_runs_only_the_failures) {
   write("worse", "seed: 7\nsteps:\n  - expect: {down: n1}\n");
   EXPECT_EQ(squall("run --simulate ."), engine::kFail);

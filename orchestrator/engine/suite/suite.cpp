@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <csignal>
 #include <numeric>
 #include <sstream>
 #include <tuple>
@@ -131,6 +132,9 @@ class RunningSuite {
                     if (is_live_) table_.draw(progress_.text(elapsed()));
                   }});
     table_.erase();
+    // A report in a file outlives the pipe, and must not pass the runs that were left out.
+    if (has_lost_reader() && suite_.plan(started_) && result_.exit_code == kPass)
+      result_.exit_code = kSignalled + SIGPIPE;
     if (workers_.signal() != 0) result_.exit_code = kSignalled + workers_.signal();
     print_summary();
     return std::move(result_);
@@ -140,6 +144,8 @@ class RunningSuite {
   using Colour = report::ConsoleLog::Colour;
 
   SuiteProgress::Seconds elapsed() const { return proxy::monotonic_now() - began_; }
+
+  static bool has_lost_reader() { return report::standard_output().error() == EPIPE; }
 
   void start_runs() {
     if (workers_.signal() != 0 || result_.exit_code >= kSignalled) return;
@@ -188,7 +194,7 @@ class RunningSuite {
     if (options_.fail_fast && run.is_new_failure()) has_failed_fast_ = true;
     result_.exit_code = worse(result_.exit_code, code);
     result_.runs.push_back(std::move(run));
-    if (report::standard_output().error() == EPIPE) why_stopped_ = "nobody reads the output.";
+    if (has_lost_reader()) why_stopped_ = "nobody reads the output.";
     if (why_stopped_.empty()) why_stopped_ = why_hopeless(result_.runs);
   }
 
