@@ -22,7 +22,7 @@ node_part(wire/decoders PUBLIC node_protocol PRIVATE wire_parsers http_parsing)
 node_part(wire/rpc PUBLIC node_decoders PRIVATE wire_parsers PkgConfig::NGHTTP2 PkgConfig::PROTOBUF)
 node_part(client PUBLIC node_rpc node_process PRIVATE wire_parsers PkgConfig::NGHTTP2)
 node_part(hosts FOLDERS node/kind node/wire/tap
-  PUBLIC node_server node_process node_output node_rpc
+  PUBLIC node_server node_process node_output node_rpc node_client
   PRIVATE Threads::Threads nlohmann_json::nlohmann_json PkgConfig::EXPAT PkgConfig::MNL)
 file(GLOB tap CONFIGURE_DEPENDS wire/tap/*.cpp)
 target_sources(node_hosts PRIVATE adapters/squall/squall_raft.cpp ${tap})

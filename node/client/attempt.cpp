@@ -23,24 +23,21 @@ using proxy::Descriptor;
 // Appends what can be read now. Returns false at the end of the stream, and after a reset, which
 // leaves errno set.
 bool read_available(int fd, std::string& bytes) {
-  std::array<char, 65536> part{};
+  std::array<char, 65536> part;  // NOLINT(*-member-init): to clear it takes longer than to read
   errno = 0;
   const ssize_t size = ::read(fd, part.data(), part.size());
   if (size > 0) decoders::append_bounded(bytes, {part.data(), static_cast<std::size_t>(size)});
   return size > 0 || (size < 0 && (errno == EAGAIN || errno == EINTR));
 }
 
-Descriptor new_socket() {
-  return {::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0), "socket"};
-}
-
 class SocketAttempt final : public Attempt {
  public:
-  SocketAttempt(const RequestTemplates& client, const Request& request,
+  SocketAttempt(const RequestTemplates& client, Sockets& sockets, const Request& request,
                 std::optional<std::uint16_t> reply_port)
       : client_(client),
+        sockets_(sockets),
         protocol_(request.protocol),
-        socket_(new_socket()),
+        socket_(sockets.open()),
         exchange_(exchange_for(request.protocol, client)),
         port_(request.port) {
     const int yes = 1;
@@ -48,19 +45,20 @@ class SocketAttempt final : public Attempt {
     address.sin_family = AF_INET;
     const auto* general = reinterpret_cast<const sockaddr*>(&address);
     if (reply_port) {
-      listener_ = new_socket();
+      listener_ = sockets.open();
       address.sin_port = htons(*reply_port);
       ::setsockopt(listener_.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
-      if (::bind(listener_.get(), general, sizeof address) != 0 ||
-          ::listen(listener_.get(), 1) != 0)
-        throw Unsent(std::string("cannot listen for the reply: ") + std::strerror(errno));
+      const bool is_bound = ::bind(listener_.get(), general, sizeof address) == 0;
+      if (const int error = is_bound ? sockets.listen(listener_.get()) : errno; error != 0)
+        throw Unsent(std::string("cannot listen for the reply: ") + std::strerror(error));
     }
     address.sin_port = htons(port_);
     const std::string host = client.host() == "localhost" ? "127.0.0.1" : client.host();
     if (::inet_pton(AF_INET, host.c_str(), &address.sin_addr) != 1)
       throw Unsent("`host` is no IPv4 address");
     ::setsockopt(socket_.get(), IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
-    if (::connect(socket_.get(), general, sizeof address) != 0 && errno != EINPROGRESS) fail();
+    const int error = sockets.connect(socket_.get(), address);
+    if (error != 0 && error != EINPROGRESS) fail(error);
     exchange_->begin(request);
     send_output();
   }
@@ -74,15 +72,15 @@ class SocketAttempt final : public Attempt {
   std::optional<Reply> advance() override {
     send_output();
     if (listener_.get() >= 0) {
-      const int caller = ::accept4(listener_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
-      if (caller < 0) return std::nullopt;
-      socket_ = {caller, "accept"};
+      Descriptor caller = sockets_.accept(listener_.get());
+      if (caller.get() < 0) return std::nullopt;
+      socket_ = std::move(caller);
       listener_ = {};
     }
     std::string bytes;
     if (!has_sent_) return std::nullopt;
     if (!read_available(socket_.get(), bytes)) {
-      if (errno != 0) fail();  // the reply may be cut short
+      if (errno != 0) fail(errno);  // the reply may be cut short
       if (std::optional<Reply> reply = exchange_->on_close()) return reply;
       throw std::runtime_error("the server closed the connection without a reply");
     }
@@ -106,8 +104,8 @@ class SocketAttempt final : public Attempt {
   }
 
  private:
-  [[noreturn]] void fail() const {
-    const std::string why = std::strerror(errno);
+  [[noreturn]] void fail(int error) const {
+    const std::string why = std::strerror(error);
     if (has_sent_) throw std::runtime_error(why);
     throw Unsent("port " + std::to_string(port_) + ": " + why);
   }
@@ -116,13 +114,14 @@ class SocketAttempt final : public Attempt {
     unsent_ += exchange_->take_output();
     if (unsent_.empty()) return;
     const ssize_t size = ::send(socket_.get(), unsent_.data(), unsent_.size(), MSG_NOSIGNAL);
-    if (size < 0 && errno != EAGAIN && errno != EINTR) fail();
+    if (size < 0 && errno != EAGAIN && errno != EINTR) fail(errno);
     if (size <= 0) return;
     has_sent_ = true;
     unsent_.erase(0, static_cast<std::size_t>(size));
   }
 
   const RequestTemplates& client_;
+  Sockets& sockets_;
   const Request::Protocol protocol_;
   Descriptor socket_;
   Descriptor listener_;
@@ -179,10 +178,11 @@ class CommandAttempt final : public Attempt {
 
 }  // namespace
 
-std::unique_ptr<Attempt> begin_attempt(const RequestTemplates& client, const Request& request,
+std::unique_ptr<Attempt> begin_attempt(const RequestTemplates& client, Sockets& sockets,
+                                       const Request& request,
                                        std::optional<std::uint16_t> reply_port) {
   if (!request.command.empty()) return std::make_unique<CommandAttempt>(request);
-  return std::make_unique<SocketAttempt>(client, request, reply_port);
+  return std::make_unique<SocketAttempt>(client, sockets, request, reply_port);
 }
 
 }  // namespace node::client

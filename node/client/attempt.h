@@ -8,6 +8,7 @@
 #include <poll.h>
 
 #include "node/client/exchange.h"
+#include "node/client/sockets.h"
 #include "raft/assert.h"
 
 namespace node::client {
@@ -34,7 +35,8 @@ class Attempt {
 };
 
 // Throws as advance() does. With `reply_port`, the server answers by connecting to that.
-std::unique_ptr<Attempt> begin_attempt(const RequestTemplates& client, const Request& request,
+std::unique_ptr<Attempt> begin_attempt(const RequestTemplates& client, Sockets& sockets,
+                                       const Request& request,
                                        std::optional<std::uint16_t> reply_port);
 
 }  // namespace node::client

@@ -7,8 +7,9 @@
 
 namespace node::client {
 
-ConnectionTrial::ConnectionTrial(const RequestTemplates& client, std::chrono::microseconds now)
-    : client_(client) {
+ConnectionTrial::ConnectionTrial(const RequestTemplates& client, Sockets& sockets,
+                                 std::chrono::microseconds now)
+    : client_(client), sockets_(sockets) {
   send_next(now);
 }
 
@@ -22,7 +23,7 @@ void ConnectionTrial::send_next(std::chrono::microseconds now) try {
                        {"id", Tree::of_number(1000 * now.count())}},
                       Connection::kept);
   if (replies_ % 2 == 1) return held_.back()->reuse_for(read);
-  held_.push_back(begin_attempt(client_, read, std::nullopt));
+  held_.push_back(begin_attempt(client_, sockets_, read, std::nullopt));
 } catch (const std::runtime_error&) {
   state_ = State::failed;
 }

@@ -35,7 +35,7 @@ class ConnectionTrial {
  public:
   enum class State : std::uint8_t { open, passed, failed };
 
-  ConnectionTrial(const RequestTemplates& client, std::chrono::microseconds now);
+  ConnectionTrial(const RequestTemplates& client, Sockets& sockets, std::chrono::microseconds now);
 
   State state() const { return state_; }
   // Preconditions: it is open.
@@ -47,6 +47,7 @@ class ConnectionTrial {
   void send_next(std::chrono::microseconds now);
 
   const RequestTemplates& client_;
+  Sockets& sockets_;
   std::vector<std::unique_ptr<Attempt>> held_;
   std::size_t replies_ = 0;
   std::chrono::microseconds deadline_{};

@@ -206,7 +206,7 @@ std::string Operation::answer() const {
   Tree& body = line.add("body", answer_.value());
   if (const Tree* id = line_.find("body.msg_id")) body.add("in_reply_to", *id);
   if (has_unframed_reply_) body.add("squall_unframed", Tree::of_flag(true));
-  return json_of(line) + '\n';
+  return json_of(line);
 }
 
 }  // namespace node::client

@@ -35,7 +35,7 @@ class Operation {
   void on_unsent(const std::string& why);
   void on_lost(const std::string& why);
 
-  // The line for the host. Precondition: described() is null.
+  // The line for the host, without its newline. Precondition: described() is null.
   std::string answer() const;
 
  private:

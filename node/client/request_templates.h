@@ -43,6 +43,7 @@ class RequestTemplates {
   std::int64_t time_scale() const { return time_scale_; }
   std::chrono::microseconds timeout() const;
   std::uint16_t port_of(const Tree& described) const;
+  bool runs_commands() const;
   bool uses_msgpack() const { return keys_.text_at("encoding") == "msgpack"; }
 
   Request request(const Tree& described, const Values& values,

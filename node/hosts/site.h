@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,6 +15,7 @@
 
 #include <sys/types.h>
 
+#include "node/client/sockets.h"
 #include "node/hosts/program/environment.h"
 #include "node/hosts/server/lifecycle/listeners.h"
 #include "node/hosts/server/packets/host_names.h"
@@ -90,6 +92,12 @@ class Site {
   virtual std::string enter_names(const HostNames& names, const AddressBook& book,
                                   const std::filesystem::path& file) = 0;
   virtual std::vector<Listener> listeners() const = 0;
+  // For a client that is part of the host; null if it must be a process. `watch` gets each socket
+  // that the client may wait for.
+  using Watch = std::function<void(int socket)>;
+  virtual std::unique_ptr<client::Sockets> client_sockets(const Watch& /*watch*/) {
+    return nullptr;
+  }
 };
 
 Site& site_of_this_process();

@@ -27,10 +27,11 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WireSpec, port, protocol, decoder, first_byte
                                    main_group, rpc)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerSpec, processes, environment, files, private_dirs, setup,
                                    setup_of_first, initiate, after_start, formed, user, driver,
-                                   tells_leader, tells_terms, deduplicates, actions, recoveries,
-                                   forbidden, restart_on, join, setup_to_join, start_as, left_text,
-                                   here, path, wire, layout, starts, watches_dials, sync_counter,
-                                   pcap, nodes_folder, aliases, has_tests, has_template)
+                                   has_client, tells_leader, tells_terms, deduplicates, actions,
+                                   recoveries, forbidden, restart_on, join, setup_to_join, start_as,
+                                   left_text, here, path, wire, layout, starts, watches_dials,
+                                   sync_counter, pcap, nodes_folder, aliases, has_tests,
+                                   has_template)
 
 bool is_assignment(std::string_view word) {
   const auto is_of_name = [](unsigned char c) {

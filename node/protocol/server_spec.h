@@ -158,6 +158,7 @@ struct ServerSpec {
   std::string user{};               // of all commands but the driver, if squall is root
 
   Command driver{};
+  bool has_client = false;    // the driver is squall-client, with the words of a client::Config
   bool tells_leader = false;  // the driver answers `status`
   bool tells_terms = false;   // its leader and its term belong together
   bool deduplicates = false;  // the server executes the requests with one `id` only once

@@ -101,7 +101,7 @@ std::string reply_for_missing_key(const checks::Result& result, const std::files
 
 void add_clues_of_kind(const checks::Result& result, const std::filesystem::path& folder,
                        const scenario::NodeKind& kind, Clues& clues) {
-  if (kind.server().has_client)
+  if (kind.server().spec.has_client)
     add_sentence(clues, Source::kind, reply_for_missing_key(result, folder, kind.server().client));
   if (kind.has_clerks())
     add_lines(clues, Source::clerks, report::service_failure_report(folder, result));

@@ -50,7 +50,7 @@ RunContext::RunContext(const scenario::Scenario& scenario)
   }
   if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
-    if (kind->server().has_client) unclear_replies_.emplace();
+    if (kind->server().spec.has_client) unclear_replies_.emplace();
   const bool checks_agreement = checks::has_check_about(scenario.checks, checks::about::kReplicas);
   if (checks_agreement && scenario::offers(scenario, scenario::can::kReplicas))
     sampler_.emplace(scenario.cluster.settings.raft.election_timeout_max);

@@ -228,7 +228,7 @@ BaselineRun record(scenario::NodeKind kind, const std::string& steps, unsigned n
   // Without the wire, a follower that refuses clients is awaited for a third of this.
   if (!kind.server().serves_within)
     kind.as_server().serves_within = time_scale * std::chrono::seconds(4);
-  if (kind.server().has_client) {
+  if (kind.server().spec.has_client) {
     node::client::Config client = kind.server().client;
     client.survey_time_scale = time_scale;
     kind.as_server().set_client(std::move(client));
@@ -279,7 +279,7 @@ ConnectivityDiagnosis diagnose_connectivity(const scenario::NodeKind& kind, unsi
   scenario = scenario::fitted_to_time_scale(scenario, kind.time_scale.value_or(5));
   scenario::NodeKind bare = kind;
   bare.operations = bare.evidence = bare.serves = {};
-  bare.as_server().has_client = false;
+  bare.as_server().spec.has_client = false;
   node::ServerSpec& spec = bare.as_server().spec;
   spec.driver = spec.formed = spec.after_start = {};
   spec.initiate = {};
@@ -300,7 +300,7 @@ BaselineRun run_quietly(scenario::NodeKind kind, unsigned nodes, unsigned time_s
                         bool simulate) {
   std::string steps(kind.takes_requests() ? kQuietWrites : "");
   if (kind.takes_requests() && kind.server().spec.wire.uses_rpc()) steps += kBacklog;
-  if (kind.server().has_client) {
+  if (kind.server().spec.has_client) {
     for (unsigned node = 1; node <= std::min(nodes, 2U); ++node)
       steps += fmt::format(fmt::runtime(kWriteAtNode), "k3", node);
     // A founder that is still alone may answer otherwise.

@@ -169,7 +169,8 @@ WireSurvey survey_quietly(const NodeKind& kind, unsigned nodes, bool simulate) {
             given == node::RpcSpec{} ? protocol_of(traffic->second) : std::nullopt) {
       found.wire.protocol = *protocol;
       found.questions.clear();
-      if (has_broken_off || !kind.server().has_client || has_confirmed_write(found.samples)) break;
+      if (has_broken_off || !kind.server().spec.has_client || has_confirmed_write(found.samples))
+        break;
       continue;
     }
     node::rpc::Validation validation = node::rpc::survey(given, traffic->second);
@@ -279,7 +280,7 @@ WireSurvey propose_wire(const NodeKind& kind, unsigned nodes, bool simulate) {
 squall::Result<scenario::Scenario> KindSurveys::complete(scenario::Scenario scenario,
                                                          bool simulate) {
   const auto is_open = [](const NodeKind* kind) {
-    return kind->server().has_client || kind->server().spec.wire.uses_rpc();
+    return kind->server().spec.has_client || kind->server().spec.wire.uses_rpc();
   };
   if (std::ranges::none_of(scenario::kinds_of(scenario), is_open) ||
       !why_not_here(scenario, simulate).empty())
@@ -366,13 +367,13 @@ squall::Result<void> KindSurveys::complete_kind(scenario::NodeSettings& settings
                                                 bool simulate) {
   if (!settings.kind) return {};
   const scenario::ServerKind& server = settings.kind->server();
-  if (!server.has_client && !server.spec.wire.uses_rpc()) return {};
+  if (!server.spec.has_client && !server.spec.wire.uses_rpc()) return {};
   NodeKind kind = *settings.kind;
   const auto refuse = [&kind](const std::string& why) {
     return squall::Error{fmt::format("{}: {}", kind.file, why)};
   };
   if (server.client.is_survey()) return {};
-  if (server.has_client) {
+  if (server.spec.has_client) {
     const NodeKind::Words key{kind.file, server.client.keys};
     if (!clients_.contains(key)) clients_.emplace(key, client_of(kind));
     if (!clients_.at(key)) return refuse(clients_.at(key).error());
@@ -383,7 +384,7 @@ squall::Result<void> KindSurveys::complete_kind(scenario::NodeSettings& settings
     return refuse(fmt::format("{}", fmt::join(survey.first_questions(), " ")));
   kind.as_server().spec.wire = survey.wire;
   kind.as_server().experiments = survey.experiments;
-  if (server.has_client) {
+  if (server.spec.has_client) {
     node::client::Config client = kind.server().client;
     client.samples = samples_for(nodes, simulate, survey.samples);
     kind.as_server().set_client(std::move(client));

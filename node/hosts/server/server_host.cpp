@@ -49,8 +49,8 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
             commands_, poller_, kOperatorBit,
             [this](std::string_view text) { log_output(transcript_, text); },
             [this](Maintained end) { on_maintained(std::move(end)); }),
-        driver_(*this, spec_, DriverProtocol(status_.node, nodes_, spec_.deduplicates), poller_,
-                kDriverBit) {
+        driver_(*this, spec_, DriverProtocol(status_.node, nodes_, spec_.deduplicates), now_.mono,
+                poller_, kDriverBit) {
     evidence_.set_known({.term = false, .role = false});
     poller_.add(forwarder_.descriptor(), kPacketsBit);
     if (!how.site->is_in_virtual_time()) isolate_files(spec_, how.folder);
@@ -164,7 +164,9 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
       const unsigned readable = poller_.readable();
       if ((readable & kPacketsBit) != 0 || forwarder_.has_deferred()) forwarder_.forward(now_);
       if ((readable & kServerBit) != 0) lifecycle_.read();
-      if ((readable & kDriverBit) != 0) driver_.read();
+      if ((readable & kDriverBit) != 0 ||
+          driver_.wake_at().value_or(raft::Time::max()) <= now_.mono)
+        driver_.read();
       if ((readable & kBootstrapBit) != 0) bootstrap_.read();
       if ((readable & kOperatorBit) != 0) operator_.read();
     });
@@ -179,8 +181,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
       on_notice(notice);
     }
     if (!failure_ && now_.mono >= pulse_at_) guarded([this] { on_pulse(); });
-    if (!failure_) kind_wake_at_ = needs_pulse() ? std::optional(pulse_at_) : std::nullopt;
-    if (!failure_ && forwarder_.has_deferred()) kind_wake_at_ = now_.mono;
+    if (!failure_) kind_wake_at_ = next_wake();
     forwarder_.flush();
     if (!driver_.is_refreshing()) {
       for (const StatusRequest& request : std::exchange(status_requests_, {}))
@@ -189,6 +190,12 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     // The run asks for these when the node is ready, and then gets the earlier ones too.
     for (; wire_ && reports_wire_ && !wire_->seen().empty(); wire_->seen().pop_front())
       on_answer(wire_->seen().front());
+  }
+
+  std::optional<raft::Time> next_wake() const {
+    if (forwarder_.has_deferred()) return now_.mono;
+    const std::optional<raft::Time> of_driver = driver_.wake_at();
+    return needs_pulse() ? std::min(pulse_at_, of_driver.value_or(pulse_at_)) : of_driver;
   }
 
   // In real time, a late pulse is what shows a stall. In virtual time, the pulses would take most

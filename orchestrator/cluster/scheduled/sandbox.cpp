@@ -2,6 +2,7 @@
 // This process may have threads, so its children must not allocate before their exec.
 #include "orchestrator/cluster/scheduled/sandbox.h"
 
+#include <algorithm>
 #include <array>
 #include <csignal>
 #include <cstring>
@@ -13,6 +14,7 @@
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -71,6 +73,20 @@ std::string last_pid_before(std::uint32_t incarnation) {
   constexpr std::uint32_t kPidsPerStart = 1000;
   constexpr std::uint32_t kStartsPerRound = 30;  // below the smallest default of pid_max
   return std::to_string(1 + (incarnation - 1) % kStartsPerRound * kPidsPerStart);
+}
+
+// This process has the sockets of all clients, so the first call raises its limit.
+const rlimit& users_limit_of_files() {
+  static const rlimit kOfUser = [] {
+    constexpr rlim_t kEnough = 1 << 16;
+    rlimit limit{};
+    ::getrlimit(RLIMIT_NOFILE, &limit);
+    const rlimit raised{std::max(limit.rlim_cur, std::min(kEnough, limit.rlim_max)),
+                        limit.rlim_max};
+    ::setrlimit(RLIMIT_NOFILE, &raised);
+    return limit;
+  }();
+  return kOfUser;
 }
 
 pid_t clone_process(int flags) {
@@ -238,6 +254,7 @@ bool prepare_deterministic_exec() noexcept {
     limit.rlim_cur = std::min(kUsualStackSize, limit.rlim_max);
     ::setrlimit(RLIMIT_STACK, &limit);
   }
+  ::setrlimit(RLIMIT_NOFILE, &users_limit_of_files());
   ::umask(S_IWGRP | S_IWOTH);
   return ::personality(ADDR_NO_RANDOMIZE) >= 0;
 }
@@ -248,6 +265,7 @@ const node::MissingRequirements& sandbox_lacks() {
 }
 
 Sandbox::Sandbox(const Plan& plan) {
+  users_limit_of_files();
   const node::AddressBook book = node::AddressFile(plan.state.parent_path()).read();
   const node::NamespaceSetup setup({book, plan.layout.loopback_ports(plan.node, plan.nodes)});
   SandboxPaths paths{plan.state.parent_path(),
@@ -341,6 +359,32 @@ bool Sandbox::enter_namespaces() const noexcept {
 bool Sandbox::has_outlived_timers() const {
   constexpr std::chrono::seconds kTimeWait{60};
   return ip_ != 0 && std::chrono::steady_clock::now() - made_at_ >= kTimeWait;
+}
+
+// A process cannot return from another user namespace. So a child makes the sockets, in the table
+// of descriptors that it shares with this process.
+std::vector<proxy::Descriptor> Sandbox::tcp_sockets(std::size_t count) const {
+  const node::Pipe reports;
+  std::vector<int> made(count);
+  const std::size_t bytes = count * sizeof(int);
+  LightProcess helper(LightProcess::Memory::shared, [&] {
+    const bool is_inside = ::setns(pidfd_.get(), namespaces_ & (CLONE_NEWNET | CLONE_NEWUSER)) == 0;
+    for (int& fd : made) {
+      fd = is_inside ? ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0) : -1;
+      if (fd < 0) fd = -errno;
+    }
+    ::_exit(::write(reports.writer.get(), made.data(), bytes) < 0 ? 1 : 0);
+  });
+  const BlockedSignals blocked;
+  const pid_t helper_pid = helper.start(CLONE_FILES | CLONE_VFORK);
+  if (helper_pid < 0) refuse_sandbox("start a process", errno);
+  if (node::await_exit(helper_pid) != 0) refuse_sandbox("make a socket", ESRCH);
+  node::read_message(reports.reader.get(), made.data(), bytes);
+  std::vector<proxy::Descriptor> sockets;
+  for (const int fd : made)
+    if (fd >= 0) sockets.emplace_back(fd, "socket");
+  if (sockets.empty()) refuse_sandbox("make a socket", -made.front());
+  return sockets;
 }
 
 proxy::Descriptor Sandbox::packet_socket() const {

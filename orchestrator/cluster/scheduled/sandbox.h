@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <list>
 #include <string>
+#include <vector>
 
 #include <sys/types.h>
 
@@ -60,6 +61,8 @@ class Sandbox {
   };
   Entry entry() const { return {pidfd_.get(), namespaces_, root_.get()}; }
 
+  // New TCP sockets in its network, which do not block.
+  std::vector<proxy::Descriptor> tcp_sockets(std::size_t count) const;
   // At the far end of the node's device.
   proxy::Descriptor packet_socket() const;
   // Its sysctl tcp_timestamps, open for writing. None if /proc/sys is read-only.

@@ -54,6 +54,55 @@ class ScheduledChild final : public node::Child {
   bool is_collected_ = false;
 };
 
+class SandboxSockets final : public node::client::Sockets {
+ public:
+  SandboxSockets(const Sandbox& sandbox, supervisor::SerialSupervisor& supervisor,
+                 node::Site::Watch watch)
+      : sandbox_(sandbox), supervisor_(supervisor), watch_(std::move(watch)) {}
+
+  // Each batch takes a process. Most clients keep a few connections, and some open one for each
+  // request.
+  proxy::Descriptor open() override try {
+    constexpr std::size_t kMaxBatch = 32;
+    if (spare_.empty()) {
+      spare_ = sandbox_.tcp_sockets(batch_);
+      batch_ = std::min(2 * batch_, kMaxBatch);
+    }
+    proxy::Descriptor socket = std::move(spare_.back());
+    spare_.pop_back();
+    return socket;
+  } catch (const std::runtime_error& error) {
+    throw Broken(error.what());
+  }
+
+  int connect(int socket, const sockaddr_in& peer) override try {
+    const int error = supervisor_.connect(socket, peer);
+    watch_(socket);
+    return error;
+  } catch (const std::runtime_error& error) {
+    throw Broken(error.what());
+  }
+
+  int listen(int socket) override {
+    const int error = supervisor::SerialSupervisor::listen(socket);
+    watch_(socket);
+    return error;
+  }
+
+  proxy::Descriptor accept(int listener) override {
+    proxy::Descriptor caller = Sockets::accept(listener);
+    if (caller.get() >= 0) watch_(caller.get());
+    return caller;
+  }
+
+ private:
+  const Sandbox& sandbox_;
+  supervisor::SerialSupervisor& supervisor_;
+  const node::Site::Watch watch_;
+  std::vector<proxy::Descriptor> spare_;
+  std::size_t batch_ = 4;
+};
+
 }  // namespace
 
 ScheduledSite::ScheduledSite(supervisor::SerialSupervisor& supervisor, ForkServers& fork_servers,
@@ -126,6 +175,10 @@ std::string ScheduledSite::enter_names(const node::HostNames& /*names*/,
                                        const node::AddressBook& /*book*/,
                                        const std::filesystem::path& /*file*/) {
   return sandbox_.why_no_host_names();
+}
+
+std::unique_ptr<node::client::Sockets> ScheduledSite::client_sockets(const Watch& watch) {
+  return std::make_unique<SandboxSockets>(sandbox_, supervisor_, watch);
 }
 
 std::vector<node::Listener> ScheduledSite::listeners() const {

@@ -28,6 +28,7 @@ class ScheduledSite final : public node::Site {
   std::string enter_names(const node::HostNames& names, const node::AddressBook& book,
                           const std::filesystem::path& file) override;
   std::vector<node::Listener> listeners() const override;
+  std::unique_ptr<node::client::Sockets> client_sockets(const Watch& watch) override;
 
   const Sandbox& sandbox() const { return sandbox_; }
 

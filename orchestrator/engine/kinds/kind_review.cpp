@@ -35,7 +35,7 @@ scenario::Errors mistakes_in_schemas(const scenario::NodeKind& kind) {
   };
   if (const auto schema = schema_of(server.spec.wire.rpc.proto, kind); !schema)
     return mistake(server.spec.wire.rpc.proto, schema.error());
-  if (!server.has_client) return {};
+  if (!server.spec.has_client) return {};
   const auto client = client_of(kind);
   return client ? scenario::Errors{} : mistake(server.client_proto, client.error());
 }

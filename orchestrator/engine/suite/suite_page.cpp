@@ -152,7 +152,8 @@ void add_files(const std::vector<ScenarioFile>& files, const RunOptions& options
   for (const ScenarioFile& file : files) {
     descriptions[file.path] = file.scenario.description;
     for (const scenario::NodeKind* kind : scenario::kinds_of(file.scenario)) {
-      const bool is_surveyed = kind->server().has_client || kind->server().spec.wire.uses_rpc();
+      const bool is_surveyed =
+          kind->server().spec.has_client || kind->server().spec.wire.uses_rpc();
       const WireSurvey* survey = is_surveyed ? options.surveys->find(*kind) : nullptr;
       if (survey != nullptr && seen.insert(survey).second)
         page["surveys"].push_back(survey_findings(kind->name, *survey));

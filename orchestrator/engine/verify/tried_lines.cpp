@@ -85,7 +85,7 @@ class Trials {
   }
 
   bool finds_delete(MissingLine& line) {
-    if (!kind_.server().has_client) return false;
+    if (!kind_.server().spec.has_client) return false;
     node::client::Config client = kind_.server().client;
     Tree keys = node::rpc::parse_json(client.keys);
     const std::optional<Tree> request = usual_delete(*keys.find("read"));

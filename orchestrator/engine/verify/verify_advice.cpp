@@ -52,7 +52,7 @@ std::optional<std::string> confirmed_write_of(const WireSurvey* survey) {
 
 std::optional<std::string> ambiguous_missing_of(const scenario::NodeKind& kind,
                                                 const WireSurvey* survey) {
-  if (survey == nullptr || !kind.server().has_client ||
+  if (survey == nullptr || !kind.server().spec.has_client ||
       node::rpc::parse_json(kind.server().client.keys).find("read.missing") != nullptr)
     return std::nullopt;
   const node::client::ReplyShapes shapes(survey->samples);
@@ -112,8 +112,8 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
       report::why::most_telling(run.result.why) != nullptr)
     return "The same requests succeeded in an earlier step, so look at the messages above first.";
   const std::string on_client =
-      kind.server().has_client ? client_advice_for(verify_step, kind, survey, run) : "";
-  const bool may_be_stale = has_wrong_answer && kind.server().has_client &&
+      kind.server().spec.has_client ? client_advice_for(verify_step, kind, survey, run) : "";
+  const bool may_be_stale = has_wrong_answer && kind.server().spec.has_client &&
                             kind.server().promises.fresh_reads && verify_step.shows != kServes &&
                             !verify_step.wipes_all && verify_step.steps.contains("- get: ");
   return (on_client.empty() ? std::string(verify_step.advice) : on_client) +

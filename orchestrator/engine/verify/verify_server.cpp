@@ -104,7 +104,7 @@ class Verification {
         page_(page) {}
 
   VerifiedServer run() {
-    if (kind_.server().spec.wire.uses_rpc() || kind_.server().has_client) survey();
+    if (kind_.server().spec.wire.uses_rpc() || kind_.server().spec.has_client) survey();
     for (const VerifyStep& verify_step : verify_steps(kind_)) {
       if (verified_.exit_code > kSignalled || verified_.exit_code == kUsage) break;
       if (applies(verify_step, kind_)) try_step(verify_step);
@@ -282,7 +282,7 @@ VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, boo
   const std::string out = make_temporary_folder("verify");
   page.print(report::indented(kind.name + ':', 0));
   constexpr unsigned kSlowTimeScale = 5;
-  if (!simulate && kind.time_scale > kSlowTimeScale && kind.server().has_client)
+  if (!simulate && kind.time_scale > kSlowTimeScale && kind.server().spec.has_client)
     page.print(report::indented(
         "With these timers each step takes a while. --simulate skips the waits.", 2));
   return Verification(kind, nodes, simulate, out, surveys, page).run();

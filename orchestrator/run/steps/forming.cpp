@@ -176,7 +176,7 @@ class RunningFormation final : public RunningStep {
   // A client that is a command may ask a follower again and again, as the clerk of a lab does.
   bool keeps_clients_waiting(const Member& member, const RunContext& context) const {
     const bool has_client =
-        scenario::kind_of(context.scenario().cluster.settings).server().has_client;
+        scenario::kind_of(context.scenario().cluster.settings).server().spec.has_client;
     return has_client && written_at_ && !member.lacks_key && member.refusals == 0 &&
            context.now() >= *written_at_ + 3 * kInitialRequestTimeout;
   }

@@ -202,7 +202,7 @@ class RunningMembers final : public LeaderRequest {
   // start.
   void on_asked(raft::NodeId leader, bool is_repeated, RunContext& context) override {
     const scenario::NodeKind& kind = scenario::kind_of(context.scenario().cluster.settings);
-    if (kind.speaks.starts_once_added && (is_repeated || kind.server().has_client) &&
+    if (kind.speaks.starts_once_added && (is_repeated || kind.server().spec.has_client) &&
         std::exchange(awaited_caller_, leader) != leader)
       start_added(context, leader);
   }

@@ -31,14 +31,14 @@ KindLine list_with(std::string path, NodeKind::Words words, std::string_view wor
 }
 
 bool has_own_driver(const NodeKind& kind) {
-  return kind.takes_requests() && !kind.server().has_client;
+  return kind.takes_requests() && !kind.server().spec.has_client;
 }
 
 // A `client` has an operation as soon as it describes the request.
 Advice operation(const NodeKind& kind, const std::string& name) {
   if (!kind.takes_requests()) return advice::requests(kind);
-  return just(kind.server().has_client ? open_line("client." + name)
-                                       : list_with("operations", kind.operations, name));
+  return just(kind.server().spec.has_client ? open_line("client." + name)
+                                            : list_with("operations", kind.operations, name));
 }
 
 // The driver sends these requests to the leader.
@@ -86,8 +86,8 @@ Advice driver(const NodeKind& /*kind*/) {
 
 Advice leader(const NodeKind& kind) {
   if (!kind.takes_requests()) return requests(kind);
-  return just(kind.server().has_client ? open_line("client.status")
-                                       : list_with("evidence", kind.evidence, "leader"));
+  return just(kind.server().spec.has_client ? open_line("client.status")
+                                            : list_with("evidence", kind.evidence, "leader"));
 }
 
 Advice roles(const NodeKind& kind) {
@@ -117,7 +117,7 @@ Advice deletes(const NodeKind& kind) {
 Advice sessions(const NodeKind& kind) {
   if (!kind.takes_requests()) return requests(kind);
   Advice all = just({"sessions", "true"});
-  if (kind.server().has_client && !kind.server().writes_have_ids)
+  if (kind.server().spec.has_client && !kind.server().writes_have_ids)
     all.lines.push_back(open_line("client.write", "... {id} ..."));
   return all;
 }

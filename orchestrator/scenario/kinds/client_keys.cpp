@@ -258,7 +258,7 @@ Value client_value(ServerKind& kind) {
     if (node.find("host") == nullptr)
       keys.children.push_back({YamlKind::scalar, {}, "{address}", true, "host"});
     const node::Port& ready = kind.spec.processes.front().ready_port;
-    kind.has_client = true;
+    kind.spec.has_client = true;
     kind.writes_have_ids = writes_have_ids(node);
     kind.spec.driver = {(shipped_folder() / "../../../bin/squall-client").lexically_normal()};
     kind.set_client(

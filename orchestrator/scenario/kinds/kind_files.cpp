@@ -447,15 +447,15 @@ void kind_fields(Form& f, NodeKind& k) {
   f.optional("settings", some_of(k.settings, settings));
   if (k.speaks.is_binary()) fixed_settings_field(f, k);
   // Nobody who writes a first, minimal kind has squall's own Raft settings in mind.
-  if (!k.takes_requests() || k.server().has_client) k.ignores = {"all"};
+  if (!k.takes_requests() || k.server().spec.has_client) k.ignores = {"all"};
   f.optional("ignores", some_of(k.ignores, settings));
   k.operations = {"read", "put", "cas"};
   if (k.speaks.has_texts) k.operations.emplace_back("append");
   NodeKind::Words possible = k.operations;
   if (k.speaks.has_driver) possible.insert(possible.end(), {"append", "delete"});
-  if (k.server().has_client && !describes(k, "cas")) k.operations = {"read", "put"};
+  if (k.server().spec.has_client && !describes(k, "cas")) k.operations = {"read", "put"};
   if (describes(k, "delete")) k.operations.emplace_back("delete");
-  if (k.server().has_client) possible = k.operations;
+  if (k.server().spec.has_client) possible = k.operations;
   f.optional("operations", some_of(k.operations, {possible.begin(), possible.end()}));
   const bool is_broker = k.server().workloads == NodeKind::Words{"queue"};
   for (const std::string_view needed : {"read", "put"}) {
@@ -466,8 +466,9 @@ void kind_fields(Form& f, NodeKind& k) {
   if (!k.takes_requests()) k.operations.clear();
   k.sessions = k.has_store();
   f.optional("sessions", flag(k.speaks.is_binary() ? k.as_server().spec.deduplicates : k.sessions));
-  f.check(!k.server().spec.deduplicates || !k.server().has_client || k.server().writes_have_ids,
-          {"sessions"}, "'sessions' needs the placeholder {id} in each request that writes");
+  f.check(
+      !k.server().spec.deduplicates || !k.server().spec.has_client || k.server().writes_have_ids,
+      {"sessions"}, "'sessions' needs the placeholder {id} in each request that writes");
   f.optional("persists", flag(k.persists));
   // Its own logs and the like need no fsync.
   if (!k.persists && k.speaks.is_binary()) k.as_server().promises.survives_power_loss = false;

@@ -136,8 +136,7 @@ struct ServerKind {
   ExperimentResults experiments{};
   bool reads_by_lease = false;
 
-  // With the key `client`, the driver is squall's own, and these follow from its requests.
-  bool has_client = false;
+  // These follow from the requests of the key `client`.
   node::client::Config client{};
   bool writes_have_ids = false;  // each of them has the placeholder {id}
   Words client_requests{};

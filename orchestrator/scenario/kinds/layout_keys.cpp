@@ -183,7 +183,7 @@ void settle_layout(Form& f, NodeKind& kind) {
           "on the loopback address, each node needs a port of its own for its peers: write it as "
           R"(`port: "800{number}"`, or as `port: [8001, 8002, 8003]`)");
   settle_size(f, kind);
-  if (kind.server().has_client) pass_layout_to_client(kind.as_server());
+  if (kind.server().spec.has_client) pass_layout_to_client(kind.as_server());
 }
 
 unsigned size_for(const NodeKind& kind, unsigned wanted) {

@@ -154,7 +154,7 @@ void server_fields(Form& f, NodeKind& kind) {
   operator_fields(f, own);
   f.optional("data_files", list<std::string>(own.data_files, "patterns", data_file_pattern));
   f.optional("wire", wire_value(own));
-  if (own.has_client && own.client_proto.empty()) own.client_proto = server.wire.rpc.proto;
+  if (own.spec.has_client && own.client_proto.empty()) own.client_proto = server.wire.rpc.proto;
   threshold_field(f, own);
   promise_fields(f, own);
   f.optional("options", options_value(own.options));

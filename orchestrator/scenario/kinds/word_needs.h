@@ -82,7 +82,7 @@ inline constexpr Capability kFailedCasValue{
 inline constexpr Capability kFailedCas{
     [](Kind k) { return k.speaks.has_texts || k.speaks.has_driver; },
     "speaks lin-kv, where a failed cas returns no value"};
-inline constexpr Capability kLearnerRequests{[](Kind k) { return !k.server().has_client; },
+inline constexpr Capability kLearnerRequests{[](Kind k) { return !k.server().spec.has_client; },
                                              "has no request for learners", advice::learners};
 
 // From 2025 on the lab's service has a conditional put in place of the append, and so have its

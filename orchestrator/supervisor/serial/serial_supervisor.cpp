@@ -376,6 +376,18 @@ std::optional<std::vector<sockaddr_in6>> SerialSupervisor::listeners() const try
   return std::nullopt;
 }
 
+int SerialSupervisor::connect(int socket, const sockaddr_in& peer) {
+  return supervising([&] {
+    const int error = session_->sockets.connect_own(socket, peer, session_->mono());
+    await_packet_backlog();
+    return error;
+  });
+}
+
+int SerialSupervisor::listen(int socket) {
+  return SocketCalls::listen_own(socket);
+}
+
 bool SerialSupervisor::run(node::Instant now, bool has_input) {
   machine_->disk_options.clock_rate = now.rate;
   const bool has_output = supervising([&] { return session_->run(reading_of(now), has_input); });

@@ -91,6 +91,10 @@ class SerialSupervisor {
   std::uint64_t listener_changes() const;
   // The addresses of its TCP listeners, also those of IPv4. Nothing if it has lost track of one.
   std::optional<std::vector<sockaddr_in6>> listeners() const;
+  // For the caller's own TCP sockets in the node's network, which must be as deterministic as those
+  // of its programs. They return 0 or an errno.
+  int connect(int socket, const sockaddr_in& peer);
+  static int listen(int socket);
 
   // Runs threads until all block, or for one slice. Their clock is then ahead of `now`.
   // `has_input`: the caller may have used their descriptors since the last call. Returns whether

@@ -6,6 +6,7 @@
 #include <cstring>
 #include <sstream>
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <linux/filter.h>
 #include <netinet/tcp.h>
@@ -26,14 +27,14 @@ bool is_idle_option(const OpenFile& socket, int level, int option) {
          (option == TCP_USER_TIMEOUT || option == TCP_CORK || option == TCP_DEFER_ACCEPT);
 }
 
-int state_of(const Handle& socket) {
+int state_of(int socket) {
   tcp_info info{};
   socklen_t size = sizeof info;
-  ::getsockopt(socket.get(), IPPROTO_TCP, TCP_INFO, &info, &size);
+  ::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size);
   return info.tcpi_state;
 }
 
-bool has_sent_syn(const Handle& socket) {
+bool has_sent_syn(int socket) {
   return state_of(socket) == TCP_SYN_SENT;
 }
 
@@ -42,13 +43,17 @@ bool has_sent_syn(const Handle& socket) {
 constexpr int kIgnoredTtl = 1;
 constexpr int kDefaultTtl = -1;
 
-void set_for_both_families(const Handle& socket, int of_ipv4, int of_ipv6, int value) {
-  ::setsockopt(socket.get(), IPPROTO_IP, of_ipv4, &value, sizeof value);
-  ::setsockopt(socket.get(), IPPROTO_IPV6, of_ipv6, &value, sizeof value);
+void set_for_both_families(int socket, int of_ipv4, int of_ipv6, int value) {
+  ::setsockopt(socket, IPPROTO_IP, of_ipv4, &value, sizeof value);
+  ::setsockopt(socket, IPPROTO_IPV6, of_ipv6, &value, sizeof value);
 }
 
-void set_ttl(const Handle& socket, int ttl) {
+void set_ttl(int socket, int ttl) {
   set_for_both_families(socket, IP_TTL, IPV6_UNICAST_HOPS, ttl);
+}
+
+void ignore_early_syns(int listener) {
+  set_for_both_families(listener, IP_MINTTL, IPV6_MINHOPCOUNT, kIgnoredTtl + 1);
 }
 
 // The sockets of the node that listen on the port, or have bound it for UDP.
@@ -97,20 +102,20 @@ std::optional<SocketCalls::Address> SocketCalls::internet_address_of(const Timed
   return family == AF_INET || family == AF_INET6 ? std::optional(address) : std::nullopt;
 }
 
-SocketCalls::Address SocketCalls::own_address_of(const Handle& socket) {
+SocketCalls::Address SocketCalls::own_address_of(int socket) {
   Address own;
-  ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&own.bytes), &own.size);
+  ::getsockname(socket, reinterpret_cast<sockaddr*>(&own.bytes), &own.size);
   return own;
 }
 
-bool SocketCalls::bind_to_next_port(const OpenFile& socket, Address address) {
+bool SocketCalls::bind_to_next_port(int socket, Address address) {
   constexpr std::uint64_t kFirst = 32768;  // as in Linux
   constexpr std::uint64_t kCount = 28232;
   for (std::uint64_t tried = 0; tried < kCount; ++tried) {
     const auto port = static_cast<std::uint16_t>(kFirst + next_port_++ % kCount);
     if (timestamps_.is_reserved(port)) continue;
     address.bytes.sin6_port = htons(port);
-    if (::bind(socket.get(), address.get(), address.size) == 0) return true;
+    if (::bind(socket, address.get(), address.size) == 0) return true;
     if (errno != EADDRINUSE) break;
   }
   return false;
@@ -118,8 +123,8 @@ bool SocketCalls::bind_to_next_port(const OpenFile& socket, Address address) {
 
 void SocketCalls::give_port(const OpenFile& socket) {
   if (!socket.is_internet_socket()) return;
-  if (const Address own = own_address_of(socket.handle); own.bytes.sin6_port == 0)
-    bind_to_next_port(socket, own);
+  if (const Address own = own_address_of(socket.get()); own.bytes.sin6_port == 0)
+    bind_to_next_port(socket.get(), own);
 }
 
 // The kernel chooses among the sockets of a port by a hash with a secret. This program chooses by
@@ -127,7 +132,7 @@ void SocketCalls::give_port(const OpenFile& socket) {
 void SocketCalls::steer_reused_port(const Caller& caller, const OpenFile& socket) {
   if (socket.socket_option(SO_REUSEPORT) == 0) return;
   const std::uint32_t count =
-      sockets_on_port(caller, socket, ntohs(own_address_of(socket.handle).bytes.sin6_port));
+      sockets_on_port(caller, socket, ntohs(own_address_of(socket.get()).bytes.sin6_port));
   constexpr std::uint32_t kSourcePortInIpv4 = 20;
   std::array<sock_filter, 3> code{
       {BPF_STMT(BPF_LD | BPF_H | BPF_ABS,
@@ -143,7 +148,7 @@ Answer SocketCalls::serve_bind(const TimedCall& call, const OpenFile& socket) {
   const bool is_steered = socket.type == SOCK_DGRAM && socket.socket_option(SO_REUSEPORT) != 0;
   const bool is_bound =
       address->bytes.sin6_port == 0
-          ? bind_to_next_port(socket, *address)
+          ? bind_to_next_port(socket.get(), *address)
           : is_steered && ::bind(socket.get(), address->get(), address->size) == 0;
   if (is_bound && is_steered) steer_reused_port(call.caller, socket);
   return is_bound ? result_of(0) : Answer::pass();
@@ -153,7 +158,7 @@ Answer SocketCalls::serve_listen(const Thread& thread, const TimedCall& call,
                                  const OpenFile& socket) {
   if (!socket.is_internet_socket() || socket.type != SOCK_STREAM) return Answer::pass();
   ++listen_calls_;
-  set_for_both_families(socket.handle, IP_MINTTL, IPV6_MINHOPCOUNT, kIgnoredTtl + 1);
+  ignore_early_syns(socket.get());
   give_port(socket);
   if (::listen(socket.get(), call.integer(1)) != 0) return Answer::error(errno);
   steer_reused_port(call.caller, socket);
@@ -166,13 +171,19 @@ std::optional<std::vector<sockaddr_in6>> SocketCalls::listeners() const {
   std::vector<sockaddr_in6> addresses;
   for (const KnownSocket& listener : listeners_) {
     const std::optional<Handle> socket = fetch(listener);
-    if (!socket || state_of(*socket) != TCP_LISTEN) return std::nullopt;
-    addresses.push_back(own_address_of(*socket).bytes);
+    if (!socket || state_of(socket->get()) != TCP_LISTEN) return std::nullopt;
+    addresses.push_back(own_address_of(socket->get()).bytes);
   }
   return addresses;
 }
 
 std::optional<Handle> SocketCalls::fetch(const KnownSocket& socket) const {
+  if (socket.process == 0) {
+    const int copy = ::fcntl(socket.fd, F_DUPFD_CLOEXEC, 0);
+    if (copy < 0) return std::nullopt;
+    const Handle file(copy);
+    return file.id() == socket.id ? std::optional(file) : std::nullopt;
+  }
   const auto process = tasks_.processes().find(socket.process);
   if (process == tasks_.processes().end() || process->second.has_ended) return std::nullopt;
   std::optional<Handle> file =
@@ -207,6 +218,36 @@ Served SocketCalls::connect_in_caller(Thread& thread, const TimedCall& call) {
   return wait_to_retry(thread, call, wait.on_signal, EAGAIN);
 }
 
+int SocketCalls::connect(int socket, const Address& peer, pid_t process, int fd, Nanos mono) {
+  const int error = timestamps_.connect(socket, peer.bytes, peer.size);
+  if (error != EINPROGRESS || !has_sent_syn(socket)) return error;
+  const Address own = own_address_of(socket);
+  const auto* const own_ipv4 = reinterpret_cast<const sockaddr_in*>(&own.bytes);
+  const auto* const peer_ipv4 = reinterpret_cast<const sockaddr_in*>(&peer.bytes);
+  const bool is_local = own.bytes.sin6_family == AF_INET
+                            ? own_ipv4->sin_addr.s_addr == peer_ipv4->sin_addr.s_addr
+                            : IN6_ARE_ADDR_EQUAL(&own.bytes.sin6_addr, &peer.bytes.sin6_addr);
+  if (is_local && !timestamps_.is_of_peer(peer.bytes)) {
+    set_ttl(socket, kIgnoredTtl);
+    const node::FileId id = Handle(::fcntl(socket, F_DUPFD_CLOEXEC, 0)).id();
+    dropped_syns_.push_back({{process, fd, id}, peer, mono + kSynInterval});
+  }
+  return error;
+}
+
+int SocketCalls::connect_own(int socket, const sockaddr_in& peer, Nanos mono) {
+  Address address{.size = sizeof peer};
+  address.bytes.sin6_family = AF_INET;
+  bind_to_next_port(socket, address);
+  std::memcpy(&address.bytes, &peer, sizeof peer);
+  return connect(socket, address, 0, socket, mono);
+}
+
+int SocketCalls::listen_own(int socket) {
+  ignore_early_syns(socket);
+  return ::listen(socket, 1) == 0 ? 0 : errno;
+}
+
 // After its wait, a second connect gives the result, and leaves the socket as the first would have.
 Served SocketCalls::serve_connect(Thread& thread, const TimedCall& call) {
   const SharedOpenFile& socket = thread.progress.file;
@@ -215,21 +256,8 @@ Served SocketCalls::serve_connect(Thread& thread, const TimedCall& call) {
   if (!peer) return Answer::pass();
   if (thread.progress.waits == 0) give_port(*socket);
   const NonBlocking briefly(socket);
-  const int error = timestamps_.connect(socket->get(), peer->bytes, peer->size);
-  if (error == EINPROGRESS && has_sent_syn(socket->handle)) {
-    const Address own = own_address_of(socket->handle);
-    const auto* const own_ipv4 = reinterpret_cast<const sockaddr_in*>(&own.bytes);
-    const auto* const peer_ipv4 = reinterpret_cast<const sockaddr_in*>(&peer->bytes);
-    const bool is_local = socket->domain == AF_INET
-                              ? own_ipv4->sin_addr.s_addr == peer_ipv4->sin_addr.s_addr
-                              : IN6_ARE_ADDR_EQUAL(&own.bytes.sin6_addr, &peer->bytes.sin6_addr);
-    if (is_local && !timestamps_.is_of_peer(peer->bytes)) {
-      set_ttl(socket->handle, kIgnoredTtl);
-      dropped_syns_.push_back({{thread.process->id, call.integer(0), socket->handle.id()},
-                               *peer,
-                               call.now.mono + kSynInterval});
-    }
-  }
+  const int error =
+      connect(socket->get(), *peer, thread.process->id, call.integer(0), call.now.mono);
   if (!socket->blocks() || (error != EINPROGRESS && error != EALREADY)) return Answer::error(error);
   Blocking blocking = wait_for_file(thread, call, socket, POLLOUT);
   if (blocking.wait.deadline) blocking.on_timeout = -EINPROGRESS;
@@ -241,19 +269,19 @@ bool SocketCalls::retransmit_syns(Nanos mono) {
   std::erase_if(dropped_syns_, [&](DroppedSyn& syn) {
     if (syn.retransmit_at > mono) return false;
     const std::optional<Handle> socket = fetch(syn.socket);
-    if (!socket || !has_sent_syn(*socket)) return true;
+    if (!socket || !has_sent_syn(socket->get())) return true;
     // The socket keeps its port, since it was bound to it.
     const int flags = ::fcntl(socket->get(), F_GETFL);
     ::fcntl(socket->get(), F_SETFL, flags | O_NONBLOCK);
-    set_ttl(*socket, kDefaultTtl);
+    set_ttl(socket->get(), kDefaultTtl);
     const sockaddr nobody{AF_UNSPEC, {}};
     const bool is_reset = ::connect(socket->get(), &nobody, sizeof nobody) == 0;
     const bool is_sent =
         is_reset && timestamps_.connect(socket->get(), syn.peer.bytes, syn.peer.size) != 0;
     ::fcntl(socket->get(), F_SETFL, flags);
     syn.retransmit_at = mono + kSynInterval;
-    if (!is_sent || !has_sent_syn(*socket)) return true;
-    set_ttl(*socket, kIgnoredTtl);
+    if (!is_sent || !has_sent_syn(socket->get())) return true;
+    set_ttl(socket->get(), kIgnoredTtl);
     return false;
   });
   return true;

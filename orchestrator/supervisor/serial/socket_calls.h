@@ -30,6 +30,10 @@ class SocketCalls {
   void note_linger(const TimedCall& call);
   // Binds an internet socket that has no port yet.
   void give_port(const OpenFile& socket);
+  // As the calls of a program, for a TCP socket of this process that does not block. They return 0
+  // or an errno.
+  int connect_own(int socket, const sockaddr_in& peer, Nanos mono);
+  static int listen_own(int socket);
 
   std::uint64_t listen_calls() const { return listen_calls_; }
   // The addresses of the node's TCP listeners. Nothing if one has been closed or moved, since
@@ -54,7 +58,7 @@ class SocketCalls {
   };
   // It keeps no copy, which would outlive a close.
   struct KnownSocket {
-    pid_t process = 0;  // its `id`
+    pid_t process = 0;  // its `id`; 0: this one
     int fd = -1;
     node::FileId id = 0;
   };
@@ -65,9 +69,11 @@ class SocketCalls {
   };
 
   static std::optional<Address> internet_address_of(const TimedCall& call);
-  static Address own_address_of(const Handle& socket);
+  static Address own_address_of(int socket);
   std::optional<Handle> fetch(const KnownSocket& socket) const;
-  bool bind_to_next_port(const OpenFile& socket, Address address);
+  bool bind_to_next_port(int socket, Address address);
+  // `socket` is this process's copy of the descriptor `fd` of `process`.
+  int connect(int socket, const Address& peer, pid_t process, int fd, Nanos mono);
   static void steer_reused_port(const Caller& caller, const OpenFile& socket);
   Answer serve_bind(const TimedCall& call, const OpenFile& socket);
   Answer serve_listen(const Thread& thread, const TimedCall& call, const OpenFile& socket);

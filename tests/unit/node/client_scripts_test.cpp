@@ -26,7 +26,9 @@ RequestTemplates client_that_writes_with(const ScriptCommand& words, const std::
 
 std::string output_of(const RequestTemplates& client) {
   const Values values{{"value", Tree::of_text(client.encoded("value_encoding", kAwkward))}};
-  const auto attempt = begin_attempt(client, client.request(*client.find("write"), values), {});
+  Sockets sockets;
+  const auto attempt =
+      begin_attempt(client, sockets, client.request(*client.find("write"), values), {});
   for (;;) {
     std::array<pollfd, 2> waits = attempt->waits();
     ::poll(waits.data(), waits.size(), -1);

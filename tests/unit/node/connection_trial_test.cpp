@@ -35,7 +35,8 @@ ConnectionTrial::State trial_with(const ServerHabits& habits, const std::string&
                            read),
        .survey_time_scale = 1});
 
-  ConnectionTrial trial(client, {});
+  Sockets sockets;
+  ConnectionTrial trial(client, sockets, {});
   std::vector<proxy::Descriptor> held;
   for (std::size_t turn = 0; trial.state() == ConnectionTrial::State::open; ++turn) {
     const bool is_first = turn % 2 == 0;

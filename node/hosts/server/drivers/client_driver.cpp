@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "node/hosts/server/drivers/embedded_client.h"
 #include "node/hosts/server/lifecycle/readiness.h"
 #include "proxy/wire/utf8.h"
 #include "raft/assert.h"
@@ -20,19 +21,26 @@ constexpr std::size_t kQuotedReply = 200;     // bytes
 }  // namespace
 
 ClientDriver::ClientDriver(Owner& owner, const ServerSpec& spec, DriverProtocol protocol,
-                           Poller& poller, unsigned bit)
-    : owner_(owner), spec_(spec), protocol_(std::move(protocol)), poller_(poller), bit_(bit) {}
+                           const raft::Time& now, Poller& poller, unsigned bit)
+    : owner_(owner),
+      spec_(spec),
+      protocol_(std::move(protocol)),
+      now_(now),
+      poller_(poller),
+      bit_(bit) {}
 
 void ClientDriver::start(const WatchedProcess::Plan& plan, const AddressBook& addresses) {
   RAFT_ASSERT(phase_ == Phase::absent);
   phase_ = Phase::starting;
   started_at_ = awake_;
-  process_.emplace(plan, poller_, bit_).program().send(protocol_.init(addresses, spec_.layout));
+  if (spec_.has_client) link_ = embed_client(plan, now_, poller_, bit_);
+  if (!link_) link_ = start_driver_process(plan, poller_, bit_);
+  link_->send(protocol_.init(addresses, spec_.layout));
 }
 
 void ClientDriver::drop() {
   phase_ = Phase::absent;
-  process_.reset();
+  link_.reset();
   status_asked_at_.reset();
   refresh_ = Refresh::none;
   is_status_overdue_ = false;
@@ -60,13 +68,12 @@ void ClientDriver::on_pulse(raft::Duration elapsed) {
   if (phase_ != Phase::starting || awake_ - started_at_ <= spec_.ready_timeout) return;
   throw std::runtime_error(
       fmt::format("the driver did not answer init {} (does it flush stdout after each line?){}",
-                  within_ready_timeout(spec_), process_.value().tail().last_lines()));
+                  within_ready_timeout(spec_), link_->last_lines()));
 }
 
 void ClientDriver::read() {
-  if (!process_) return;  // dropped since the last poll
-  WatchedProcess& process = *process_;
-  const WatchedProcess::News news = process.read();
+  if (!link_) return;  // dropped since the last poll
+  const WatchedProcess::News news = link_->read();
   for (const std::string& text : news.log_lines)
     owner_.log_printed("driver: " + text, {.type = LineType::driver_output});
   for (const std::string& text : news.replies) {
@@ -77,11 +84,10 @@ void ClientDriver::read() {
     }
     on_reply(*std::move(reply));
   }
-  const auto& end = process.program().end();
+  const std::optional<std::string> end = link_->end();
   if (!end) return;
   if (phase_ == Phase::ending) return drop();
-  throw std::runtime_error(
-      fmt::format("the driver ended with {}{}", end->text(), process.tail().last_lines()));
+  throw std::runtime_error(fmt::format("the driver ended with {}{}", *end, link_->last_lines()));
 }
 
 void ClientDriver::send(const std::vector<ClientRequest>& requests) {
@@ -109,7 +115,7 @@ void ClientDriver::send_action(std::uint64_t id, const std::string& name) {
 
 void ClientDriver::send_line(std::string_view line) {
   RAFT_ASSERT(serves());
-  process_.value().program().send(line);
+  link_->send(line);
 }
 
 void ClientDriver::ask_status() {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// The process that turns the clients' requests into the server's own protocol. Each start of the
+// The driver, which turns the clients' requests into the server's own protocol. Each start of the
 // server gets a new one. The functions throw std::runtime_error if it breaks its protocol or ends.
 #pragma once
 
+#include <memory>
 #include <optional>
 
+#include "node/hosts/server/drivers/driver_link.h"
 #include "node/hosts/server/drivers/driver_protocol.h"
-#include "node/hosts/server/lifecycle/watched_process.h"
 #include "node/protocol/server_spec.h"
 
 namespace node {
@@ -27,9 +28,10 @@ class ClientDriver {
     virtual void on_answer(FromNode answer) = 0;
   };
 
-  // `bit` is in poller.readable() when read() has something to do.
-  ClientDriver(Owner& owner, const ServerSpec& spec, DriverProtocol protocol, Poller& poller,
-               unsigned bit);
+  // read() has something to do when `bit` is in poller.readable(), and at wake_at(). `now` is the
+  // host's clock.
+  ClientDriver(Owner& owner, const ServerSpec& spec, DriverProtocol protocol, const raft::Time& now,
+               Poller& poller, unsigned bit);
 
   void start(const WatchedProcess::Plan& plan, const AddressBook& addresses);
   // It takes no further requests, and its end is no error.
@@ -38,7 +40,7 @@ class ClientDriver {
     set_process_ending(true);
   }
   void set_process_ending(bool is_ending) { protocol_.set_process_ending(is_ending); }
-  // Ends the process. The outcome of its open requests stays unknown.
+  // Ends the driver. The outcome of its open requests stays unknown.
   void drop();
   // From now on it polls the status at this interval, if the kind reports its leader.
   void watch_status(raft::Duration interval);
@@ -51,6 +53,7 @@ class ClientDriver {
   bool needs_pulse() const {
     return !spec_.driver.empty() && (!serves() || watches_status_ || errors_ > 0);
   }
+  std::optional<raft::Time> wake_at() const { return link_ ? link_->wake_at() : std::nullopt; }
   void read();
 
   bool serves() const { return phase_ == Phase::serving; }
@@ -74,9 +77,10 @@ class ClientDriver {
   Owner& owner_;
   const ServerSpec& spec_;
   DriverProtocol protocol_;
+  const raft::Time& now_;
   Poller& poller_;
   const unsigned bit_;
-  std::optional<WatchedProcess> process_;
+  std::unique_ptr<DriverLink> link_;
 
   Phase phase_ = Phase::absent;
   bool watches_status_ = false;

@@ -12,7 +12,15 @@ namespace node {
 Poller::Poller() : events_(::epoll_create1(EPOLL_CLOEXEC), "epoll_create1") {}
 
 void Poller::add(int descriptor, unsigned bit) {
-  epoll_event event{EPOLLIN, {.u32 = bit}};
+  add(descriptor, bit, EPOLLIN);
+}
+
+void Poller::add_edge_triggered(int socket, unsigned bit) {
+  add(socket, bit, EPOLLIN | EPOLLOUT | EPOLLET);
+}
+
+void Poller::add(int descriptor, unsigned bit, unsigned events) {
+  epoll_event event{events, {.u32 = bit}};
   if (::epoll_ctl(events_.get(), EPOLL_CTL_ADD, descriptor, &event) != 0)
     throw std::system_error(errno, std::generic_category(), "epoll_ctl");
 }

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "node/hosts/program/other_user.h"
-#include "proxy/edge/arguments.h"
 #include "proxy/wire/strings.h"
 
 namespace node {
@@ -90,7 +89,6 @@ WatchedProcess::Plan ServerCommands::driver() const {
       word = squall::replaced(word, "{address}", addresses_.address_of(kMirror));
   }
   WatchedProcess::Plan plan = plan_for("the driver", command, folder_.config());
-  plan.command = proxy::split_long_arguments(plan.command);  // squall-client gets a schema
   plan.options.errors = ProgramOptions::Errors::own_pipe;
   return plan;
 }
