@@ -130,7 +130,7 @@ file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/lib/squall/for_tests)
 file(CREATE_LINK ../../../bin/squall-step ${CMAKE_BINARY_DIR}/lib/squall/for_tests/squall SYMBOLIC)
 
 squall_use_pch(model_pch squall)
-squall_optimize("${SQUALL_COLD}" node_process node_output node_decoders node_rpc node_client
+squall_optimize("${SQUALL_COLD}" node_process node_output node_decoders node_client
   node_hosts node_loop text catalog policy workloads scenario supervisor inspect run traces report
   engine debugging search web commands squall step_command squall-step squall-client squall-node
   squall-proxy)
