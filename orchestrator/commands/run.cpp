@@ -70,18 +70,28 @@ int fit_to_time_scales(std::vector<engine::ScenarioFile>& files, const engine::R
   return 0;
 }
 
+// The tests of squall have read such a file, and to check a suite of them again takes long.
+bool is_as_shipped(const engine::ScenarioFile& file, const engine::RunOptions& options) {
+  const bool sets_only_kind = options.overrides.size() == (engine::has_other_kind(options) ? 1 : 0);
+  return sets_only_kind && scenario::is_shipped(file.path);
+}
+
 // Nobody wrote the scenario in the folder of a run.
 void warn_of_surprises(const std::vector<engine::ScenarioFile>& files,
-                       report::ConsoleLog& console) {
+                       const engine::RunOptions& options, report::ConsoleLog& console) {
   std::set<std::string> said;
+  std::set<std::vector<std::string>> kinds;
+  const auto warn = [&](const scenario::Errors& warnings) {
+    for (const scenario::Error& warning : warnings)
+      if (said.insert(warning.text()).second) console.warn(warning.text());
+  };
   for (const engine::ScenarioFile& file : files) {
-    for (const auto& warning : engine::ignored_keys_of(file.scenario))
-      if (said.insert(warning.text()).second) console.warn(warning.text());
+    for (const scenario::NodeKind* kind : scenario::kinds_of(file.scenario))
+      if (kinds.insert({kind->file, kind->source}).second) warn(engine::ignored_keys_of(*kind));
     const evidence::RunFolder folder{fs::path(file.path).parent_path()};
-    if (std::error_code none; fs::exists(folder.result(), none)) continue;
-    for (const auto& warning :
-         scenario::surprises_in(file.path, file.variant.overrides, file.scenario))
-      if (said.insert(warning.text()).second) console.warn(warning.text());
+    if (std::error_code none; is_as_shipped(file, options) || fs::exists(folder.result(), none))
+      continue;
+    warn(scenario::surprises_in(file.path, file.variant.overrides, file.scenario));
   }
   report::standard_error().flush();
 }
@@ -303,11 +313,7 @@ int run(engine::RunOptions options) {
     return engine::kUsage;
   }
   for (const engine::ScenarioFile& file : *files) {
-    // The test takes a sixth of the time to a suite's first run, and no shipped file is near a
-    // limit.
-    const bool sets_only_kind =
-        options.overrides.size() == (engine::has_other_kind(options) ? 1 : 0);
-    if (sets_only_kind && scenario::is_shipped(file.path)) continue;
+    if (is_as_shipped(file, options)) continue;
     if (const std::string why = engine::why_not_storable(file.scenario); !why.empty()) {
       console.warn(fmt::format("{}: {}", file.path, why));
       return engine::kUsage;
@@ -331,7 +337,7 @@ int run(engine::RunOptions options) {
   std::vector<std::string> notes;
   if (const int exit_code = fit_to_time_scales(*files, options, console, notes))
     return report_early_end({{}, exit_code}, chosen, skipped, options, console);
-  warn_of_surprises(*files, console);
+  warn_of_surprises(*files, options, console);
   if (const search::Baseline baseline = try_tests(*files, options, console);
       baseline.exit_code != engine::kPass) {
     engine::SuiteResult stopped{{}, baseline.exit_code};

@@ -74,9 +74,12 @@ class TopKeys {
 }  // namespace
 
 fs::path shipped_scenarios() {
-  std::error_code none;
-  const fs::path prefix = fs::read_symlink("/proc/self/exe", none).parent_path().parent_path();
-  return fs::canonical(prefix / "share/squall/scenarios", none);
+  static const fs::path kFolder = [] {
+    std::error_code none;
+    const fs::path prefix = fs::read_symlink("/proc/self/exe", none).parent_path().parent_path();
+    return fs::canonical(prefix / "share/squall/scenarios", none);
+  }();
+  return kFolder;
 }
 
 std::vector<fs::path> yaml_files(const std::vector<std::string>& paths) {

@@ -151,6 +151,12 @@ class ReadForm : public Form {
   }
 
  private:
+  bool passes_over(std::string_view key) override {
+    if (has(key)) return false;
+    known_.push_back(key);
+    return true;
+  }
+
   static const Alternative* find(const std::vector<Alternative>& alternatives,
                                  std::string_view word) {
     const auto a = std::find_if(alternatives.begin(), alternatives.end(),

@@ -14,6 +14,7 @@
 //   }
 #pragma once
 
+#include <concepts>
 #include <functional>
 #include <initializer_list>
 #include <map>
@@ -109,7 +110,7 @@ class Sampler {
   virtual YamlNode word(const std::vector<std::string_view>& words) = 0;
   virtual YamlNode node() = 0;
   virtual YamlNode new_id() = 0;
-  virtual YamlNode id(bool Reading::Id::*use) = 0;  // of an earlier step
+  virtual YamlNode id(bool Reading::Id::* use) = 0;  // of an earlier step
   // Each call of `next` adds an item to the list and returns its value.
   virtual YamlNode list(const std::function<Value()>& next) = 0;
   virtual YamlNode map(const std::function<void(Form&)>& fields) = 0;
@@ -166,7 +167,7 @@ Alternative alternative(std::string_view word, std::variant<Ts...>& field,
 
 // For a struct that serves several words, which its member `which` tells apart.
 template <class T, class Which, class... Ts>
-Alternative alternative(std::string_view word, std::variant<Ts...>& field, Which T::*which,
+Alternative alternative(std::string_view word, std::variant<Ts...>& field, Which T::* which,
                         Which value, void (*fields)(Form&, T&)) {
   const T* now = std::get_if<T>(&field);
   return {word, now != nullptr && now->*which == value, [=, &field](Form& form, bool fresh) {
@@ -181,6 +182,11 @@ class Form {
 
   virtual void required(std::string_view key, const Value& value) = 0;
   virtual void optional(std::string_view key, const Value& value) = 0;
+  // For a key that most maps of a large file lack: it saves the time to make the value.
+  template <std::invocable Make>
+  void seldom(std::string_view key, const Make& make) {
+    if (!passes_over(key)) optional(key, make());
+  }
   // The map must have exactly one of the alternatives' words as a key. That key is the first of the
   // alternative's fields. The reference page lists the alternatives once, under the name `group`.
   virtual void one_key_of(std::string_view group, const std::vector<Alternative>& alternatives) = 0;
@@ -217,6 +223,10 @@ class Form {
   virtual Position at() const { return {}; }
   // True if a file is read and the map has the key.
   virtual bool has(std::string_view /*key*/) const { return false; }
+
+ private:
+  // In place of optional(). Returns false if the form needs the value.
+  virtual bool passes_over(std::string_view /*key*/) { return false; }
 };
 
 // A map with these keys. Error messages and the reference page use its name.

@@ -321,8 +321,8 @@ std::vector<Alternative> step_actions(Step& step) {
       members("remove", {Change::remove}, step),
       alternative<TransferStep>("transfer", step.action, transfer_fields),
   };
-  for (const auto& more : {client_actions(step), operator_actions(step), block_actions(step)})
-    all.insert(all.end(), more.begin(), more.end());
+  for (const auto more : {client_actions, operator_actions, block_actions})
+    std::ranges::move(more(step), std::back_inserter(all));
   return all;
 }
 
@@ -346,23 +346,23 @@ Value condition_value(const std::string& name, Condition& field) {
 
 Value step_value(Step& step) {
   Value value = map("a step", [&step](Form& f) {
+    const auto count = [](std::optional<unsigned>& field, unsigned least) {
+      return maybe<unsigned>(field, [least](unsigned& n) { return number(n, least, 1'000'000); });
+    };
+    const auto guard = [](const char* key, std::optional<Condition>& field) {
+      return as_criterion(
+          maybe<Condition>(field, [key](Condition& c) { return condition_value(key, c); }));
+    };
     if (f.reading() != nullptr) {
       step = {.line = f.at().source == 0 ? f.at().line : f.at().included_at};
     }
     const std::size_t earlier_needs = f.reading() != nullptr ? f.reading()->needs.size() : 0;
-    f.optional("name", as_criterion(text(step.name, kLongestStepName)));
-    f.optional("weight",
-               maybe<unsigned>(step.weight, [](unsigned& n) { return number(n, 1, 1'000'000); }));
-    f.optional("chance", maybe<double>(step.chance, percent));
-    f.optional("random_offset", maybe<unsigned>(step.random_offset, [](unsigned& n) {
-                 return number(n, 0, 1'000'000);
-               }));
-    f.optional("only_if", as_criterion(maybe<Condition>(step.only_if, [](Condition& c) {
-                 return condition_value("only_if", c);
-               })));
-    f.optional("unless", as_criterion(maybe<Condition>(step.unless, [](Condition& c) {
-                 return condition_value("unless", c);
-               })));
+    f.seldom("name", [&] { return as_criterion(text(step.name, kLongestStepName)); });
+    f.seldom("weight", [&] { return count(step.weight, 1); });
+    f.seldom("chance", [&] { return maybe<double>(step.chance, percent); });
+    f.seldom("random_offset", [&] { return count(step.random_offset, 0); });
+    f.seldom("only_if", [&] { return guard("only_if", step.only_if); });
+    f.seldom("unless", [&] { return guard("unless", step.unless); });
     if (step.is_premise || !f.writing()) f.optional("premise", as_criterion(flag(step.is_premise)));
     if (step.skips_if_unmet || !f.writing())
       f.optional("skip_if_unmet", as_criterion(flag(step.skips_if_unmet)));
@@ -370,7 +370,7 @@ Value step_value(Step& step) {
             "'skip_if_unmet' needs 'premise: true'");
     if (step.if_supported || !f.writing())
       f.optional("if_supported", as_criterion(flag(step.if_supported)));
-    f.optional("when", maybe<WaitForStep>(step.when, when_value));
+    f.seldom("when", [&] { return maybe<WaitForStep>(step.when, when_value); });
     f.one_key_of("step actions", step_actions(step));
     if (step.if_supported && f.reading() != nullptr) f.reading()->needs.resize(earlier_needs);
   });

@@ -301,7 +301,7 @@ Document parse_within(std::size_t growth, std::string_view text, std::string_vie
 // A suite reads its includes, its kind and its files with parts hundreds of times. Only errors name
 // the file.
 Document parse_once(std::size_t growth, const std::string& text, std::string_view file) {
-  constexpr std::size_t kMaxKept = 128;
+  constexpr std::size_t kMaxKept = 1024;
   constexpr std::size_t kMaxKeptBytes = 16 << 10;
   thread_local std::map<std::string, Document> parsed;
   if (const auto known = parsed.find(text); known != parsed.end()) return known->second;
@@ -324,6 +324,8 @@ Barriers& barriers() {
 
 void note_barrier_of(const std::filesystem::path& file) {
   using std::filesystem::perms;
+  thread_local std::set<std::string> noted;  // a suite reads some files hundreds of times
+  if (file.is_absolute() && !noted.insert(file).second) return;
   std::error_code gone;
   perms needed = perms::group_read | perms::others_read;
   for (std::filesystem::path part = std::filesystem::canonical(file, gone);
@@ -373,7 +375,7 @@ bool has_read_file_more_private_than(const std::string& place) {
 }
 
 Document parse_yaml_file(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   if (::stat(path.c_str(), &status) != 0) {
     return failed(path, fmt::format("cannot read the file: {}", std::strerror(errno)));
   }
@@ -386,8 +388,10 @@ Document parse_yaml_file(const std::string& path) {
   const std::size_t most = growth * kMaxFileBytes;
   // One byte more than is allowed shows that the file is too large, however large it is.
   const auto size = std::clamp(static_cast<std::size_t>(status.st_size), kMaxFileBytes, most);
-  std::string text(size + 1, '\0');
-  text.resize(std::fread(text.data(), 1, text.size(), file.get()));
+  std::string text;
+  text.resize_and_overwrite(size + 1, [&file](char* bytes, std::size_t room) {
+    return std::fread(bytes, 1, room, file.get());
+  });
   if (std::ferror(file.get()) != 0) {
     return failed(path, fmt::format("cannot read the file: {}", std::strerror(errno)));
   }

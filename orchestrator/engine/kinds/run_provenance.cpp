@@ -98,10 +98,9 @@ void prepare_kinds(const scenario::Scenario& scenario) {
   static std::set<std::string> sources;
   add_secrets_of_commands(scenario, secrets_of_command());
   for (const scenario::NodeKind* kind : foreign_kinds_of(scenario)) {
-    version_of_kind(*kind);
-    files_of_kind(*kind);
-    text_of_kind(*kind);
-    if (sources.insert(kind->source).second) {
+    if (sources.insert(kind->file + '\n' + kind->source).second) {
+      version_of_kind(*kind);
+      files_of_kind(*kind);
       add_secrets_of_kind(kind->source, text_of_kind(*kind), secrets_of_command());
       for (const auto& [name, value] : inherited_by(*kind))
         secrets_of_command().add_variable(name, value);

@@ -511,8 +511,10 @@ const NodeKind& default_kind() {
 }
 
 std::filesystem::path shipped_folder() {
-  return std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path() /
-         "lib/squall/kinds";
+  static const std::filesystem::path kFolder =
+      std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path() /
+      "lib/squall/kinds";
+  return kFolder;
 }
 
 // The script `squall` unpacks servers beside the build's programs, so that no service starts.
