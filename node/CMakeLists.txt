@@ -19,7 +19,8 @@ node_part(protocol PUBLIC node_encoding node_disk
 node_part(storage PUBLIC node_encoding node_disk proxy_edge)
 node_part(server PUBLIC node_protocol node_storage PRIVATE nlohmann_json::nlohmann_json)
 node_part(wire/decoders PUBLIC node_protocol PRIVATE wire_parsers http_parsing)
-node_part(wire/rpc PUBLIC node_decoders PRIVATE wire_parsers PkgConfig::NGHTTP2 PkgConfig::PROTOBUF)
+node_part(wire/rpc PUBLIC node_decoders
+  PRIVATE wire_parsers PkgConfig::NGHTTP2 PkgConfig::PROTOBUF simdjson::simdjson)
 node_part(client PUBLIC node_rpc node_process PRIVATE wire_parsers PkgConfig::NGHTTP2)
 node_part(hosts FOLDERS node/kind node/wire/tap
   PUBLIC node_server node_process node_output node_rpc node_client

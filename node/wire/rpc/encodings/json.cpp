@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <utility>
 
 #include <nlohmann/json.hpp>
+#include <simdjson.h>
 
 #include "node/wire/decoders/json_splitter.h"
 #include "node/wire/rpc/encodings/encoding.h"
@@ -59,7 +61,46 @@ Tree tree_of_json(std::string_view text, JsonEvents events) {
   return events.builder.take();
 }
 
+Tree scalar_of(const simdjson::dom::element& value) {
+  using enum simdjson::dom::element_type;
+  switch (value.type()) {
+    case STRING:
+      return Tree::of_text(std::string_view(value));
+    case INT64:
+      return Tree::of_number(std::int64_t(value));
+    case UINT64:
+      return Tree::of_number(static_cast<std::int64_t>(std::uint64_t(value)));
+    case DOUBLE:
+      return Tree::of_real(double(value));
+    case BOOL:
+      return Tree::of_flag(bool(value));
+    default:
+      return {};
+  }
+}
+
+void replay(const simdjson::dom::element& value, JsonEvents& events) {
+  using Type = simdjson::dom::element_type;
+  if (value.type() == Type::OBJECT) {
+    events.open(Tree::Kind::map);
+    for (const simdjson::dom::key_value_pair field : simdjson::dom::object(value)) {
+      events.builder.set_key(std::string(field.key));
+      replay(field.value, events);
+    }
+    events.close();
+  } else if (value.type() == Type::ARRAY) {
+    events.open(Tree::Kind::list);
+    for (const simdjson::dom::element element : simdjson::dom::array(value))
+      replay(element, events);
+    events.close();
+  } else {
+    events.add(scalar_of(value));
+  }
+}
+
 std::string json_string(const std::string& text) {
+  const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+  if (std::ranges::all_of(text, is_plain)) return '"' + text + '"';
   return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
@@ -87,8 +128,18 @@ class JsonEncoding final : public Encoding {
 
 }  // namespace
 
+// simdjson is ten times as fast. But it refuses a number beyond 64 bits and a byte order mark, and
+// it needs many times the memory of its text.
 Tree parse_json(std::string_view text) {
-  return tree_of_json(text, {});
+  constexpr std::size_t kMaxFastBytes = 8 << 20;
+  thread_local simdjson::dom::parser parser(kMaxFastBytes);
+  simdjson::dom::element root;
+  if (text.size() > kMaxFastBytes ||
+      parser.parse(text.data(), text.size()).get(root) != simdjson::SUCCESS)
+    return tree_of_json(text, {});
+  JsonEvents events;
+  replay(root, events);
+  return events.builder.take();
 }
 
 Tree parse_json_as_written(std::string_view text) {
