@@ -79,6 +79,18 @@ TEST(Rpc, a_long_list_of_bytes_is_one_value) {
   EXPECT_EQ(json_of(parse_json(numbers)), numbers);
 }
 
+TEST(Rpc, json_is_the_same_whichever_parser_reads_it) {
+  const std::string values = R"([null,true,-1,18446744073709551615,2.0,0.5,"a\u00e9\n",{"k":[]}])";
+  const std::string read = json_of(parse_json(values));
+  EXPECT_EQ(read, R"([null,true,-1,-1,2,"0.5","aé\n",{"k":[]}])");
+  EXPECT_EQ(json_of(parse_json("\xEF\xBB\xBF" + values)), read);
+  EXPECT_EQ(json_of(parse_json(values + std::string(9 << 20, ' '))), read);
+  EXPECT_EQ(json_of(parse_json("[1" + std::string(30, '0') + "," + values + "]")),
+            "[\"1e+30\"," + read + "]");
+  for (const char* broken : {"", "[1,]", "[1] 2", "\"\xff\""})
+    EXPECT_THROW(parse_json(broken), Undecodable) << broken;
+}
+
 // Go 1.19's encoder wrote these: two headers of net/rpc, each with its arguments. The first entry
 // has an interface within an interface, whose types are defined in the middle of the value.
 TEST(Rpc, gob_as_go_writes_it) {

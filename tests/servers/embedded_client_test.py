@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The simulator runs a kind's `client` itself, with sockets in the node's network."""
+import json
+import resource
+import subprocess
+
+from kit import FAIL, PASS, SQUALL, Case, needs_namespaces
+
+# Each line is a request. With WAITS it answers reads only once that many are open.
+SERVER = """
+import json, os, resource, selectors, socket, time
+resource.setrlimit(resource.RLIMIT_NOFILE, resource.getrlimit(resource.RLIMIT_NOFILE)[1:] * 2)
+values, waiting, ready = {}, [], selectors.DefaultSelector()
+listener = socket.create_server(("", 7000), backlog=int(os.environ.get("BACKLOG", 1000)))
+ready.register(listener, selectors.EVENT_READ)
+
+def answer(peer, request):
+    if request["key"] == "processes":
+        names = [open(f"/proc/{pid}/comm").read() for pid in os.listdir("/proc") if pid.isdigit()]
+        values["processes"] = f"clients{names.count('squall-client' + chr(10))}"
+    if "value" in request:
+        values[request["key"]] = request["value"]
+    print("port", peer.getpeername()[1], flush=True)
+    peer.sendall(json.dumps({"ok": True, "value": values.get(request["key"])}).encode() + b"\\n")
+    peer.close()
+
+while True:
+    for key, _ in ready.select():
+        if key.fileobj is listener:
+            ready.register(listener.accept()[0], selectors.EVENT_READ)
+            time.sleep(0.01 if "BACKLOG" in os.environ else 0)
+            continue
+        ready.unregister(key.fileobj)
+        request = json.loads(key.fileobj.recv(4096) or "null")
+        if request and request["key"] == "held":
+            waiting.append((key.fileobj, request))
+            while len(waiting) >= int(os.environ["WAITS"]) or (waiting and "open" in values):
+                values["open"] = True
+                answer(*waiting.pop())
+        elif request:
+            answer(key.fileobj, request)
+"""
+
+
+@needs_namespaces
+class EmbeddedClient(Case):
+    def alone(self, steps, **variables):
+        self.write("server.py", SERVER)
+        kind = self.kind(speaks="ip", command=["/usr/bin/python3", "-S", "{here}/server.py"],
+                         ready={"port": 7000}, time_scale=1, environment=variables,
+                         client={"ok": {"ok": True},
+                                 "read": {"line": {"key": "{key}"}},
+                                 "write": {"line": {"key": "{key}", "value": "{value}"}}})
+        return self.scenario(kind, steps, "finish: {converge: false}", "nodes: 1")
+
+    @staticmethod
+    def at_once(count, key):
+        reads = ", ".join(f"get: {{client: r{n}, key: {key}, timeout: 9s}}" for n in range(count))
+        return f"parallel: [{reads}]"
+
+    def test_the_node_has_no_process_for_it(self):
+        for processes, verdict in (0, PASS), (1, FAIL):
+            scenario = self.alone(f"get: {{key: processes, value: clients{processes}}}")
+            self.write(scenario, (self.folder / scenario).read_text() + "checks: [no_crash]")
+            self.squall(verdict, "run", "--simulate", scenario)
+
+    def test_a_full_backlog_delays_its_requests_alike_in_each_run(self):
+        scenario = self.alone(self.at_once(6, "x"), BACKLOG="1")
+        logs = []
+        for _ in range(2):
+            self.squall(PASS, "run", "--simulate", scenario)
+            logs.append([(self.folder / "runs/latest" / name).read_text()
+                         for name in ("history.jsonl", "nodes/n1.jsonl")])
+        self.assertEqual(logs[0], logs[1])
+        times = [json.loads(line)["mono_us"] for line in logs[0][0].splitlines()]
+        self.assertGreater(times[-1] - times[0], 1_000_000)  # a SYN was sent again
+
+    def test_its_connections_do_not_count_against_the_users_limit_of_files(self):
+        files = 150
+        hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+        scenario = self.alone(self.at_once(files, "held"), WAITS=str(files))
+        done = subprocess.run(
+            [SQUALL, "run", "--simulate", scenario], cwd=self.folder, capture_output=True, text=True,
+            preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (files, hard)))
+        self.assertEqual(done.returncode, PASS, done.stdout + done.stderr)
