@@ -12,8 +12,10 @@ import signal
 import subprocess
 import sys
 import tempfile
+import time
 import urllib.request
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -25,6 +27,7 @@ RUN = ["run", "--simulate", "--keep", "always"]
 READERS = [["check", "--deep"], ["check", "--json"], ["logs"], ["logs", "--json"], ["report"]]
 Cost = tuple[float, int]  # CPU seconds and peak KiB
 Scenario = dict[str, object]
+Ask = Callable[[str, bytes | None], bytes]  # a path, and the body of a POST
 
 
 class Bench(NamedTuple):
@@ -108,17 +111,45 @@ def of_a_history(bench: Bench, factor: int) -> Iterator[tuple[str, Cost]]:
                                                               "history.jsonl", expected=1)
 
 
-def served(bench: Bench) -> Cost:
-    with bench.start(["serve", "runs"], subprocess.PIPE) as server:
+def served(bench: Bench, words: list[str], use: Callable[[Ask], object]) -> Cost:
+    with bench.start(words, subprocess.PIPE) as server:
         assert server.stdout
-        found = next(filter(None, (re.search(r"(http://\S+)#token=(\S+)", line)
+        found = next(filter(None, (re.search(r"(http://[^/]+)\S*#token=(\S+)", line)
                                    for line in server.stdout)))
-        request = urllib.request.Request(found[1].rstrip("/") + "/runs.json",
-                                         headers={"Authorization": f"Bearer {found[2]}"})
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as reply:
-            reply.read()
+
+        def ask(path: str, body: bytes | None) -> bytes:
+            request = urllib.request.Request(found[1] + path, body,
+                                             {"Authorization": f"Bearer {found[2]}"})
+            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as reply:
+                return bytes(reply.read())
+
+        use(ask)
         server.send_signal(signal.SIGTERM)
         return cost_of(server, None)
+
+
+def of_play(bench: Bench, factor: int) -> Iterator[tuple[str, Cost]]:
+    def play(ask: Ask) -> None:
+        for step in [b"{fault: partition, isolate: n1}", b"heal: all"] * 15 * factor:
+            ask("/play/do", step)
+            ask("/play.json", None)
+        ask("/play/finish", b"")
+        while not json.loads(ask("/play.json", None))["verdict"]:
+            time.sleep(0.08)  # as the page does
+
+    yield "play", served(bench, ["play", "--simulate", "--seed", str(bench.seed)], play)
+
+
+def of_a_suite(bench: Bench, factor: int) -> Iterator[tuple[str, Cost]]:
+    files = [bench.write(f"s{n}", {"steps": [{"sleep": "50ms"}]}) for n in range(100 * factor)]
+    yield "run --list", bench.cost("run", "--list", *files)
+    yield "run --markdown, with suite.html", bench.cost(*RUN, "--markdown", "suite.md", *files)
+
+
+def of_a_test(bench: Bench, factor: int, kind: str) -> Iterator[tuple[str, Cost]]:
+    steps = "squall step '{fault: delay, latency: 1ms}' && squall step 'heal: all'"
+    script = f"for i in $(seq {15 * factor}); do {steps} || exit 1; done"
+    yield "run --test", bench.cost(*RUN, "--kind", kind, "--test", script)
 
 
 def of_many_runs(bench: Bench, factor: int) -> Iterator[tuple[str, Cost]]:
@@ -126,7 +157,7 @@ def of_many_runs(bench: Bench, factor: int) -> Iterator[tuple[str, Cost]]:
     runs = str(30 * factor)
     yield "run --repeat --junit", bench.cost(*RUN, "--repeat", runs, "--junit", "junit.xml", file)
     yield "ls", bench.cost("ls", "runs")
-    yield "serve", served(bench)
+    yield "serve", served(bench, ["serve", "runs"], lambda ask: ask("/runs.json", None))
     yield "soak", bench.cost("soak", "--simulate", "--seed", str(bench.seed), "--seeds", runs,
                              "--out", "soaked")
     yield "merge", bench.cost("merge", "soaked")
@@ -161,8 +192,10 @@ def main() -> int:
             return of_a_run(bench, SERVER_SIZES[size](factor), "--kind", options.kind)
         return others[size](bench, factor)
 
-    others = {"history before a stale read": of_a_history, "runs in a folder": of_many_runs,
-              "steps of a failure": of_a_failure}
+    others: dict[str, Callable[[Bench, int], Iterator[tuple[str, Cost]]]] = {
+        "history before a stale read": of_a_history, "runs in a folder": of_many_runs,
+        "steps of a failure": of_a_failure, "scenarios of a suite": of_a_suite,
+        "steps in play": of_play, "steps of a test": partial(of_a_test, kind=options.kind)}
     worst = 0.0
     for size in [*SIZES, *SERVER_SIZES, *others]:
         if options.sizes and not any(text in size for text in options.sizes):
@@ -173,9 +206,9 @@ def main() -> int:
                 bench = Bench(os.path.abspath(options.squall), Path(folder), options.seed)
                 costs.append(list(rows(size, bench, factor)))
         for (command, usual), (_, large) in zip(*costs):
-            time, memory = large[0] / usual[0], large[1] / usual[1]
-            worst = max(worst, time, memory)
-            print(f"| {size} | `{command}` | {large[0]:.2f} | {time:.1f} | {large[1] >> 10} | "
+            cpu, memory = large[0] / usual[0], large[1] / usual[1]
+            worst = max(worst, cpu, memory)
+            print(f"| {size} | `{command}` | {large[0]:.2f} | {cpu:.1f} | {large[1] >> 10} | "
                   f"{memory:.1f} |", flush=True)
     print(f"\nworst ratio: {worst:.1f}")
     return int(worst > LIMIT)
