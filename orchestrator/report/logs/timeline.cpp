@@ -36,7 +36,9 @@ Timeline::Timeline(Options options, LogRequest request, Merge& merge, const Layo
 
 bool Timeline::print_until(raft::Time until) {
   while (const auto next = merge_.next(until)) {
-    const auto [event, change] = roles_.on_event(*next);
+    const WireRoles::Told told = roles_.on_event(*next);
+    const LogEvent& event = told.event;
+    const evidence::NodeEvent* change = told.change;
     const raft::Duration at = narrator_.since_start(event);
     if (at > request_.to || !tell(event, is_centre(event, at))) return false;
     // It has the line of its message, which is no second centre.

@@ -27,10 +27,12 @@ WireRoles::Told WireRoles::on_event(const LogEvent& event) {
   const auto* wire = std::get_if<evidence::OnWire>(&own.detail);
   const bool has_changed = wire != nullptr && is_changed_by(*wire, own.node, node);
   if (!node.is_shown) return {event};
+  const bool is_poll = std::holds_alternative<evidence::RoleChanged>(own.detail) ||
+                       std::holds_alternative<evidence::TermAdvanced>(own.detail);
+  if (is_poll && is_outdated(own, shown)) return {event, nullptr, &shown};
   // A poll that contradicts the messages may be of any term. A leader resigns without a message.
   if (std::holds_alternative<evidence::RoleChanged>(own.detail) && own.role != shown.role) {
     const bool has_term = polls_have_terms_ && own.has_role;
-    if (has_term && own.term.value < shown.term) return {event};
     if (shown.role == raft::Role::leader) shown.resign();
     // A leader without followers sends nothing.
     if (has_term && own.role == raft::Role::leader) {
@@ -39,8 +41,6 @@ WireRoles::Told WireRoles::on_event(const LogEvent& event) {
     }
     return {event};
   }
-  const bool is_poll = std::holds_alternative<evidence::RoleChanged>(own.detail) ||
-                       std::holds_alternative<evidence::TermAdvanced>(own.detail);
   if (is_poll && polls_have_terms_) return {event};
   with_term_ = own;
   with_term_.term = raft::Term{shown.term};
@@ -54,6 +54,19 @@ WireRoles::Told WireRoles::on_event(const LogEvent& event) {
   change_.detail = evidence::RoleChanged{
       before, std::string(has_won ? kWonOnWire : kShownOnWire), {}, {}, {}, 0};
   return {&with_term_, &change_};
+}
+
+// No status tells a candidate from a follower.
+bool WireRoles::is_outdated(const evidence::NodeEvent& poll,
+                            const replay::wire::Shown& shown) const {
+  const bool is_of_earlier_term = polls_have_terms_ && poll.term.value < shown.term;
+  const bool is_of_later_term = polls_have_terms_ && poll.term.value > shown.term;
+  const bool campaigns =
+      shown.role == raft::Role::candidate || shown.role == raft::Role::pre_candidate;
+  // A leader resigns without a message. A poll that got no answer has no term of its own.
+  const bool may_be_resignation = shown.role == raft::Role::leader && !poll.has_role;
+  const bool overlooks_campaign = campaigns && poll.role != raft::Role::leader && !is_of_later_term;
+  return overlooks_campaign || (is_of_earlier_term && !may_be_resignation);
 }
 
 bool WireRoles::is_changed_by(const evidence::OnWire& wire, raft::NodeId id, Node& node) {

@@ -25,6 +25,7 @@ class WireRoles {
   struct Told {
     LogEvent event;                               // with its node's term, if that is known
     const evidence::NodeEvent* change = nullptr;  // of role or term, at the line of the message
+    const replay::wire::Shown* newer = nullptr;   // than the poll that the event reports
   };
   // Call it with all events, in the order of their times.
   Told on_event(const LogEvent& event);
@@ -38,6 +39,7 @@ class WireRoles {
     std::optional<std::uint64_t> led{};  // the latest such term
   };
 
+  bool is_outdated(const evidence::NodeEvent& poll, const replay::wire::Shown& shown) const;
   static bool is_changed_by(const evidence::OnWire& wire, raft::NodeId id, Node& node);
 
   bool applies_ = false;

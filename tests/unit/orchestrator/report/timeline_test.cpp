@@ -111,6 +111,31 @@ TEST_F(TimelineTest, has_the_roles_and_terms_that_only_the_wire_shows) {
                                             Pair(follower, 1)));
 }
 
+TEST_F(TimelineTest, a_late_poll_does_not_undo_what_the_wire_has_shown) {
+  WireRoles roles;
+  evidence::RunStarted run;
+  run.offered = {"wire", "terms"};
+  const FaultEvent started = fault_event(0, run);
+  roles.on_event(&started);
+  const auto send = [&](node::WireType type) {
+    const NodeEvent event = node_event(n1, 0, evidence::OnWire{true, n2, 0, 0, {type, 3}});
+    roles.on_event(&event);
+  };
+  const auto role_after_poll = [&](std::uint64_t term) {
+    NodeEvent poll = node_event(n1, 0, evidence::RoleChanged{});
+    poll.role = raft::Role::follower;
+    poll.term = raft::Term{term};
+    poll.has_role = true;
+    const WireRoles::Told told = roles.on_event(&poll);
+    return told.newer != nullptr ? told.newer->role : poll.role;
+  };
+  send(node::WireType::request_vote);
+  EXPECT_EQ(role_after_poll(3), raft::Role::candidate);
+  send(node::WireType::append_entries);
+  EXPECT_EQ(role_after_poll(2), raft::Role::leader);
+  EXPECT_EQ(role_after_poll(3), raft::Role::follower);  // it has resigned
+}
+
 TEST_F(TimelineTest, wraps_long_texts_below_themselves) {
   const NodeEvent event = leads(n3, 0);
   EXPECT_EQ(shown(&event, {.width = 60}),
