@@ -218,7 +218,7 @@ class MissedWrite {
   }
 
   // A read is fresh only if a quorum has confirmed the leader after the request.
-  std::string confirmation_of_read() const {
+  std::string confirmation_of_read() {
     const NodeId node = read_.ended.node;
     const Found replies = group_.find(read_.invoked.at, read_.ended.at, [node](const Message& m) {
       return m.reached(node) && (m.answers_leader() || m.type == WireType::read_index_reply);
@@ -231,6 +231,9 @@ class MissedWrite {
     const bool is_old = sent && sent.last->at < read_.invoked.at;
     if (!is_old)
       return fmt::format("During the read it got {} from {}.", last.content(), name(last.peer));
+    clues_.push_back(
+        last.clue("old_reply", node,
+                  fmt::format("{} got {} from {}.", name(node), last.content(), name(last.peer))));
     return fmt::format(
         "During the read it got {} from {}. That was sent before the read, at {}, and cannot "
         "confirm it.",
@@ -251,10 +254,11 @@ class MissedWrite {
     const std::string value = node::is_of_register(read_.ended.op)
                                   ? " with " + evidence::in_quotes(read_.ended.value)
                                   : "";
+    const std::string confirmation = confirmation_of_read();
     clues_.push_back(
         {"read", read_.ended.node, read_.ended.at, read_.ended.where,
          fmt::format("{} answered {}{}. {} {}{}", name(read_.ended.node), call_text(read_), value,
-                     knowledge_of_reader(), confirmation_of_read(), leader)});
+                     knowledge_of_reader(), confirmation, leader)});
   }
 
   const Trace& trace_;
