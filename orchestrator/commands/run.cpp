@@ -209,12 +209,17 @@ bool has_variants(const std::vector<engine::ScenarioFile>& files) {
   return !files.front().variant.varied.empty();
 }
 
+constexpr const char* kSuitePage = "suite.html";
+
 // A few plain scenarios get none, because the console says all about them.
+bool gets_page(const std::vector<engine::ScenarioFile>& files, bool is_suite) {
+  return is_suite || has_variants(files) || engine::has_combinations(files);
+}
+
 void write_page(const engine::SuiteSummary& summary, const std::vector<engine::ScenarioFile>& files,
                 bool is_suite, std::chrono::system_clock::time_point began,
                 const engine::RunOptions& options, report::ConsoleLog& console) {
-  if (!is_suite && !has_variants(files) && !engine::has_combinations(summary)) return;
-  const fs::path page = options.out / "suite.html";
+  const fs::path page = options.out / kSuitePage;
   engine::make_folder_among_runs(page, options.out);
   const std::string html =
       report::html_page({engine::suite_page_data(summary, files, options, began)});
@@ -256,7 +261,7 @@ int report_suite(engine::SuiteResult result, const std::vector<engine::ScenarioF
   if (!is_suite) console.prose(engine::run_failures_line(summary));
   for (const std::string& note : summary.notes)
     console.prose(report::indented(note, 0));
-  if (options.keep != engine::Keep::never)
+  if (options.keep != engine::Keep::never && gets_page(files, is_suite))
     write_page(summary, files, is_suite, began, options, console);
   result.exit_code = write_markdown(summary, options, console);
   return write_junit(options.junit, result, skipped, console,
@@ -332,6 +337,7 @@ int run(engine::RunOptions options) {
   // If squall is killed, nobody may take an earlier report for that of this suite.
   if (std::error_code none; fs::is_regular_file(options.junit, none))
     std::ignore = engine::write_output(options.junit, "");
+  if (gets_page(*files, is_suite)) engine::remove_suite_page(options.out / kSuitePage);
   options.is_brief = engine::has_other_kind(options) && chosen > kMaxListed &&
                      scenario::kind_of(files->front().scenario.cluster.settings).speaks.is_binary();
   std::vector<std::string> notes;

@@ -61,7 +61,7 @@ std::unique_ptr<cluster::Cluster> make_cluster(const scenario::Scenario& scenari
 
 run::Origin origin_of(const ResolvedScenario& resolved, const ScenarioRunOptions& options) {
   return {options.simulate ? "simulated" : "processes", options.run_again, options.commit,
-          resolved.system};
+          resolved.system, options.settings};
 }
 
 std::chrono::microseconds wall_now() {

@@ -50,6 +50,7 @@ struct ScenarioRunOptions {
   Keep keep = Keep::always;
   std::string run_again;                   // the command line that repeats this run
   std::string commit = "unknown";          // the commit that squall was built from
+  std::vector<std::string> settings{};     // of --set, which tell the run from others of its file
   evidence::Observer* observer = nullptr;  // gets the evidence as the checks do
   std::function<void(int)> on_step{};      // gets its number at once; the observer may lag
   std::optional<run::Fork> fork{};
@@ -85,10 +86,10 @@ struct FinishedRun {
   std::filesystem::path page;     // report.html of a failed run that is kept; else empty
   std::string error;              // the harness error; empty if there was none
   bool has_endless_step = false;  // the error is a node::EndlessStep
-  int unmet_line = 0;           // in the scenario file, of an expectation that was not met; 0: none
-  bool was_too_slow = false;    // the simulation was cut for its real time
+  int unmet_line = 0;         // in the scenario file, of an expectation that was not met; 0: none
+  bool was_too_slow = false;  // the simulation was cut for its real time
   bool has_begun_steps = false;
-  bool is_beyond_kind = false;  // the nodes cannot do what a premise asks
+  bool is_beyond_kind = false;      // the nodes cannot do what a premise asks
   bool has_finished_early = false;  // after SIGINT; `exit_code` is that of its verdict
 };
 

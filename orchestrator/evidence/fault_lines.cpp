@@ -141,6 +141,7 @@ void list_fields(auto& line, MaybeConst<RunStarted> auto& e) {
   line.unless_default("takes_requests", e.takes_requests, true);
   line.unless_default("points", e.points);
   line.unless_default("clients_at", e.clients_at);
+  line.unless_default("settings", e.settings);
 }
 
 void list_fields(auto& line, MaybeConst<NodeStarted> auto& e) {

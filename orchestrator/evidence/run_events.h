@@ -66,6 +66,7 @@ struct RunStarted {
   bool takes_requests = true;
   std::vector<std::string> points{};       // that a pass must reach
   std::vector<raft::NodeId> clients_at{};  // the nodes to which c1, c2, ... are tied, in turn
+  std::vector<std::string> settings{};     // the options of its kind, and those of --set
 
   bool is_squall_node() const { return kind == "squall-node"; }
   unsigned offers() const;

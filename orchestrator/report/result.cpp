@@ -427,6 +427,10 @@ std::optional<ResultSummary> read_result(const std::filesystem::path& folder) {
   summary.check = f.has("cause") ? f.text("cause") : deciding_check(f.array("checks"));
   if (f.has("ended")) summary.ended = f.text("ended");
   summary.documented = amounts_in(f.array("checks"));
+  for (json::JsonValue check = f.array("checks").first(); check; check = check.next()) {
+    for (json::JsonValue rule = check.field("rules").first(); rule; rule = rule.next())
+      summary.rules.emplace_back(rule.text().value_or(""));
+  }
   evidence::Fields numbers = f.nested("numbers");
   summary.seconds = numbers.real("seconds");
   if (!verdict || !f.result()) return std::nullopt;

@@ -47,6 +47,7 @@ struct ResultSummary {
   bool harness_error = false;  // the environment failed, and nothing was judged
   bool simulated = false;
   std::vector<checks::Amount> documented{};  // of all checks
+  std::vector<std::string> rules{};          // that it has broken, if its release named them
   std::string ended{};                       // as in checks::Result
 };
 // Empty if the folder has no readable result.json: the run has not finished, or was cut short.

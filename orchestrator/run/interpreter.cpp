@@ -82,6 +82,10 @@ Output Interpreter::start(raft::Time now) {
     started.workload = scenario::name_of(scenario_.workload->type);
   started.promises = scenario::promises_of(scenario_);
   started.system = origin_.system;
+  started.settings = origin_.settings;
+  if (!std::ranges::any_of(origin_.settings,
+                           [](auto& one) { return one.starts_with("cluster.kind="); }))
+    started.settings.append_range(scenario::kind_of(scenario_.cluster.settings).server().chosen);
   started.points = scenario_.points;
   if (scenario_.workload) started.clients_at = scenario_.workload->at;
   started.takes_requests = scenario::offers(scenario_, scenario::can::kRequests);

@@ -25,6 +25,7 @@ struct Origin {
   std::string run_again;  // the command that repeats the run
   std::string commit;     // the commit that squall was built from
   std::string system{};
+  std::vector<std::string> settings{};
 };
 
 // Events that faults.jsonl records.

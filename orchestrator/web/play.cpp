@@ -14,6 +14,7 @@
 #include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/engine/suite/known_failures.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/report/html/page_data.h"
 #include "orchestrator/report/logs/merge.h"
@@ -73,6 +74,7 @@ class BrowserPlayer final : public run::Player {
     save_pause();
     const squall::Result<scenario::Step> step = played_.add(waiting_.front());
     if (!step) throw evidence::HarnessError("cannot save the step: " + step.error());
+    running_ = std::move(waiting_.front());
     waiting_.pop_front();
     evidence::write_file(file_, played_.text());
     as_run_.steps.push_back(*step);
@@ -114,6 +116,8 @@ class BrowserPlayer final : public run::Player {
     proxy::JsonLine json(out);
     json.field("simulated", options_.simulate).field("speed", speed_);
     json.field("busy", is_busy() || single_steps_ > 0).field("verdict", verdict_);
+    json.field("running", idle_since_ ? "" : running_).array("waiting", waiting_);
+    json.field("finishing", finishing_).field("rule", rule_).field("reason", reason_);
     json.field("run", run_).field("file", file_.string()).field("scenario", played_.text());
     json.raw("data", data_.json()).end_line();
     return out;
@@ -124,6 +128,9 @@ class BrowserPlayer final : public run::Player {
     finishing_ = true;
     add_events_until(raft::Time::max());
     verdict_ = checks::name_of(run.result.verdict);
+    const engine::BrokenRules broken = engine::rules_broken_in(run.result, run.reason.check);
+    rule_ = broken.empty() ? run.reason.check : broken.front().rule;
+    reason_ = engine::full_cause(run);
     run_ = fs::relative(run.folder, options_.out).string();
     save_pause();
     evidence::write_file(file_, played_.text());
@@ -184,6 +191,7 @@ class BrowserPlayer final : public run::Player {
   PlayScript played_;          // has the steps that have begun, and the pauses
   scenario::Scenario as_run_;  // without the pauses, like the evidence
   evidence::RunFolder folder_;
+  std::string running_;              // the last step that has begun, as it was typed
   std::deque<std::string> waiting_;  // for the end of the running step
   std::deque<std::vector<scenario::Step>> steps_;
   std::optional<report::Merge> merge_;
@@ -195,17 +203,16 @@ class BrowserPlayer final : public run::Player {
   raft::Time step_began_{};
   bool finishing_ = false;
   std::string verdict_;
+  std::string rule_;  // or the check, if the verdict is unknown
+  std::string reason_;
   std::string run_;
 };
 
-// Creates OUT/play-1.yaml, or the next file that does not exist.
-fs::path new_play_file(const fs::path& out, const std::string& text) {
-  fs::create_directories(out);
+// OUT/play-1.yaml, or the next file that does not exist.
+fs::path new_play_file(const fs::path& out) {
   for (unsigned number = 1;; ++number) {
     fs::path file = out / fmt::format("play-{}.yaml", number);
-    if (fs::exists(fs::symlink_status(file))) continue;
-    evidence::write_file(file, text);
-    return file;
+    if (!fs::exists(fs::symlink_status(file))) return file;
   }
 }
 
@@ -221,11 +228,13 @@ int play(const PlayOptions& options) {
   engine::prepare_kinds(*scenario);
   // The script names the kind with its variables, and is written anew after each step.
   if (engine::needs_private_copies(options.out)) ::umask(S_IRWXG | S_IRWXO);
-  const fs::path file = new_play_file(options.out, script.text());
+  const fs::path file = new_play_file(options.out);
   BrowserPlayer player(options, file);
   const WebServer server(options.out, options.port,
                          {std::bind_front(&BrowserPlayer::state, &player),
                           std::bind_front(&BrowserPlayer::act, &player)});
+  fs::create_directories(options.out);  // only now, since the port may be in use
+  evidence::write_file(file, script.text());
   report::standard_output().print(
       fmt::format("{}\nOpen this address to play. Your steps are saved in {}.\n", server.url(),
                   report::printable(file.string())));
@@ -242,8 +251,9 @@ int play(const PlayOptions& options) {
   if (!run.error.empty()) throw evidence::HarnessError(run.error);
   player.on_end(run);
   report::standard_output().print(report::printable_lines(
-      fmt::format("{}: {}\nrun it again: {}\n", checks::name_of(run.result.verdict),
-                  fs::proximate(run.folder).string(), how.run_again)));
+      fmt::format("{}: {}\n{}{}run it again: {}\n", checks::name_of(run.result.verdict),
+                  fs::proximate(run.folder).string(), run.reason.line,
+                  run.reason.line.empty() ? "" : "\n", how.run_again)));
   if (run.exit_code >= engine::kSignalled) return run.exit_code;
   return announce_and_wait("The page shows the report until Ctrl-C.\n");
 }

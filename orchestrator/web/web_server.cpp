@@ -13,6 +13,7 @@
 #include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/report/html/page.h"
 #include "orchestrator/web/limited_server.h"
+#include "orchestrator/web/run_list.h"
 #include "proxy/edge/blocked_signals.h"
 
 namespace web {
@@ -158,8 +159,9 @@ WebServer::WebServer(const fs::path& runs, std::uint16_t port, const LiveCluster
   server.Get(live.state ? "/|/play" : "/", [](const Request&, Response& response) {
     answer(response, report::html_page({}), kHtml);
   });
-  server.Get("/runs\\.json", behind(token, [runs](const Request&, Response& response) {
-               answer(response, engine::runs_json(runs), kJson);
+  server.Get("/runs\\.json", behind(token, [list = std::make_shared<RunList>(runs)](
+                                               const Request&, Response& response) {
+               answer(response, list->json(), kJson);
              }));
   server.Get("/report", behind(token, [runs](const Request& request, Response& response) {
                answer_report(runs, request, response);

@@ -175,7 +175,53 @@ class Report(InFolder):
         self.squall("report", "--out", "nowhere/page.html", code=3)
 
 
+class Suite(InFolder):
+    def setUp(self):
+        super().setUp()
+        self.page = pathlib.Path("runs/suite.html")
+
+    def suite(self, *words, code):
+        lines = self.squall("run", "--simulate", "--json", *words, code=code).splitlines()
+        results = [line for line in map(json.loads, lines) if line["event"] == "result"]
+        [data] = [line for line in self.page.read_text().splitlines() if line[:8] == '{"suite"']
+        return results, json.loads(data.split("</script>")[0])["suite"]
+
+    def test_a_known_rule_does_not_hide_a_new_one(self):
+        words = [HERE.parent / "scenarios/must_fail/lease_on_a_late_clock.yaml",
+                 "--set", "description=a,b"]
+        [first, _], page = self.suite(*words, code=1)
+        known, *others = first["rules"]
+        self.assertEqual((first["rule"], page["causes"][0]["signature"]), (known, known))
+        [result, _], again = self.suite(*words, "--known", known, code=1)
+        [cause] = again["causes"]
+        self.assertIn(result["rule"], others)
+        self.assertEqual((cause["signature"], again["cases"][0]["rules"][0]), (result["rule"],) * 2)
+        self.assertNotEqual(cause["message"], page["causes"][0]["message"])
+
+    def test_no_earlier_page_outlasts_a_suite_but_a_file_of_the_user_does(self):
+        words = ["guide/one_vote_per_term", "--set", "description=a,b"]
+        self.suite(*words, code=0)
+        self.squall("run", "--simulate", "--keep", "never", *words)
+        self.assertFalse(self.page.exists())
+        self.page.parent.mkdir(exist_ok=True)
+        self.page.write_text("mine")
+        self.squall("run", "--simulate", "--keep", "never", *words)
+        self.assertEqual(self.page.read_text(), "mine")
+
+
 class Serve(InFolder):
+    def test_it_follows_a_result_that_changes(self):
+        self.squall("run", "--simulate", "guide/one_vote_per_term", "--set", "description=a")
+        self.start("serve")
+        result = pathlib.Path("runs/latest/result.json")
+        text = result.read_text()
+        for change, verdict in (None, "pass"), (result.unlink, "unfinished"), (
+                lambda: result.write_text(text), "pass"):
+            if change:
+                change()
+            [run] = json.loads(self.ask("/runs.json")[1])["runs"]
+            self.assertEqual((run["verdict"], run["settings"]), (verdict, ["description=a"]))
+
     def test_it_shows_only_its_folder_only_to_its_own_pages_and_writes_nothing(self):
         for out in "runs", "private":
             self.squall("run", "--simulate", "--out", out, HERE / "stormy.yaml")
@@ -245,6 +291,12 @@ class Play(InFolder):
         played = self.squall("logs", "--just", "leader,vote,log,commit,client")
         self.squall("run", "--simulate", "runs/play-1.yaml")
         self.assertEqual(self.squall("logs", "--just", "leader,vote,log,commit,client"), played)
+
+    def test_a_busy_port_leaves_no_file(self):
+        os.mkdir("runs")
+        self.start("serve")
+        self.squall("play", "--simulate", "--port", self.port, code=3)
+        self.assertEqual(os.listdir("runs"), [])
 
     def test_a_repeated_restart_or_heal_does_nothing(self):
         self.start("play", "--simulate")

@@ -8,8 +8,6 @@
 
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/evidence/run_folder.h"
-#include "orchestrator/report/result.h"
-#include "proxy/wire/json.h"
 
 namespace engine {
 namespace {
@@ -89,32 +87,6 @@ fs::path current_run(const fs::path& runs) {
       newest = folder;
   }
   return newest;
-}
-
-std::string runs_json(const std::filesystem::path& runs) {
-  std::string out;
-  proxy::JsonLine json(out);
-  json.begin_array("runs");
-  for (const std::filesystem::path& folder : run_folders(runs)) {
-    json.begin_object().field("run", folder.lexically_relative(runs).string());
-    if (const auto run = run_started_in(folder)) {
-      // A number of JavaScript cannot hold every seed.
-      json.field("scenario", run->scenario).field("seed", std::to_string(run->seed));
-      json.field("cluster", run->cluster).field("commit", run->commit);
-      json.field("kind", run->kind);
-    }
-    if (const auto readable = evidence::format_of(folder).readable(); !readable) {
-      json.field("verdict", "error").field("check", readable.error());
-    } else if (const auto result = report::read_result(folder)) {
-      json.field("verdict", result->harness_error ? "error" : checks::name_of(result->verdict));
-      json.field("check", result->check).field("seconds", result->seconds);
-    } else {
-      json.field("verdict", "unfinished");
-    }
-    json.end_object();
-  }
-  json.end_array().end_line();
-  return out;
 }
 
 }  // namespace engine

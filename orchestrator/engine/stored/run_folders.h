@@ -27,7 +27,4 @@ bool is_live(const std::filesystem::path& folder);
 // The newest live run that has begun its log, unless RUNS/latest began later. Else that one.
 std::filesystem::path current_run(const std::filesystem::path& runs);
 
-// {"runs":[{"run","scenario","seed","cluster","commit","verdict","check","seconds"}, ...]}
-std::string runs_json(const std::filesystem::path& runs);
-
 }  // namespace engine

@@ -78,9 +78,13 @@ std::string heading_of_labels(const std::vector<Repetitions>& all) {
   return fmt::format("{}", fmt::join(names, ", "));
 }
 
+// A run that has passed has finished, even if it has no figure.
+std::size_t runs_cut_short(const Repetitions& one) {
+  return one.runs - std::max({one.elections.size(), one.median_latency.size(), one.passed()});
+}
+
 bool has_runs_cut_short(const Repetitions& one) {
-  const std::size_t passed = one.runs - one.failed_seeds.size();  // even if it has no figure
-  return std::max({one.elections.size(), one.median_latency.size(), passed}) < one.runs;
+  return runs_cut_short(one) > 0;
 }
 
 bool fails_without_randomness(const Repetitions& one) {
@@ -90,9 +94,12 @@ bool fails_without_randomness(const Repetitions& one) {
   return one.passed() < one.runs && std::ranges::any_of(one.varied, is_single_timeout);
 }
 
-// Below 10, a whole number says too little.
+// At least two digits of the mean must show.
 int digits_for(const Sample& sample, const Column& column) {
-  return sample.worst() < 10 ? std::max(column.digits, 1) : column.digits;
+  constexpr int kMaxDigits = 4;
+  const double mean = sample.mean();
+  const int needed = mean > 0 ? 1 - static_cast<int>(std::floor(std::log10(mean))) : 1;
+  return std::clamp(needed, column.digits, kMaxDigits);
 }
 
 std::string cell_of(const Sample& sample, const Column& column) {
@@ -115,7 +122,7 @@ std::vector<std::string> worst_of(const Repetitions& one) {
 }
 
 Comparison::Setting setting_of(const Repetitions& one, std::string label) {
-  Comparison::Setting setting{std::move(label), one.runs, one.failures};
+  Comparison::Setting setting{std::move(label), one.runs, one.failures, runs_cut_short(one)};
   for (const Column& column : kComparedColumns) {
     const Sample& sample = one.*column.sample;
     setting.values.push_back({sample.empty() ? std::nullopt : std::optional(sample.mean()),

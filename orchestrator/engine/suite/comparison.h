@@ -67,6 +67,7 @@ struct Comparison {
     std::string label;
     std::size_t runs = 0;
     std::size_t failures = 0;
+    std::size_t unfinished = 0;   // runs that the figures leave out
     std::vector<Value> values{};  // one for each of `figures`
   };
   std::vector<std::string> figures{};  // their headings

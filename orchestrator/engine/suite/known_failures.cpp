@@ -201,6 +201,29 @@ bool KnownFailures::covers(const BrokenRules& broken) const {
          std::ranges::all_of(broken, [this](const auto& one) { return lists(one); });
 }
 
+std::optional<checks::Result> KnownFailures::news_in(const checks::Result& result,
+                                                     std::string_view cause) const {
+  const BrokenRules broken = rules_broken_in(result, cause);
+  if (broken.empty() || !lists(broken.front()) || covers(broken)) return std::nullopt;
+  checks::Result news = result;
+  news.checks.clear();
+  news.why.clear();  // the clues explain the cause
+  for (const checks::CheckResult& check : result.checks) {
+    if (check.verdict != checks::Verdict::fail || covers(check.broken)) continue;
+    const auto is_new = [this](const checks::CheckResult& one) { return !lists(one.broken.at(0)); };
+    const auto further = std::ranges::find_if(check.further, is_new);
+    news.checks.push_back(is_new(check) || further == check.further.end() ? check : *further);
+    news.checks.back().name = check.name;
+    news.checks.back().further.clear();
+  }
+  return news;
+}
+
+BrokenRules KnownFailures::with_new_first(BrokenRules broken) const {
+  std::ranges::stable_partition(broken, [this](const auto& one) { return !lists(one); });
+  return broken;
+}
+
 std::string KnownFailures::unlisted_text(const BrokenRules& broken) const {
   std::string text;
   for (const checks::BrokenRule& one : broken) {

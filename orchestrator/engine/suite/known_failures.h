@@ -2,6 +2,7 @@
 // The rules that a run can break, and the failures that a user already knows of. Pure.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,6 +43,10 @@ class KnownFailures {
   // A known failure must not hide a new one, and nothing proves that one rule broke because another
   // did. So a run is known only if it has broken listed rules alone.
   bool covers(const BrokenRules& broken) const;
+  // The result with only the violations that the list lacks, the first of each check. Nothing
+  // if the list lacks the cause itself, or has them all.
+  std::optional<checks::Result> news_in(const checks::Result& result, std::string_view cause) const;
+  BrokenRules with_new_first(BrokenRules broken) const;
   // For each rule that the list lacks, a line that ends with its entry; empty if there are none, or
   // no list.
   std::string unlisted_text(const BrokenRules& broken) const;

@@ -60,7 +60,9 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
       const std::string folder = shell_quoted_path(folder_text(run.folder));
       console.prose(fmt::format("all checks: {} check {}\n", program(), folder));
       if (!run.page.empty()) console.prose(fmt::format("picture: {}/report.html\n", folder));
-      if (const std::string& where = run.reason.where; !where.empty())
+      if (const std::string& where =
+              record.proof.where.empty() ? run.reason.where : record.proof.where;
+          !where.empty())
         console.prose(fmt::format("timeline: {} logs {} --around {}\n", program(), folder, where));
       if (options.simulate)
         console.prose(fmt::format("look inside: {} debug {}\n", program(), folder));
@@ -98,20 +100,29 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
   console.json(line);
 }
 
-RunRecord::Proof proof_of(const FinishedRun& run) {
-  const checks::Result& result = run.result;
-  const auto check = std::ranges::find(result.checks, run.reason.check, &checks::CheckResult::name);
+RunRecord::Proof proof_of(const checks::Result& result, const report::Reason& reason) {
+  const auto check = std::ranges::find(result.checks, reason.check, &checks::CheckResult::name);
   if (check == result.checks.end() || check->broken.empty()) return {};
   const checks::Clue* clue = report::why::most_telling(result.why);
-  if (clue == nullptr) return {check->message, run.reason.where};
+  if (clue == nullptr) return {check->message, reason.where};
   if (check->broken.front().rule == checks::kUnmet.id)
-    return {clue->text + ' ' + check->message, run.reason.where, clue->id};
+    return {clue->text + ' ' + check->message, reason.where, clue->id};
   const checks::Rule* rule = checks::find_rule(check->broken.front().rule);
   const bool is_stall = rule != nullptr && rule->rule_class == checks::Rule::timing;
   const auto snapshot = std::ranges::find(result.why, "snapshot", &checks::Clue::id);
   const bool follows_snapshot = clue->id == "read" && snapshot != result.why.end();
-  return {check->message, run.reason.where, is_stall ? clue->id : "",
+  return {check->message, reason.where, is_stall ? clue->id : "",
           follows_snapshot ? snapshot->text + ' ' + clue->text : clue->text};
+}
+
+// A run with known and new failures is reported as the first of the new ones.
+void name_cause(const FinishedRun& run, const KnownFailures& known, RunRecord& record) {
+  const std::optional<checks::Result> news = known.news_in(run.result, run.reason.check);
+  const report::Reason reason = news ? report::reason_for(*news, run.folder) : run.reason;
+  record.check = reason.check;
+  record.broken = known.with_new_first(rules_broken_in(run.result, reason.check));
+  record.proof = proof_of(news ? *news : run.result, reason);
+  record.message = news ? record.proof.message : full_cause(run);
 }
 
 // To reach a point shows that its rule held only if a violation would have failed the run.
@@ -240,7 +251,7 @@ class Rounds {
     // The command that repeats a run names one file and its seed, and must get that seed.
     const bool may_retry = scenario::has_premise(file.scenario) && (!options_.seed || plan(1));
     for (unsigned tried = 1;; ++tried) {
-      if (auto done = perform_seed(record, file.scenario, may_retry && tried < kMaxSeeds, progress))
+      if (auto done = perform_seed(record, file, may_retry && tried < kMaxSeeds, progress))
         return *done;
       record.seed += options_.repeat;  // those in between belong to the other rounds
       record.run_again = command_for(options_, file, record.seed);
@@ -248,11 +259,13 @@ class Rounds {
   }
 
   // Nothing if another seed shall be tried.
-  std::optional<RunRecord> perform_seed(RunRecord record, scenario::Scenario scenario,
-                                        bool may_retry, RunProgress* progress) const {
+  std::optional<RunRecord> perform_seed(RunRecord record, const ScenarioFile& file, bool may_retry,
+                                        RunProgress* progress) const {
+    scenario::Scenario scenario = file.scenario;
     scenario.seed = record.seed;
     ScenarioRunOptions how{options_.simulate, options_.encoded, options_.out,
                            options_.keep,     record.run_again, options_.commit};
+    how.settings = settings_of(file.variant);
     how.progress = progress;
     how.surveys = options_.surveys;
     ServiceMeter meter;
@@ -276,8 +289,6 @@ class Rounds {
     record.figures.is_not_reached = run.exit_code == kUnknown && run.result.is_not_reached &&
                                     !record.figures.is_skipped && has_several_;
     record.not_understood = not_understood_in(run.result.operations);
-    record.broken = rules_broken_in(run.result, run.reason.check);
-    record.proof = proof_of(run);
     for (const checks::Clue& clue : run.clues)
       if (!clue.identity.empty()) record.exceptions.push_back(clue.identity);
     record.figures.steps = scenario::all_steps(scenario.steps).size();
@@ -291,6 +302,7 @@ class Rounds {
     const KnownFailures known =
         options_.known.for_run(run.options, run.faults.value_or(std::vector<std::string>{}),
                                fs::absolute(record.path, none).lexically_normal().string());
+    name_cause(run, known, record);
     record.figures.is_known = run.exit_code == kFail && known.covers(record.broken);
     print_end(run, scenario, record, known, options_, console);
     record.figures.has_endless_step = run.has_endless_step;
@@ -298,11 +310,9 @@ class Rounds {
     record.figures.was_too_slow = run.was_too_slow;
     record.caveats = text_of(from_source(run.clues, checks::Clue::Source::caveat));
     if (!options_.junit.empty()) record.tests = run.result.tests;
-    record.check = run.reason.check;
     record.documented = report::documented_text(report::documented_in(run.result));
     for (const checks::Growth& growth : run.result.growth)
       record.documented += growth.text + '\n';
-    record.message = full_cause(run);
     if (!run.folder.empty()) record.folder = folder_text(run.folder);
     return record;
   }

@@ -2,6 +2,8 @@
 #include "orchestrator/engine/suite/suite_page.h"
 
 #include <algorithm>
+#include <fstream>
+#include <iterator>
 #include <set>
 
 #include <fmt/chrono.h>
@@ -57,6 +59,8 @@ Json json_of_case(const SuiteSummary::Case& one, const fs::path& out) {
             {"name", one.name},
             {"topic", one.topic},
             {"outcome", SuiteSummary::kOutcomeNames.at(one.outcome)},
+            {"runs", one.runs},
+            {"passed_runs", one.passed_runs},
             {"reason", one.reason},
             {"rules", one.rules},
             {"aims_at", rules_with(one.named)},
@@ -141,6 +145,7 @@ Json json_of_comparison(const Comparison& comparison) {
     json["settings"].push_back({{"label", setting.label},
                                 {"runs", setting.runs},
                                 {"failures", setting.failures},
+                                {"unfinished", setting.unfinished},
                                 {"values", values}});
   }
   return json;
@@ -212,11 +217,19 @@ std::string suite_page_data(const SuiteSummary& summary, const std::vector<Scena
   return Json{{"suite", page}}.dump();
 }
 
-bool has_combinations(const SuiteSummary& summary) {
-  std::set<fs::path> files;
-  return std::ranges::any_of(summary.cases, [&files](const SuiteSummary::Case& one) {
+void remove_suite_page(const fs::path& page) {
+  std::error_code none;
+  if (!fs::is_regular_file(page, none)) return;
+  std::ifstream file(page);
+  const std::string text(std::istreambuf_iterator<char>(file), {});
+  if (text.contains("json\">\n{\"suite\":")) fs::remove(page, none);
+}
+
+bool has_combinations(const std::vector<ScenarioFile>& files) {
+  std::set<fs::path> with_parts;
+  return std::ranges::any_of(files, [&with_parts](const ScenarioFile& one) {
     const auto file = scenario::file_with_parts_of(one.path);
-    return file && !files.insert(*file).second;
+    return file && !with_parts.insert(*file).second;
   });
 }
 

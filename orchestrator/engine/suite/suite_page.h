@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <filesystem>
 #include <string>
 
 #include "orchestrator/engine/suite/suite.h"
@@ -14,7 +15,10 @@ namespace engine {
 std::string suite_page_data(const SuiteSummary& summary, const std::vector<ScenarioFile>& files,
                             const RunOptions& options, std::chrono::system_clock::time_point began);
 
+// It leaves any other file of that name.
+void remove_suite_page(const std::filesystem::path& page);
+
 // Whether the page would show a grid.
-bool has_combinations(const SuiteSummary& summary);
+bool has_combinations(const std::vector<ScenarioFile>& files);
 
 }  // namespace engine

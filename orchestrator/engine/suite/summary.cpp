@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -46,7 +47,9 @@ std::vector<Case> cases_of(const RunRecords& runs, const std::vector<SkippedScen
     Case one = case_of(run);
     one.has_run = true;
     Case& worst = by_path.try_emplace({run.path, one.name}, one).first->second;
+    const std::pair counts(worst.runs + 1, worst.passed_runs + (run.passed() ? 1 : 0));
     if (one.outcome < worst.outcome) worst = one;
+    std::tie(worst.runs, worst.passed_runs) = counts;
   }
   for (const SkippedScenario& one : skipped) {
     Case left_out{one.path, one.title(), one.topic, SuiteSummary::kSkipped, one.reason};

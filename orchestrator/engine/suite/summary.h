@@ -41,6 +41,7 @@ struct SuiteSummary {
     checks::PointCounts named{};  // as in the figures of that run
     checks::PointCounts reached{};
     std::vector<std::string> varied{};  // the settings of its variant in a comparison
+    std::size_t runs = 0, passed_runs = 0;
   };
   struct RuleRow {
     const checks::RaftRule* rule = nullptr;

@@ -73,4 +73,12 @@ squall::Result<std::vector<Variant>> variants_of(const std::vector<std::string>&
   return variants;
 }
 
+std::vector<std::string> settings_of(const Variant& variant) {
+  std::vector<std::string> settings = variant.overrides;
+  std::erase_if(settings, [&variant](const std::string& one) {
+    return one.starts_with("cluster.kind=") && !std::ranges::contains(variant.varied, one);
+  });
+  return settings;
+}
+
 }  // namespace engine

@@ -17,4 +17,7 @@ struct Variant {
 // In the order of the values, with the first list as the outermost. Without a list there is one.
 squall::Result<std::vector<Variant>> variants_of(const std::vector<std::string>& overrides);
 
+// The overrides that a list of runs shows. The kind has a column, unless it is what varies.
+std::vector<std::string> settings_of(const Variant& variant);
+
 }  // namespace engine

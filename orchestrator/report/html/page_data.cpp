@@ -71,7 +71,12 @@ void PageData::add(const LogEvent& event) {
     options_.focus = raft::Duration(now_);
   }
   const WireRoles::Told told = roles_.on_event(event);
+  const std::size_t earlier_rows = events_.size();
   std::visit([this](const auto* e) { on(*e); }, told.event);
+  if (told.newer != nullptr && events_.size() > earlier_rows) {
+    events_.back().role = told.newer->role;
+    events_.back().term = told.newer->term;
+  }
   narrator_.on_event(told.event);
   if (told.change != nullptr) on(*told.change);
   record_workload(event);
@@ -231,6 +236,7 @@ void PageData::on(const evidence::NetworkEvent& event) {
 void PageData::on(const evidence::FaultEvent& event) {
   if (const auto* run = std::get_if<evidence::RunStarted>(&event.detail)) {
     nodes_ = run->nodes;
+    settings_ = run->settings;
     if (!run->is_squall_node()) system_ = printable(run->system.empty() ? run->kind : run->system);
   }
   is_finishing_ = is_finishing_ || std::holds_alternative<evidence::Finishing>(event.detail);
@@ -366,7 +372,9 @@ std::string PageData::json(const std::vector<std::string>& damage) const {
   std::string out;
   proxy::JsonLine line(out);
   line.field("squall", 1).raw("result", result_).field("nodes", nodes_).field("duration", duration);
-  line.field("system", system_);
+  line.field("system", system_).array("settings", settings_, [](const std::string& one) {
+    return printable(one);
+  });
   if (!folder_.empty()) line.field("folder", printable(folder_));
   if (limit_ != INT64_MAX) line.field("events_until", limit_);
   line.begin_array("details")

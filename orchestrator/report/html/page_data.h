@@ -123,6 +123,7 @@ class PageData {
   std::size_t kept_ = 0;            // rows before details_from_
 
   unsigned nodes_ = 0;
+  std::vector<std::string> settings_;
   std::string system_;  // under test; empty for squall's own Raft
   std::map<raft::NodeId, NodePicture> pictures_;
   std::deque<EventRow> events_;

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/engine/output/run_again.h"
+#include "orchestrator/engine/suite/variants.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
@@ -58,6 +59,7 @@ engine::ScenarioRunOptions run_options(const SearchOptions& options, std::string
           .keep = options.keep,
           .run_again = std::move(run_again),
           .commit = options.commit,
+          .settings = engine::settings_of({.overrides = options.overrides}),
           .surveys = options.surveys};
 }
 

@@ -103,18 +103,6 @@ std::string signature_of_unknown(const checks::CheckResult& check) {
   return fmt::format("{}: {}", check.name, words.substr(0, end));
 }
 
-// A run with known and new failures counts, and is shrunk, as the first of the new ones.
-report::Reason reason_to_report(const engine::FinishedRun& run,
-                                const engine::KnownFailures& known) {
-  checks::Result news = run.result;
-  std::erase_if(news.checks, [&](const checks::CheckResult& check) {
-    return check.verdict != checks::Verdict::fail || known.covers(check.broken);
-  });
-  const bool has_reason =
-      std::ranges::contains(news.checks, run.reason.check, &checks::CheckResult::name);
-  return has_reason || news.checks.empty() ? run.reason : report::reason_for(news, run.folder);
-}
-
 // The checks that need the finish cannot pass a run that was cut short, but the others do.
 std::string account_of_interrupted(const checks::Result& result) {
   std::string text;
@@ -157,15 +145,15 @@ Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& list
   if (run.faults) trial.faults = *run.faults;
   trial.options = run.options;
   const engine::KnownFailures known = listed.for_run(trial.options, trial.faults);
-  const report::Reason reason = reason_to_report(run, known);
+  // A run with known and new failures counts, and is shrunk, as the first of the new ones.
+  const std::optional<checks::Result> news = known.news_in(run.result, run.reason.check);
+  const report::Reason reason = news ? report::reason_for(*news, run.folder) : run.reason;
   trial.check = reason.check;
   trial.reason = reason.line;
   trial.where = reason.where;
   trial.account = report::short_account(run.result, run.folder, false) + engine::text_of(run.clues);
-  trial.broken = engine::rules_broken_in(run.result, trial.check);
+  trial.broken = known.with_new_first(engine::rules_broken_in(run.result, trial.check));
   trial.is_known = known.covers(trial.broken);
-  std::stable_partition(trial.broken.begin(), trial.broken.end(),
-                        [&](const auto& rule) { return !known.lists(rule); });
   for (const checks::BrokenRule& rule : trial.broken)
     trial.signatures.push_back(engine::signature_of(rule));
   for (const checks::CheckResult& check : run.result.checks) {

@@ -56,8 +56,8 @@ TEST(SuitePage, a_grid_has_the_parts_of_its_file_in_their_order) {
   std::ofstream(folder.path() / "f.yaml") << "parts: {how: {z: {}, a: {}}, when: {x: {}, y: {}}}\n";
   const RunRecords runs{run_of(folder.path() / "f/a-y.yaml", kFail),
                         run_of(folder.path() / "f/z-y.yaml", kPass)};
-  EXPECT_TRUE(has_combinations({runs, {}, kFail}));
-  EXPECT_FALSE(has_combinations({{runs[0]}, {}, kFail}));
+  EXPECT_TRUE(has_combinations({{runs[0].path, {}}, {runs[1].path, {}}}));
+  EXPECT_FALSE(has_combinations({ScenarioFile{runs[0].path, {}}}));
   json page = page_of(runs);
   EXPECT_EQ(page["grids"][0]["dimensions"][0]["parts"], json::array({"z", "a"}));
   EXPECT_EQ(page["cases"][0]["parts"], json::array({"a", "y"}));
@@ -72,6 +72,9 @@ TEST(SuitePage, a_plot_has_only_figures_that_were_measured) {
   runs[2].variant = 1;
   json settings = page_of(runs)["comparison"]["settings"];
   EXPECT_EQ(settings[0]["values"][0]["text"], "2.00 ± 1.41");
+  for (RunRecord& run : runs)
+    run.figures.service.p99_ms = 0.034;
+  EXPECT_EQ(page_of(runs)["comparison"]["settings"][0]["values"][4]["text"], "0.034 ± 0.000");
   EXPECT_TRUE(settings[1]["values"][0]["mean"].is_null());
 }
 
