@@ -52,6 +52,7 @@ export const pageTest = (name, body, options = {}) => test(name, async (context)
   page.on("pageerror", (error) => errors.push(error.stack));
   page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
   page.on("request", (request) => allowed.some((url) => request.url().startsWith(url)) || errors.push(request.url()));
+  const stopServers = () => Promise.all(servers.splice(0).map((server) => server.kill() && once(server, "exit")));
   const tools = {
     page,
     note: (text) => context.diagnostic(text),
@@ -66,10 +67,13 @@ export const pageTest = (name, body, options = {}) => test(name, async (context)
       assert.deepEqual(errors, []);
       await page.waitForFunction(() => window.squall && squall.panels.every(({live, box}) => live || box.querySelector(".uplot")));
     },
-    async serve(...words) {
+    // Ends the server, and returns the address of a new one.
+    async restart(...words) {
+      await stopServers();
       servers.push(spawn(program, words, {cwd: folder, stdio: ["ignore", "pipe", "inherit"]}));
-      await tools.open(/http\S+/.exec(await once(servers.at(-1).stdout, "data"))[0]);
+      return /http\S+/.exec(await once(servers[0].stdout, "data"))[0];
     },
+    serve: async (...words) => tools.open(await tools.restart(...words)),
     async accessible() {
       await page.evaluate(require("axe-core").source);
       const {violations} = await page.evaluate(() => axe.run({resultTypes: ["violations"]}));
@@ -87,7 +91,7 @@ export const pageTest = (name, body, options = {}) => test(name, async (context)
     await body(tools);
   } finally {
     await page.close();
-    await Promise.all(servers.map((server) => server.kill() && once(server, "exit")));
+    await stopServers();
     assert.deepEqual(errors, []);
   }
 });

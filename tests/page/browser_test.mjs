@@ -27,7 +27,7 @@ await pageTest("a wrong Raft: the page opens at the first wrong step and walks i
   await t.open(t.page.url());
   assert.equal(await t.panel(selected), message);
   await t.page.keyboard.type("w");
-  assert.match((await t.texts(".effects li")).join(), /request_vote_reply \(term \d, yes\)/);
+  assert.match((await t.texts(".effects li")).join(), /request_vote_reply \(term \d, granted\)/);
   await t.press("Copy Mermaid");
   assert.match(await t.page.evaluate(() => navigator.clipboard.readText()), /^```mermaid\nsequenceDiagram[^]*n\d->>n\d: [^]*grants its vote.*\n```\n$/);
   const [download] = await Promise.all([t.page.waitForEvent("download"), t.page.getByText("Save SVG").click()]);

@@ -19,7 +19,7 @@ await pageTest("a comparison opens at the vote, and names its halves", async (t)
   await t.open(report(wrong, correct));
   await t.picture("comparison");
   assert.match((await t.texts(".difference .halves p")).join("\n"),
-    /n3 → n1 request_vote_reply \(term \d, yes\)\n.*n3 → n1 request_vote_reply \(term \d, no\)/);
+    /n3 → n1 request_vote_reply \(term \d, granted\)\n.*n3 → n1 request_vote_reply \(term \d, denied\)/);
   assert.deepEqual(await t.texts(".difference code"), [wrong, correct]);
   assert.deepEqual(await t.texts(".run .label"), [wrong, correct]);
   await t.accessible();
@@ -49,7 +49,7 @@ await pageTest("the wrong vote leads back to its request and the restart", async
   await t.open(report(correct));
   await t.page.getByText(/becomes leader of term 3/).click();
   assert.match((await t.texts(".chain li")).join("\n"),
-    /becomes leader.*\n.*request_vote_reply \(term 3, yes.*\n.*request_vote \(term 3.*\n.*is candidate.*\n.*lost/);
+    /becomes leader.*\n.*request_vote_reply \(term 3, granted.*\n.*request_vote \(term 3.*\n.*is candidate.*\n.*lost/);
 });
 
 await pageTest("a new commit index leads back to an acknowledgement", async (t) => {
@@ -102,5 +102,91 @@ await pageTest("a cited line scrolls the timeline into view", async (t) => {
   await t.page.locator(".proof button").first().click();
   assert.equal(await isInView(), true);
 }, {viewport: {width: 1280, height: 600}});
+
+async function found(t, text) {
+  await t.page.getByRole("searchbox").fill(text);
+  await t.page.keyboard.press("Escape");
+  return t.texts(".found li span");
+}
+
+await pageTest("the filter finds each word of each row", async (t) => {
+  await t.open(failure);
+  const votes = await found(t, "request_vote_reply →");
+  assert.equal((await found(t, "granted →")).length + (await found(t, "denied →")).length, votes.length);
+  for (const word of ["partition", "put"]) assert.ok((await found(t, word)).some((text) => text.includes(word)), word);
+  const missed = await t.panel(({run, filter}) => ["marks", "events", "messages", "operations"].flatMap((table) =>
+    Array.from({length: run.countOf(table)}, (_, row) => ({table, row})).filter((one) => {
+      const words = run.sentenceOf(one).split(" ").filter((word) => !/^n\d+$/.test(word));
+      return !new filter.constructor(run, words.join(" ")).first(Infinity).some((other) => other.table === table && other.row === one.row);
+    }).map((one) => run.sentenceOf(one))));
+  assert.deepEqual(missed, []);
+});
+
+await pageTest("no card of a comparison covers another", async (t) => {
+  await t.open(report(wrong, correct));
+  await t.page.locator(".checks summary").first().click();
+  const boxes = await t.page.locator(".card").evaluateAll((cards) => cards.map((card) => card.getBoundingClientRect().toJSON()));
+  const overlap = (a, b) => a !== b && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  assert.deepEqual(boxes.filter((a) => boxes.some((b) => overlap(a, b))), []);
+}, {viewport: {width: 1280, height: 800}});
+
+await pageTest("the link holds the chosen rule, and the first wrong step is that of the first", async (t) => {
+  const chosen = async () => [await t.texts(".violation [aria-pressed=true]"), await t.texts(".finding"), await t.panel(selected)];
+  await t.open(failure);
+  const first = await chosen();
+  await t.press("expectations");
+  const later = await chosen();
+  assert.notDeepEqual(later, first);
+  await t.page.waitForURL(/check=expectations/);
+  await t.open(t.page.url());
+  assert.deepEqual(await chosen(), later);
+  await t.press("First wrong step");
+  assert.deepEqual(await chosen(), first);
+});
+
+execute(program, ["run", "--simulate", "servers/etcd/stale_read_after_pause"], 1);
+const staleRead = `file://${latest()}/report.html`;
+
+await pageTest("cause and effect lead somewhere, or are disabled", async (t) => {
+  for (const url of [failure, staleRead]) {
+    for (const name of ["← Cause", "Effect →"]) {
+      await t.open(url);
+      const button = t.page.getByRole("button", {name});
+      let steps = 0;
+      for (; steps < 30 && await button.isEnabled(); steps++) {
+        const before = await t.panel((panel) => panel.run.placeOf(panel.selected));
+        await button.click();
+        assert.notEqual(await t.panel((panel) => panel.run.placeOf(panel.selected)), before);
+      }
+      assert.ok(steps < 30 && (steps > 0 || (url === staleRead && name === "Effect →")), `${name} ${steps}`);
+    }
+  }
+  const lines = await t.panel(({run, violation}) => violation.proof.map((one) => [one.clue?.clue, run.sentenceOf(one)]));
+  assert.match(lines.find(([clue]) => clue === "old_reply")[1], /heartbeat_reply/);
+});
+
+await pageTest("a lane has the role that the wire shows, and nothing from outside the view", async (t) => {
+  await t.open(staleRead);
+  const wrongRoles = await t.panel(({run}) => Array.from(run.messages.src, (node, row) => [node, row])
+    .filter(([node, row]) => run.isOfWire(row) && run.typeOf(row) === "append_entries" &&
+      run.roles[node].findLast(({from}) => from <= run.messages.at[row]).term < run.messages.term[row]));
+  assert.deepEqual(wrongRoles, []);
+  await t.panel(({run, view}) => view.set(run.duration - 2e5, run.duration));
+  const outside = await t.panel(({run, view, timeline}) => timeline.frame.segments.map((segment) => segment.at(-1))
+    .filter((one) => one.table === "operations" && run.spanOf(one).to < view.from));
+  assert.deepEqual(outside, []);
+});
+
+await pageTest("a phone shows the result of a filter and of a proof line", async (t) => {
+  const isInView = (selector) => {
+    const {top, bottom} = document.querySelector(selector)?.getBoundingClientRect() ?? {};
+    return top >= 0 && bottom <= innerHeight;
+  };
+  await t.open(failure);
+  await t.page.locator(".proof button").first().click();
+  await t.page.waitForFunction(isInView, ".inspector [aria-current=true]");
+  await t.page.getByRole("searchbox").fill("granted");
+  for (const selector of [".found li", "#controls input"]) await t.page.waitForFunction(isInView, selector);
+}, {viewport: {width: 390, height: 844}});
 
 await browser.close();

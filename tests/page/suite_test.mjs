@@ -147,4 +147,20 @@ await pageTest("suite: the plot has the table's numbers, and fits a narrow windo
   await t.accessible();
 }, {viewport: {width: 600, height: 800}});
 
+await pageTest("suite: each setting has a line and a rate, and unfinished runs are marked", async (t) => {
+  const timeouts = "cluster.election_timeout={min: 1s, max: 2s},{min: 4s, max: 8s},{min: 10s, max: 20s}";
+  writeFileSync(`${folder}/strict.yaml`, `{version: 1, name: strict, workload: {clients: 2, rate: 50},
+    steps: [wait_for: {leader: one, timeout: 4500ms}, sleep: 1s]}`);
+  await t.open(pageOf("timeouts", ["strict.yaml", "--repeat", "8", "--set", timeouts], 1));
+  const verdicts = (await t.texts("#comparison td:nth-child(2)")).filter((text) => text.includes("/"));
+  const passed = verdicts.map((text) => Number(/\d+/.exec(text)));
+  assert.ok(passed[0] === 8 && passed[1] > 0 && passed[1] < 8 && passed[2] === 0, `${passed}`);
+  const plot = t.page.locator("figure", {hasText: "elections"});
+  assert.deepEqual((await plot.locator("div").allTextContents()).map((text) => /(\d) of 8 ended early/.exec(text)?.[1]),
+    [undefined, `${8 - passed[1]}`, "8"]);
+  assert.equal(await plot.locator(".partial .mean").count(), 1);
+  assert.deepEqual((await t.texts(".rate")).sort(), passed.map((count) => `${count} of 8 passed`).sort());
+  assert.match((await t.texts(".finding"))[0], new RegExp(`^${8 + passed[1]} of 24 runs`));
+});
+
 await browser.close();

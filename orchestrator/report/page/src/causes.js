@@ -157,6 +157,9 @@ export function chainOf(run, one, most = 24) {
 
 // The first items that have this one as their cause.
 export function effectsOf(run, one, most = 8) {
+  // A server's line about a message has the effects of that message.
+  const told = one.table === "events" && run.kindOf(one.row) === "wire_message" && item("messages", run.events.message[one.row]);
+  if (told) return effectsOf(run, told, most).filter((other) => !same(other, one));
   const at = run.timeOf(one);
   const arrival = one.table === "messages" ? run.endOf("messages", one.row) : at;
   const near = (table, first, count) => Array.from({length: Math.min(count, run[table].count - first)}, (_, i) => item(table, first + i));

@@ -16,13 +16,18 @@ export function addControls(panels, onFilter = () => {}) {
     for (const one of panels) if (one.filter.text !== text.trim()) one.load(one.run, text);
     onFilter();
   }
-  input.oninput = whenQuiet(setFilter);
+  input.oninput = whenQuiet(() => {
+    setFilter();
+    if (input.value) panel.revealMatches();
+  });
   input.onkeydown = (event) => {
     if (event.key !== "Enter" && event.key !== "Escape") return;
     event.preventDefault();  // Escape would clear the filter
     setFilter();
     if (event.key === "Enter") panel.step(1);
-    panel.timeline.canvas.focus();
+    panel.timeline.canvas.focus({preventScroll: true});
+    if (panel.selected) panel.reveal();
+    else panel.revealMatches();
   };
   const failing = () => [panel, ...panels].find(({violation}) => violation);
   function showWrongStep() {

@@ -50,7 +50,7 @@ export class Frame {
   time(x) { return this.from + (x - kLeft) * this.perPixel; }
   y(node) { return this.top + (node - 0.5) * this.lane; }
   sees({from, to}) { return Math.min(to, this.run.duration) >= this.from && from <= this.to; }
-  // The left edge and the width of the visible part of a span.
+  // The left edge and the width of the visible part of a span. Precondition: sees() it.
   across({from, to}) {
     const x = Math.max(kLeft, this.x(from));
     return [x, Math.max(1.5, Math.min(this.width, this.x(to)) - x)];

@@ -12,6 +12,8 @@ import {clock} from "./view.js";
 const kMost = 200;  // lines of a list
 const kOutputLines = 6;
 
+const enabledIf = (target, made) => Object.assign(made, {disabled: !target});
+
 function turningPoints(run) {
   const isOne = (row) => run.kindOf(row) === "role_changed" ? run.events.role[row] === kLeader
     : ["timed_out", "vote_denied", "log_truncated", "snapshot_installed"].includes(run.kindOf(row));
@@ -62,11 +64,12 @@ export function inspector(panel) {
   const effects = effectsOf(run, selected);
   const output = outputBefore(run, selected);
   const steps = story(run, chain);
-  const clues = panel.violation?.proof.filter(({clue}) => clue) ?? [];
+  const {clues} = panel;
   const earlier = clues.slice(0, clues.findLastIndex((one) => same(one, selected)) + 1).reverse();
   const place = selected.table === "messages" ? `${clock(run.timeOf(selected))} --messages` : run.placeOf(selected);
   return [
-    element("p.tools", button("← Cause", () => panel.back(), {title: "b"}), button("Effect →", () => panel.forth(), {title: "f"}),
+    element("p.tools", enabledIf(panel.cause, button("← Cause", () => panel.back(), {title: "b"})),
+      enabledIf(panel.effect, button("Effect →", () => panel.forth(), {title: "f"})),
       button("Zoom in", () => panel.closeUp(), {title: "z"}), button("Close", () => panel.select(null), {title: "Escape"})),
     earlier.length > 0 ? list("chain", "Why: what led here, the latest first", earlier)
       : list("chain", "Why: each line happened because of the next", chain, (one) => panel.walkTo(one)),

@@ -10,6 +10,8 @@ export const kRoles = ["follower", "pre-candidate", "candidate", "leader"];
 export const kLeader = 3;
 export const kOk = 1;
 const kOutcomes = ["no answer", "ok", "failed", "outcome unknown"];
+const kVoteAnswers = ["denied", "granted"];
+const kOtherAnswers = ["rejected", "accepted"];
 const kFirstWireId = 1e9;
 const kOutputReach = 20000;  // rows that the search for printed lines looks at
 
@@ -26,6 +28,8 @@ export const item = (table, row) => row >= 0 ? {table, row} : null;
 export const same = (a, b) => a?.table === b?.table && a?.row === b?.row;
 
 export class Run {
+  #operationsByEnd;
+
   constructor(data) {
     this.data = data;
     this.result = data.result ?? {};
@@ -58,6 +62,14 @@ export class Run {
   timeOf({table, row}) {
     return table === "marks" ? this.marks[row].at : table === "operations" ? this.endOf(table, row) : this[table].at[row];
   }
+  countOf(table) { return table === "marks" ? this.marks.length : this[table].count; }
+  // The item that has this place in its table by timeOf().
+  inTimeOrder(table, place) {
+    if (table !== "operations") return item(table, place);
+    this.#operationsByEnd ??= Int32Array.from({length: this.operations.count}, (_, row) => row)
+      .sort((a, b) => this.endOf(table, a) - this.endOf(table, b) || a - b);
+    return item(table, this.#operationsByEnd[place]);
+  }
   // An operation and a test take time.
   spanOf(one) {
     const test = one.table === "marks" && this.tests.find(({row}) => row === one.row);
@@ -85,11 +97,18 @@ export class Run {
     const [term, index, itsTerm, entries, commit, granted] =
       ["term", "log_index", "log_term", "entries", "commit_index", "granted"].map((name) => this.messages[name][row]);
     const fields = [`term ${term}`];
-    if (granted >= 0) fields.push(granted ? "yes" : "no");
+    if (granted >= 0) fields.push((this.typeOf(row).includes("vote") ? kVoteAnswers : kOtherAnswers)[granted]);
     if (entries >= 0) fields.push(`${entries} ${entries === 1 ? "entry" : "entries"} after ${index} of term ${itsTerm}`, `commit ${commit}`);
     else if (itsTerm >= 0) fields.push(`last entry ${index} of term ${itsTerm}`);
     else if (index >= 0) fields.push(`index ${index}`);
     return this.typeOf(row) + (term >= 0 ? ` (${fields.join(", ")})` : "");
+  }
+  // The sentences of messages with the same form differ only in their numbers.
+  formOf(row) {
+    const {type, fate, took, term, log_index: index, log_term: itsTerm, entries, granted} = this.messages;
+    const fields = term[row] < 0 ? 0 : 1 + (granted[row] + 1) + 3 * (entries[row] >= 0 ? 3 + (entries[row] === 1) : itsTerm[row] >= 0 ? 2 : +(index[row] >= 0));
+    const unit = took[row] < 0 ? 3 : (took[row] >= 1e3) + (took[row] >= 1e6);
+    return ((type[row] * this.data.fates.length + fate[row]) * 16 + fields) * 4 + unit;
   }
   #messageText(row) {
     const {fate, reason, rule} = this.fateOf(row);

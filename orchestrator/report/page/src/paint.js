@@ -233,8 +233,9 @@ export function events(f) {
 
 // An operation that did not succeed is taller.
 function operationBar(f, row, colour, share, alpha) {
-  const {at, client} = f.run.operations;
-  const [[x, width], y] = [f.across({from: at[row], to: f.run.endOf("operations", row)}), f.clientY[client[row]]];
+  const span = f.run.spanOf(item("operations", row));
+  if (!f.sees(span)) return;
+  const [[x, width], y] = [f.across(span), f.clientY[f.run.operations.client[row]]];
   f.box(colour, x, y - f.client * share / 2, width, f.client * share, alpha);
   f.segments.push([x, y, x + width, y, item("operations", row)]);
 }
@@ -246,7 +247,7 @@ export function operations(f, unsuccessful) {
   for (const rows of f.run.byClient) {
     const open = (time) => search(rows.length, (i) => at[rows[i]], time) - 1;
     for (let i = Math.max(0, open(f.from)); at[rows[i]] <= f.to; i = Math.max(i + 1, open(at[rows[i]] + gap))) {
-      if (outcome[rows[i]] === kOk && sees(rows[i])) operationBar(f, rows[i], "good", 0.4, 0.55);
+      if (outcome[rows[i]] === kOk) operationBar(f, rows[i], "good", 0.4, 0.55);
     }
   }
   for (const row of unsuccessful.filter(sees).slice(-3000)) operationBar(f, row, outcome[row] === 2 ? "bad" : "candidate", 0.7, 0.6);

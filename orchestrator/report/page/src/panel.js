@@ -14,10 +14,13 @@ import {checksOf, testsOf, verdictOf} from "./verdict.js";
 import {View} from "./view.js";
 import {WorkloadPicture} from "./workload.js";
 
+const kNarrow = "(max-width: 1000px)";  // as in style.css
+
 export class Panel {
   selected = null;
   chain = [];  // of causes; it contains the selected item
   onSelect = () => {};
+  onViolation = () => {};
 
   // A live panel has no verdict, and gets newer versions of its run.
   constructor(run, parent, live = false) {
@@ -29,8 +32,8 @@ export class Panel {
     this.inspector = element("div.card.inspector", {tabindex: -1});
     this.status = element("output.unseen");
     this.box = element("section.run", !live && verdictOf(this), element("div.work",
-      element("div.card", this.timeline.box, this.workload?.box, this.replicas?.box, this.film, !live && new Plots(run, this.view).box), this.inspector),
-      !live && resourcePlots(run.data), !live && faultEffects(run, this.view), !live && testsOf(run), !live && checksOf(run), this.status);
+      element("div.card.views", this.timeline.box, this.workload?.box, this.replicas?.box, this.film, !live && new Plots(run, this.view).box), this.inspector),
+      element("div.appendix", !live && [resourcePlots(run.data), faultEffects(run, this.view), testsOf(run), checksOf(run)], this.status));
     parent.append(this.box);
     this.load(run);
   }
@@ -58,18 +61,39 @@ export class Panel {
     if (line && (line.top < top || line.bottom > bottom)) this.inspector.scrollTop += line.top - (top + bottom) / 2;
     this.onSelect();
   }
-  // For controls that lie far from the timeline.
-  reveal() { this.timeline.canvas.parentNode.scrollIntoView({block: "nearest"}); }
+  // For controls that lie far from the timeline. In a narrow window the inspector lies below it.
+  reveal() {
+    this.timeline.canvas.parentNode.scrollIntoView({block: "nearest"});
+    if (matchMedia(kNarrow).matches) this.inspector.querySelector("[aria-current=true]")?.scrollIntoView({block: "nearest"});
+  }
+  revealMatches() { this.inspector.querySelector(".found")?.previousElementSibling.scrollIntoView({block: "nearest"}); }
+
+  // The clues of the failure, if the selected item is one. They take the place of its causes.
+  get clues() {
+    const clues = this.violation?.proof.filter(({clue}) => clue) ?? [];
+    return clues.some((one) => same(one, this.selected)) ? clues : [];
+  }
+  #clueBeside(step) {
+    const {clues, selected} = this;
+    return clues[step < 0 ? clues.findIndex((one) => same(one, selected)) - 1 : clues.findLastIndex((one) => same(one, selected)) + 1];
+  }
+  // Where back() and forth() lead; null if nowhere.
+  get cause() { return this.selected && (this.#clueBeside(-1) ?? causeOf(this.run, this.selected)); }
+  get effect() {
+    const later = this.chain[this.chain.findIndex((one) => same(one, this.selected)) - 1];
+    return this.selected && (later ?? this.#clueBeside(1) ?? effectsOf(this.run, this.selected)[0] ?? null);
+  }
   back() {
-    const cause = this.selected && causeOf(this.run, this.selected);
+    const {cause} = this;
     if (!cause) return;
+    if (cause.clue) return this.select(cause);
     if (!this.chain.some((one) => same(one, cause))) this.chain.push(cause);
     this.walkTo(cause);
   }
   forth() {
-    const at = this.chain.findIndex((one) => same(one, this.selected));
-    if (at > 0) this.walkTo(this.chain[at - 1]);
-    else if (at === 0) this.select(effectsOf(this.run, this.selected)[0] ?? this.selected);
+    const {effect} = this;
+    if (this.chain.some((one) => same(one, effect))) this.walkTo(effect);
+    else if (effect) this.select(effect);
   }
   // To the next or previous item that the filter keeps.
   step(direction) {
@@ -84,8 +108,15 @@ export class Panel {
     const [from, to] = [Math.min(...times), Math.max(...times)];
     this.view.centre((from + to) / 2, Math.max(1500, (to - from) * 2));
   }
-  showViolation(violation = this.violation) {
+  // The one whose proof is listed and drawn.
+  chooseViolation(violation = this.run.violations[0]) {
     this.violation = violation;
+    this.onViolation();
+    this.walkTo(this.selected);
+  }
+  showViolation(chosen) {
+    this.chooseViolation(chosen);
+    const {violation} = this;
     if (!violation?.proof.length) return;
     const {run} = this;
     const times = [...violation.proof, ...chainOf(run, violation.wrong)].flatMap((one) => [run.spanOf(one).from, run.spanOf(one).to]);

@@ -7,6 +7,7 @@ import {kRoles, Run} from "./model.js";
 import {Panel} from "./panel.js";
 import {reportLink} from "./runs.js";
 import {ask} from "./token.js";
+import {partsOf} from "./verdict.js";
 import {clock} from "./view.js";
 
 const kWindow = 2.5e6;  // microseconds on the timeline at normal speed
@@ -16,6 +17,13 @@ const kClusterSteps = {
   "Delay 40 ms": fault("delay, latency: 40ms, jitter: 20ms"), "Duplicate": fault("duplicate, percent: 50, latency: 30ms"), "Heal all": "heal: all",
 };
 const setText = (box, text) => box.textContent === text || fill(box, text);
+
+// Steps run one after the other, and the run finishes after the last.
+function queueText({running, waiting, finishing, verdict}) {
+  if (verdict || !running) return finishing && !verdict ? "Finishing." : "";
+  const next = [...waiting, finishing && "the finish"].filter(Boolean);
+  return `Running: ${running}${next.length ? `. Waiting for it: ${next.join("; ")}` : ""}`;
+}
 
 // After the first click of a double click, another button may have taken the place of this one.
 const stepButton = (text, act, step, attributes = {}) => button(text, ({detail}) => detail > 1 || act("do", step), {title: step, ...attributes});
@@ -46,7 +54,8 @@ class Play {
     const act = (verb, argument) => this.#act(verb, argument);
     this.time = element("time.now");
     this.error = element("p.note", {role: "alert"});
-    this.end = element("p.tools");
+    this.end = element("div.end");
+    this.queue = element("p.soft.queue", {role: "status"});
     this.faults = element("p.tools.faults");
     this.script = element("pre");
     this.cards = run.nodes.map((node) => nodeCard(node, act));
@@ -67,7 +76,7 @@ class Play {
         button("Finish and judge", () => act("finish"))),
       element("div.nodes", this.cards.map(({box}) => box)),
       element("form.tools", {onsubmit}, Object.entries(kClusterSteps).map(([text, step]) => stepButton(text, act, step)),
-        input, element("button", "Do it")), this.faults);
+        input, element("button", "Do it")), this.queue, this.faults);
     main.append(this.controls, this.error, this.end);
     this.panel = new Panel(run, main, true);
     main.append(element("div.card.script", element("p.tools", element("b", "Your steps as a scenario"), element("code", state.file),
@@ -79,16 +88,16 @@ class Play {
   }
 
   async #act(verb, argument = "") {
-    const response = await ask(`/play/${verb}`, {method: "POST", body: String(argument)});
-    fill(this.error, !response.ok && await response.text());
-    return response.ok;
+    const {ok, text} = await ask(`/play/${verb}`, {method: "POST", body: String(argument)});
+    fill(this.error, !ok && text);
+    return ok;
   }
 
   async #poll() {
-    const text = await ask("/play.json").then((response) => response.text()).catch(() => null);
-    if (text === null) {
+    const {ok, text} = await ask("/play.json");
+    if (!ok) {
       this.controls.disabled = true;
-      return fill(this.error, "squall has ended.");
+      return fill(this.error, text);
     }
     if (text !== this.#last) this.#show(JSON.parse(text));
     this.#last = text;
@@ -113,25 +122,27 @@ class Play {
     setText(this.time, `${clock(run.duration, state.speed < 1 ? 6 : 1)} s`);
     setText(this.toggle, state.speed ? "Pause" : "Play");
     setText(this.script, state.scenario);
+    setText(this.queue, queueText(state));
     const lasting = run.faults.filter(({to}) => to === Infinity);
     const heals = element("span.tools", lasting.length ? lasting.map(({id, text}) => stepButton(`Heal ${text}`, this.#act.bind(this), `heal: ${id}`))
       : element("span.soft", "No fault is in force."));
     if (!heals.isEqualNode(this.faults.firstChild)) fill(this.faults, heals);
     if (!state.verdict) return;
     this.controls.disabled = true;
-    fill(this.end, badge(state.verdict), element("a", {href: reportLink(state.run)}, "Open the report"));
+    fill(this.end, element("p.tools", badge(state.verdict), state.rule && element("code", state.rule),
+      element("a", {href: reportLink(state.run)}, "Open the report")), element("p.finding", partsOf(state.reason).finding));
   }
 }
 
 export async function showPlay(main) {
   document.title = "Play · squall";
   for (;;) {
-    const response = await ask("/play.json");
-    if (!response.ok) {
-      main.append(element("p.note", {role: "alert"}, await response.text()));
+    const {ok, text} = await ask("/play.json");
+    if (!ok) {
+      main.append(element("p.note", {role: "alert"}, text));
       return [];
     }
-    const state = await response.json();
+    const state = JSON.parse(text);
     if (state.data.nodes) return [new Play(main, state).panel];
     await new Promise((resolve) => setTimeout(resolve, 100));
   }

@@ -41,7 +41,8 @@ function compare(panels, main) {
     show();
     panels[0].reveal();
   })),
-    element("div.halves", panels.map(({run}, i) => element("div", element("div", badge(run.result.verdict), " ", element("code", run.data.folder)),
+    element("div.halves", panels.map(({run}, i) => element("div", element("div", badge(run.result.verdict), " ", element("code", run.data.folder), " ",
+      element("b", run.data.settings.join(", "))),
       element("p", element("time", clock(times[i])), " ", items[i] ? run.sentenceOf(items[i]) : "Nothing follows here."))))));
   return show;
 }
@@ -53,11 +54,12 @@ export function showReport(runs, main) {
   const [{view}] = panels;
   const begin = runs.length > 1 ? compare(panels, main) : () => panels[0].showViolation();
 
-  // The address is a link to this view: #from=0.7&to=0.9&at=nodes/n2.jsonl:723&filter=vote
-  const kPlaces = ["at", "other"];
+  // The address is a link to this view: #from=0.7&to=0.9&at=nodes/n2.jsonl:723&check=liveness&filter=vote
+  const [kPlaces, kChecks] = [["at", "other"], ["check", "other_check"]];
   const remember = whenQuiet(() => {
     const parts = [`from=${clock(view.from)}`, `to=${clock(view.to)}`,
       ...panels.map(({run, selected}, i) => selected && `${kPlaces[i]}=${run.placeOf(selected)}`),
+      ...panels.map(({run, violation}, i) => violation !== run.violations[0] && `${kChecks[i]}=${violation.name}`),
       panels[0].filter.text && `filter=${encodeURIComponent(panels[0].filter.text)}`];
     history.replaceState(null, "", `#${parts.filter(Boolean).join("&")}`);
   });
@@ -66,6 +68,7 @@ export function showReport(runs, main) {
     const link = new URLSearchParams(location.hash.slice(1));
     setFilter(link.get("filter") ?? "");
     view.fit();
+    panels.forEach((panel, i) => panel.chooseViolation(panel.run.violations.find(({name}) => name === link.get(kChecks[i]))));
     if (!location.hash) return begin();
     panels.forEach((panel, i) => panel.select(panel.run.itemAt(link.get(kPlaces[i]) ?? "")));
     const [from, to] = ["from", "to"].map((name) => parseFloat(link.get(name)) * 1e6);

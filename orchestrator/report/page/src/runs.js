@@ -5,7 +5,9 @@ import {badge, button, element, fill, grouped, scrolling} from "./dom.js";
 import {listOfRuns} from "./memory.js";
 import {ask, token} from "./token.js";
 
-const kMostRows = 500;
+const kRowsAtOnce = 500;
+const kShortestCommit = 7;
+const kColumns = ["compare", "verdict", "scenario", "kind", "settings", "seed", "cause", "cluster", "length", "started (UTC)", "commit", "folder"];
 const kVerdicts = ["all", "fail", "unknown", "pass"];
 
 // The 95% interval of Wilson for a probability that showed in `failed` of `decided` runs.
@@ -47,62 +49,80 @@ function commitTable(runs) {
   }));
 }
 
+// A number is a seed, unless it belongs to the word before it, as in "figure 8". A commit is found by its start.
+export function matches(run, query) {
+  const text = [run.scenario, run.kind, ...run.settings ?? [], folderOf(run.run), run.check, ...run.rules ?? [], run.cluster].join(" ").toLowerCase();
+  return query.toLowerCase().split(/\s+/).every((word, i, words) => {
+    if (word.length >= kShortestCommit && run.commit?.startsWith(word)) return true;
+    return /^\d+$/.test(word) ? run.seed === word || (i > 0 && text.includes(`${words[i - 1]} ${word}`)) : text.includes(word);
+  });
+}
+
+const nameOf = ({run, scenario, settings = [], seed}) => scenario ? [scenario, ...settings, `seed ${seed}`].join(", ") : run;
+
 export async function showRuns(main) {
   document.title = "Runs · squall";
-  const before = JSON.parse(listOfRuns.read()) ?? {filter: "", verdict: "all", chosen: []};
-  let [runs, verdict, last] = [[], before.verdict, ""];
-  const chosen = new Set(before.chosen);
-  const input = element("input", {type: "search", value: before.filter, autocomplete: "off", oninput: show,
-    placeholder: "Filter: scenario, kind, folder, check, seed, commit", "aria-label": "Filter the runs"});
-  const tabs = kVerdicts.map((name) => button(name, () => {
-    verdict = name;
-    show();
-  }));
-  const compare = button("Compare two runs", () => location.assign(reportLink(...chosen)), {disabled: ""});
-  const [commits, list, note] = [scrolling("Commits"), scrolling("Runs"), element("p.soft", {role: "status"})];
+  const state = {filter: "", verdict: "all", chosen: [], rows: kRowsAtOnce, scroll: 0, focus: "", ...JSON.parse(listOfRuns.read())};
+  let [runs, last] = [[], ""];
+  const input = element("input", {type: "search", value: state.filter, autocomplete: "off", oninput: () => change({filter: input.value}),
+    placeholder: "Filter: scenario, kind, setting, rule, seed, commit", "aria-label": "Filter the runs"});
+  const tabs = kVerdicts.map((verdict) => button(verdict, () => change({verdict})));
+  const compare = button("Compare two runs", () => location.assign(reportLink(...state.chosen)), {disabled: ""});
+  const more = button("Show more", () => change({rows: state.rows + kRowsAtOnce}), {hidden: ""});
+  const [commits, list, note, chosen] = [scrolling("Commits"), scrolling("Runs"), element("p.soft", {role: "status"}), element("span.tools.chosen")];
   fill(document.querySelector("#controls"), input);
   main.append(element("div.title", element("h2", "Failures per commit"),
     element("span.soft", "of the runs in this folder; a soak keeps its passing runs only with --keep always")), element("div.card.commits", commits),
-  element("div.title", element("h2", "Runs"), element("span.tools", tabs), compare), element("div.card.runs", list), note);
+  element("div.title.choice", element("h2", "Runs"), element("span.tools", tabs), chosen, compare), element("div.card.runs", list), note, element("p", more));
 
-  function onChoice() {
-    compare.disabled = chosen.size !== 2;
-    listOfRuns.write(JSON.stringify({filter: input.value, verdict, chosen: [...chosen]}));
+  // The rows are made anew, so the focus is remembered by the name of its control.
+  const focused = () => list.contains(document.activeElement) ? document.activeElement.dataset.control ?? "" : "";
+  const focus = (control) => control && list.querySelector(`[data-control="${CSS.escape(control)}"]`)?.focus({preventScroll: true});
+  const save = () => listOfRuns.write(JSON.stringify({...state, scroll: scrollY, focus: focused()}));
+  function change(news) {
+    Object.assign(state, news);
+    show();
+    save();
   }
-  function checkbox({run}) {
-    const onchange = ({target}) => {
-      chosen[target.checked ? "add" : "delete"](run);
-      onChoice();
-    };
-    return Object.assign(element("input", {type: "checkbox", onchange, "aria-label": `Compare ${run}`}), {checked: chosen.has(run)});
+  // A third run takes the place of the first.
+  const choose = (name, isChosen) => change({chosen: [...state.chosen.filter((other) => other !== name), ...isChosen ? [name] : []].slice(-2)});
+  function cellsOf(run) {
+    const checkbox = element("input", {type: "checkbox", onchange: () => choose(run.run, checkbox.checked), "aria-label": `Compare ${run.run}`,
+      "data-control": `compare ${run.run}`});
+    checkbox.checked = state.chosen.includes(run.run);
+    return [checkbox, badge(run.verdict), element("a", {href: reportLink(run.run), "data-control": `open ${run.run}`}, run.scenario ?? run.run),
+      run.kind, run.settings?.join(", "), run.seed, run.rules?.find((rule) => rule.startsWith(`${run.check}.`)) ?? run.check, run.cluster,
+      run.seconds > 0 && `${run.seconds.toFixed(1)} s`, run.time, element("code", run.commit), element("code", folderOf(run.run))];
   }
   function show() {
-    onChoice();
-    const words = input.value.toLowerCase().split(/\s+/);
-    const matching = runs.filter((run) => words.every((word) =>
-      run.seed === word || [run.scenario, run.kind, folderOf(run.run), run.check, run.cluster, run.commit].join(" ").toLowerCase().includes(word)));
+    const matching = runs.filter((run) => matches(run, state.filter));
     const having = (name) => matching.filter((run) => name === "all" || run.verdict === name);
-    kVerdicts.forEach((name, i) => fill(tabs[i], `${name} ${grouped(having(name).length)}`).setAttribute("aria-pressed", name === verdict));
-    const shown = having(verdict);
+    kVerdicts.forEach((name, i) => fill(tabs[i], `${name} ${grouped(having(name).length)}`).setAttribute("aria-pressed", name === state.verdict));
+    const [shown, control] = [having(state.verdict), focused()];
     fill(commits, commitTable(matching));
-    fill(list, table(["compare", "verdict", "scenario", "kind", "seed", "check", "cluster", "length", "started (UTC)", "commit", "folder"],
-      shown.slice(0, kMostRows).map((run) => [
-      checkbox(run), badge(run.verdict), element("a", {href: reportLink(run.run)}, run.scenario ?? run.run), run.kind, run.seed, run.check, run.cluster,
-      run.seconds > 0 && `${run.seconds.toFixed(1)} s`, run.time, element("code", run.commit), element("code", folderOf(run.run))])));
-    note.textContent = !shown.length ? "There is no such run yet." : shown.length > kMostRows ? `The newest ${kMostRows} runs are shown.` : "";
+    fill(list, table(kColumns, shown.slice(0, state.rows).map(cellsOf)));
+    focus(control);
+    fill(chosen, state.chosen.map((name) => runs.find(({run}) => run === name)).filter(Boolean).map((run) =>
+      button(`${nameOf(run)} ×`, () => choose(run.run, false), {title: `Do not compare ${run.run}`})));
+    compare.disabled = state.chosen.length !== 2;
+    more.hidden = shown.length <= state.rows;
+    note.textContent = !shown.length ? "There is no such run yet." : more.hidden ? "" : `The newest ${grouped(state.rows)} runs are shown.`;
   }
   async function refresh() {
-    const response = await ask("/runs.json").catch(() => null);
-    if (response === null) return fill(note, "squall has ended.");
-    const text = await response.text();
-    if (!response.ok) return fill(note, text);
+    const {ok, text} = await ask("/runs.json");
+    if (!ok) return fill(note, text);
     setTimeout(refresh, 3000);
     if (text === last) return;
     last = text;
     runs = JSON.parse(text).runs.map((run) => ({...run, time: timeOf(run.run)})).sort((a, b) => b.time.localeCompare(a.time) || b.seed - a.seed);
-    for (const name of chosen) if (!runs.some(({run}) => run === name)) chosen.delete(name);
+    state.chosen = state.chosen.filter((name) => runs.some(({run}) => run === name));
     show();
   }
+  // The rows come after the browser's own attempt.
+  history.scrollRestoration = "manual";
   await refresh();
+  scrollTo(0, state.scroll);
+  focus(state.focus);
+  addEventListener("pagehide", save);
   return [];
 }

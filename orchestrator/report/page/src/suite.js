@@ -58,7 +58,8 @@ function scenarioRow(one, short) {
     .map(([term, tag, value]) => [element("dt.unsearched", term), element(tag, value, " ")]);
   const path = code(short(one.path));
   const style = ["fail", "unknown", "", "pass", ""][kOutcomes.indexOf(one.outcome)];
-  const made = row(badge(style, one.outcome),
+  const rate = one.runs > 1 && element("span.rate.unsearched", `${grouped(one.passed_runs)} of ${grouped(one.runs)} passed`);
+  const made = row([badge(style, one.outcome), " ", rate],
     facts.length === 0 ? [one.name, " ", path] : [linked(caseUrl(one), one.name), " ",
       element("details", element("summary", path), " ", element("dl", facts))],
     one.topic, "seconds" in one && element("span.unsearched", timeTaken(one.seconds)),

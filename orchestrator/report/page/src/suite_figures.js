@@ -64,18 +64,20 @@ export function endOfAxis(largest) {
 /** @param {string} title @param {Data[]} settings @param {number} figure */
 function plot(title, settings, figure) {
   /** @type {Data[]} */
-  const measured = settings.map((one) => ({...one, ...one.values[figure]})).filter(({mean}) => mean !== null);
+  const all = settings.map((one) => ({...one, ...one.values[figure]}));
+  const measured = all.filter(({mean}) => mean !== null);
   if (measured.length === 0) return false;
   const end = endOfAxis(Math.max(...measured.map(({mean, deviation}) => mean + deviation)));
   /** @type {(tag: string, from: number, to: number) => HTMLElement} */
   const bar = (tag, from, to) =>
     element(tag, {style: `left: ${100 * from / end}%; width: ${100 * (to - from) / end}%`});
   return element("figure.card", element("figcaption", title),
-    measured.map(({label, failures: failed, runs, mean, deviation, text}) => [
-      element("div", label, failures(failed, runs)),
-      element("span.track", bar("i.mean", 0, mean),
+    all.map(({label, failures: failed, unfinished, runs, mean, deviation, text}) => [
+      element("div", label, failures(failed, runs),
+        unfinished > 0 && [" ", element("small", `${unfinished} of ${runs} ended early, and ${unfinished > 1 ? "are" : "is"} left out`)]),
+      element(unfinished > 0 ? "span.track.partial" : "span.track", mean !== null && bar("i.mean", 0, mean),
         deviation > 0 && bar("i.spread", Math.max(mean - deviation, 0), mean + deviation)),
-      element("output", text)]),
+      element("output", mean === null ? "no figure" : text)]),
     element("span.axis", [0, end / 2, end].map((number) => element("span", `${number}`))));
 }
 

@@ -16,11 +16,9 @@ export function partsOf(message) {
 function violationCard(panel) {
   const {run} = panel;
   const body = element("div.halves");
-  const tabs = run.violations.map((one) => button(one.name, () => {
-    show(one);
-    panel.showViolation(one);
-  }));
-  function show(violation) {
+  const tabs = run.violations.map((one) => button(one.name, () => panel.showViolation(one)));
+  function show() {
+    const {violation} = panel;
     // The failure of a user's test quotes no rule.
     const {rule, finding, drawing} = violation.name === "tests" ? {finding: violation.message} : partsOf(violation.message);
     tabs.forEach((tab, i) => tab.setAttribute("aria-pressed", run.violations[i] === violation));
@@ -32,7 +30,8 @@ function violationCard(panel) {
       panel.reveal();
     }))));
   }
-  show(run.violations[0]);
+  panel.onViolation = show;
+  show();
   return element("div.card.violation",
     element("p.tools", element("b", run.violations[0].proof.length ? `First wrong step at ${clock(run.violations[0].at)} s` : "Failed"), tabs[0],
       tabs.length > 1 && element("span.soft", "also failed:"), tabs.slice(1)), body);
@@ -78,7 +77,7 @@ function latencyNote([all]) {
 export function verdictOf(panel) {
   const {result, data, violations, marks, duration: length} = panel.run;
   const {numbers, checks = []} = result;
-  const facts = [data.system, `seed ${result.seed}`, result.cluster, `${data.nodes} ${data.nodes === 1 ? "node" : "nodes"}`, duration(length),
+  const facts = [data.system, ...data.settings, `seed ${result.seed}`, result.cluster, `${data.nodes} ${data.nodes === 1 ? "node" : "nodes"}`, duration(length),
     numbers && `${grouped(numbers.messages)} messages`, numbers?.committed > 0 && `${grouped(numbers.committed)} entries committed`];
   const capped = marks.find(({event}) => event === "capped");
   const notes = [result.error, ...data.damage.map((text) => `A log is damaged: ${text}`),

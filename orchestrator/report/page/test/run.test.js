@@ -13,7 +13,7 @@ import {debugCommand, outputBefore} from "../src/inspector.js";
 import {item, kLeader, Run} from "../src/model.js";
 import {labelOf} from "../src/paint.js";
 import {series} from "../src/plots.js";
-import {byCommit, interval} from "../src/runs.js";
+import {byCommit, interval, matches} from "../src/runs.js";
 import {mermaid, story, svg} from "../src/snippet.js";
 import {readTable} from "../src/table.js";
 import {partsOf} from "../src/verdict.js";
@@ -53,7 +53,7 @@ const [answer, timeout] = [item("operations", 0), item("events", 7)].map((one) =
 
 test("an answer leads back to the append of its own entry, not to the sender's latest event", () => {
   assert.deepEqual(answer.map((one) => run.sentenceOf(one)), [
-    "c1/1 put k1: ok from n1 at index 1 after 110 µs", "n1 applies 1", "n1 commits 1", "n2 → n1 append_entries_reply (term 1, yes, index 1)",
+    "c1/1 put k1: ok from n1 at index 1 after 110 µs", "n1 applies 1", "n1 commits 1", "n2 → n1 append_entries_reply (term 1, accepted, index 1)",
     "n2 persists 1", "n2 appends 1", "n1 → n2 append_entries (term 1, 1 entry after 0 of term 0, commit 0)", "n1 appends 1"]);
 });
 test("a timeout leads to the lost message and its fault", () => {
@@ -93,6 +93,18 @@ test("the filter takes nodes, terms, types and words", () => {
   assert.deepEqual(new Filter(run, "n2 term:1 appends").first(9), [item("events", 3)]);
   const kept = (text) => [0, 1, 2].filter((row) => new Filter(run, text).message(row));
   assert.deepEqual(["lost", "type:append_entries_reply", "term:2", "n3", "n2"].map(kept), [[2], [1], [], [], [0, 1, 2]]);
+});
+test("the filter steps through all tables in the order of time, in both directions", () => {
+  const filter = new Filter(run, "1");
+  const all = filter.first(99);
+  assert.deepEqual(new Set(all.map((one) => one.table)), new Set(["marks", "events", "messages", "operations"]));
+  assert.deepEqual(all.map((one) => filter.next(one, 0, 1)), [...all.slice(1), undefined]);
+  assert.deepEqual(all.map((one) => filter.next(one, 0, -1)), [undefined, ...all.slice(0, -1)]);
+});
+test("a number finds a seed and no other digits, and a rule finds its runs", () => {
+  const listed = {run: "figure_8/20270101T000000Z-12", scenario: "figure 8", seed: "12", commit: "0812345abc", rules: ["conformance.up_to_date"]};
+  const queries = {12: true, 1: false, 8: false, 812: false, "figure 8": true, "figure 12": true, "0812345": true, abc: false, "conformance.up_to": true};
+  assert.deepEqual(Object.fromEntries(Object.keys(queries).map((query) => [query, matches(listed, query)])), queries);
 });
 test("runs of one seed differ in any event, other runs only in elections", () => {
   const other = data();
