@@ -120,7 +120,8 @@ def served(bench: Bench, words: list[str], use: Callable[[Ask], object]) -> Cost
         def ask(path: str, body: bytes | None) -> bytes:
             request = urllib.request.Request(found[1] + path, body,
                                              {"Authorization": f"Bearer {found[2]}"})
-            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as reply:
+            direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+            with direct.open(request) as reply:
                 return bytes(reply.read())
 
         use(ask)

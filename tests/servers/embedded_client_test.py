@@ -80,6 +80,6 @@ class EmbeddedClient(Case):
         hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
         scenario = self.alone(self.at_once(files, "held"), WAITS=str(files))
         done = subprocess.run(
-            [SQUALL, "run", "--simulate", scenario], cwd=self.folder, capture_output=True, text=True,
+            [SQUALL, "run", "--simulate", scenario], cwd=self.folder, capture_output=True,
             preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (files, hard)))
         self.assertEqual(done.returncode, PASS, done.stdout + done.stderr)

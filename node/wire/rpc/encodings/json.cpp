@@ -132,7 +132,7 @@ class JsonEncoding final : public Encoding {
 // it needs many times the memory of its text.
 Tree parse_json(std::string_view text) {
   constexpr std::size_t kMaxFastBytes = 8 << 20;
-  thread_local simdjson::dom::parser parser(kMaxFastBytes);
+  simdjson::dom::parser parser;
   simdjson::dom::element root;
   if (text.size() > kMaxFastBytes ||
       parser.parse(text.data(), text.size()).get(root) != simdjson::SUCCESS)
