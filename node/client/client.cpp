@@ -3,10 +3,22 @@
 
 #include <algorithm>
 
+#include <sys/socket.h>
+
 namespace node::client {
 namespace {
 
 constexpr std::array<pollfd, 2> kNoWaits{{{-1, 0, 0}, {-1, 0, 0}}};
+
+// Whether the protocol has exactly one reply for each request.
+bool pairs_replies(const Tree& described) {
+  return described.find("http") != nullptr || described.find("grpc") != nullptr;
+}
+
+bool has_unread_bytes(int socket) {
+  char byte = 0;
+  return ::recv(socket, &byte, sizeof byte, MSG_PEEK) > 0;
+}
 
 }  // namespace
 
@@ -55,8 +67,13 @@ void Client::advance(const std::vector<pollfd>& polled, Time now) {
   const std::size_t first_idle = kNoWaits.size() * open_.size();
   if (trial_) advance_trial(is_ready(first_idle + idle_.size()));
   // The server has closed such a connection, or announces that.
-  for (std::size_t at = idle_.size(); at-- > 0;)
-    if (is_ready(first_idle + at)) idle_.erase(idle_.begin() + static_cast<std::ptrdiff_t>(at));
+  for (std::size_t at = idle_.size(); at-- > 0;) {
+    if (!is_ready(first_idle + at)) continue;
+    if (!idle_[at].pairs_replies && has_unread_bytes(polled[first_idle + at].fd))
+      reuse_.on_unasked_reply();
+    idle_.erase(idle_.begin() + static_cast<std::ptrdiff_t>(at));
+  }
+  std::erase_if(idle_, [this](const Idle& idle) { return !reuse_.allows_more(idle.requests); });
   std::size_t at = 0;
   for (Open& one : open_) {
     if (is_ready(at) || is_ready(at + 1)) advance(one);
@@ -164,12 +181,14 @@ void Client::advance(Open& one) {
   guarded(one, [&] {
     const std::optional<Reply> reply = one.attempt->advance();
     if (!reply) return;
-    if (connection_of(*one.operation.described()) == Connection::kept &&
-        one.attempt->is_reusable() && reuse_.allows_more(one.requests) &&
-        idle_.size() < kMaxIdleConnections)
-      idle_.push_back({std::move(one.attempt), one.requests});
+    const Tree& described = *one.operation.described();
     const bool was_probing = one.operation.is_probing();
     one.operation.on_reply(*reply);
+    // Otherwise the true reply may still come, and would pass for that of the next request.
+    const bool is_answered = pairs_replies(described) || one.operation.has_understood_reply();
+    if (connection_of(described) == Connection::kept && is_answered && one.attempt->is_reusable() &&
+        reuse_.allows_more(one.requests) && idle_.size() < kMaxIdleConnections)
+      idle_.push_back({std::move(one.attempt), one.requests, pairs_replies(described)});
     if (was_probing && !one.operation.is_probing()) begin_trial();
     const std::chrono::milliseconds pause = one.operation.pause();
     if (was_probing) one.deadline = now_ + pause + client_.timeout();  // each request's own

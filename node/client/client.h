@@ -48,6 +48,7 @@ class Client {
   struct Idle {
     std::unique_ptr<Attempt> attempt;
     std::size_t requests;
+    bool pairs_replies;  // its protocol
   };
 
   std::int64_t next_id();

@@ -26,6 +26,8 @@ class ReuseLimit {
   void on_unanswered(std::size_t request) {
     if (request > 1) first_unanswered_ = std::min(first_unanswered_, request);
   }
+  // The next one may come just after a request, and pass for its reply.
+  void on_unasked_reply() { first_unanswered_ = 0; }
 
  private:
   std::size_t first_unanswered_ = std::numeric_limits<std::size_t>::max();

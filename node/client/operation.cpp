@@ -27,6 +27,14 @@ bool quotes_a_number(const Reply& reply) {
   });
 }
 
+bool has_field_of_leader(const Tree& status, const Reply& reply) {
+  const auto is_there = [&reply](const Tree& path) {
+    return reply.fields.find(path.text) != nullptr;
+  };
+  const Tree& paths = *status.find("leader");
+  return paths.is_scalar() ? is_there(paths) : std::ranges::any_of(paths.children, is_there);
+}
+
 }  // namespace
 
 Operation::Operation(const RequestTemplates& client, ReplyShapes& shapes, bool is_survey,
@@ -86,15 +94,18 @@ void Operation::on_reply(const Reply& reply) {
   using enum Outcome::Kind;
   RAFT_ASSERT(!answer_);
   has_unframed_reply_ = reply.is_unframed;
+  has_understood_reply_ = false;
   if (probe_) {
     probe_->on_reply(reply);
     if (probe_->described() == nullptr) end_probe();
     return;
   }
   if (looks_at_members_) return on_members(reply);
-  if (type_ == "status")
+  if (type_ == "status") {
+    has_understood_reply_ = has_field_of_leader(*described(), reply);
     return reply.is_good ? succeed(status_in(*described(), reply, client_.layout()))
                          : on_lost(reply.quoted());
+  }
   const RequestContext asked{client_, *described(), values()};
   if (is_control_) {
     const bool may_mislead = type_ == "read" ? outcome_of(asked, reply, shapes_).kind == missing
@@ -106,6 +117,7 @@ void Operation::on_reply(const Reply& reply) {
     return on_lost(reply.quoted());
   }
   const Outcome outcome = outcome_of(asked, reply, shapes_);
+  has_understood_reply_ = outcome.kind != unclear && !outcome.unclear;
   if (outcome.kind == refused) return on_unsent(reply.quoted());
   if (is_survey_ && type_ == "read" && line_.text_at("body.key") == kSettledKey) {
     const std::string value = client_.encoded("value_encoding", std::string(kSettledValue));

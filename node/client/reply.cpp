@@ -48,6 +48,8 @@ void add_body(const Tree& body, Tree& fields) {
 Reply::Reply(bool has_good_status, Tree status, std::string_view text) : is_good(has_good_status) {
   fields.add(kStatusKey, std::move(status));
   fields.add(kTextKey, Tree::of_text(text));
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   if (!text.starts_with('{') && !text.starts_with('[')) return;
   try {
     add_body(rpc::parse_json(text), fields);

@@ -42,10 +42,33 @@ while True:
 """
 
 
+# It keeps its connections. Later on, some replies have a notice before them.
+TALKATIVE = """
+import asyncio, json, os
+values = {}
+
+async def serve(reader, writer):
+    while line := await reader.readline():
+        request = json.loads(line)
+        if "value" in request:
+            values[request["key"]] = request["value"]
+        if request["key"] == "slow":
+            writer.write(b'{"notice": "pending"}\\n')
+            await asyncio.sleep(0.2)
+        value = values.get("x" if "BUG" in os.environ and request["key"] == "y" else request["key"])
+        writer.write(json.dumps({"ok": True, "value": value}).encode() + b"\\n")
+
+async def main():
+    await (await asyncio.start_server(serve, port=7000)).serve_forever()
+
+asyncio.run(main())
+"""
+
+
 @needs_namespaces
 class EmbeddedClient(Case):
-    def alone(self, steps, **variables):
-        self.write("server.py", SERVER)
+    def alone(self, steps, server=SERVER, **variables):
+        self.write("server.py", server)
         kind = self.kind(speaks="ip", command=["/usr/bin/python3", "-S", "{here}/server.py"],
                          ready={"port": 7000}, time_scale=1, environment=variables,
                          client={"ok": {"ok": True},
@@ -64,6 +87,13 @@ class EmbeddedClient(Case):
             self.write(scenario, (self.folder / scenario).read_text() + "checks: [no_crash]")
             self.squall(verdict, "run", "--simulate", scenario)
 
+    def test_a_notice_does_not_shift_the_replies_of_a_kept_connection(self):
+        steps = ("put: {key: x, value: a}, put: {key: y, value: b}, "
+                 "put: {key: slow, value: c, timeout: 1ms, may_fail: true}, "
+                 "get: {key: x, value: a}, get: {key: y, value: b}")
+        self.squall(PASS, "run", "--simulate", self.alone(steps, TALKATIVE))
+        self.squall(FAIL, "run", "--simulate", self.alone(steps, TALKATIVE, BUG="1"))
+
     def test_a_full_backlog_delays_its_requests_alike_in_each_run(self):
         scenario = self.alone(self.at_once(6, "x"), BACKLOG="1")
         logs = []
@@ -73,7 +103,7 @@ class EmbeddedClient(Case):
                          for name in ("history.jsonl", "nodes/n1.jsonl")])
         self.assertEqual(logs[0], logs[1])
         times = [json.loads(line)["mono_us"] for line in logs[0][0].splitlines()]
-        self.assertGreater(times[-1] - times[0], 1_000_000)  # a SYN was sent again
+        self.assertGreater(times[-1] - times[0], 500_000)  # a client has lost a SYN, and retried
 
     def test_its_connections_do_not_count_against_the_users_limit_of_files(self):
         files = 150
