@@ -4,6 +4,7 @@
 #include <condition_variable>
 #include <cstdlib>
 #include <deque>
+#include <functional>
 #include <mutex>
 
 #include <fmt/format.h>
@@ -68,18 +69,18 @@ class BrowserPlayer final : public run::Player {
     Move move{.next_turn = now + stride()};
     if (!idle_since || now < *idle_since + PlayScript::kShortestPause) return move;
     // The page lags behind the run. A scenario would end at such a step, as `unknown`.
-    while (!waiting_.empty() && is_next_moot())
+    while (!waiting_.empty() && is_moot_(waiting_.front().step))
       waiting_.pop_front();
     if (waiting_.empty()) return finishing_ ? Move{.finish = true} : move;
     save_pause();
-    const squall::Result<scenario::Step> step = played_.add(waiting_.front());
-    if (!step) throw evidence::HarnessError("cannot save the step: " + step.error());
-    running_ = std::move(waiting_.front());
+    const PlayScript::ReadStep next = std::move(waiting_.front());
     waiting_.pop_front();
+    played_.add(next);
+    running_ = next.typed;
     evidence::write_file(file_, played_.text());
-    as_run_.steps.push_back(*step);
+    as_run_.steps.push_back(next.step);
     evidence::write_file(folder_.scenario(), scenario::write_scenario(as_run_));
-    move.steps = &steps_.emplace_back(1, *step);
+    move.steps = &steps_.emplace_back(1, next.step);
     return move;
   }
 
@@ -88,9 +89,9 @@ class BrowserPlayer final : public run::Player {
     changed_.notify_one();
     if (finishing_) return squall::Error{"the run is over"};
     if (verb == "do") {
-      const squall::Result<scenario::Step> step = accepted_.add(argument);
+      const squall::Result<PlayScript::ReadStep> step = accepted_.add(argument);
       if (!step) return squall::Error{step.error()};
-      waiting_.push_back(argument);
+      waiting_.push_back(*step);
     } else if (verb == "finish") {
       finishing_ = true;
     } else if (verb != "step" && verb != "speed") {
@@ -116,7 +117,8 @@ class BrowserPlayer final : public run::Player {
     proxy::JsonLine json(out);
     json.field("simulated", options_.simulate).field("speed", speed_);
     json.field("busy", is_busy() || single_steps_ > 0).field("verdict", verdict_);
-    json.field("running", idle_since_ ? "" : running_).array("waiting", waiting_);
+    json.field("running", idle_since_ ? "" : running_);
+    json.array("waiting", waiting_, std::mem_fn(&PlayScript::ReadStep::typed));
     json.field("finishing", finishing_).field("rule", rule_).field("reason", reason_);
     json.field("run", run_).field("file", file_.string()).field("scenario", played_.text());
     json.raw("data", data_.json()).end_line();
@@ -143,11 +145,6 @@ class BrowserPlayer final : public run::Player {
   static constexpr raft::Duration kWriteDelay{200'000};  // processes write their logs in batches
 
   bool is_busy() const { return !idle_since_ || !waiting_.empty(); }
-
-  bool is_next_moot() const {
-    const squall::Result<scenario::Step> step = PlayScript(played_).add(waiting_.front());
-    return step && is_moot_(*step);
-  }
 
   // Leaves the signal for the cluster, which ends the run.
   bool is_signalled() const { return proxy::is_readable(interrupts_.fd()); }
@@ -191,8 +188,8 @@ class BrowserPlayer final : public run::Player {
   PlayScript played_;          // has the steps that have begun, and the pauses
   scenario::Scenario as_run_;  // without the pauses, like the evidence
   evidence::RunFolder folder_;
-  std::string running_;              // the last step that has begun, as it was typed
-  std::deque<std::string> waiting_;  // for the end of the running step
+  std::string running_;                       // the last step that has begun, as it was typed
+  std::deque<PlayScript::ReadStep> waiting_;  // for the end of the running step
   std::deque<std::vector<scenario::Step>> steps_;
   std::optional<report::Merge> merge_;
   report::PageData data_{"", {.most_details = 5'000}};

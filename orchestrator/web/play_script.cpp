@@ -26,24 +26,26 @@ squall::Result<scenario::Scenario> PlayScript::read() const {
   return std::get<scenario::Scenario>(std::move(result));
 }
 
-squall::Result<scenario::Step> PlayScript::add(const std::string& step) {
-  if (std::any_of(step.begin(), step.end(), [](unsigned char c) { return c < ' '; })) {
+squall::Result<PlayScript::ReadStep> PlayScript::add(const std::string& typed) {
+  if (std::ranges::any_of(typed, [](unsigned char c) { return c < ' '; }))
     return squall::Error{"write the step on one line: {fault: kill, target: leader}"};
-  }
   PlayScript longer = *this;
-  longer.text_ += "  - " + step + '\n';
+  const std::string line = "  - " + typed + '\n';
+  longer.text_ += line;
   squall::Result<scenario::Scenario> whole = longer.read();
   if (!whole) return squall::Error{whole.error()};
-  if (std::string why = run::why_too_late(*read(), {whole->steps.back()}); !why.empty())
+  scenario::Step step = std::move(whole->steps.back());
+  whole->steps.pop_back();
+  if (std::string why = run::why_too_late(*whole, {step}); !why.empty())
     return squall::Error{std::move(why)};
   // A fault that meets nobody, such as a second kill of n1, must not end the run.
-  const auto* fault = std::get_if<scenario::FaultStep>(&whole->steps.back().action);
-  if (fault && step.ends_with('}') && step.find("may_not_match") == std::string::npos) {
-    auto lenient = add(step.substr(0, step.size() - 1) + ", may_not_match: true}");
-    if (lenient) return lenient;
+  const bool is_fault = std::holds_alternative<scenario::FaultStep>(step.action);
+  if (is_fault && typed.ends_with('}') && !typed.contains("may_not_match")) {
+    if (auto lenient = add(typed.substr(0, typed.size() - 1) + ", may_not_match: true}"))
+      return ReadStep{typed, lenient->line, lenient->step};
   }
   *this = std::move(longer);
-  return std::move(whole->steps.back());
+  return ReadStep{typed, line, std::move(step)};
 }
 
 void PlayScript::add_pause(raft::Duration pause) {

@@ -17,8 +17,15 @@ class PlayScript {
 
   explicit PlayScript(const PlayOptions& options);
 
-  // Reads one line of YAML as the next step, and appends it. An error changes nothing.
-  squall::Result<scenario::Step> add(const std::string& step);
+  struct ReadStep {
+    std::string typed;
+    std::string line;  // for the file
+    scenario::Step step;
+  };
+  // Reads one line of YAML as the next step, and appends it. An error changes nothing. Ids make it
+  // read the earlier steps again, so give a script with pauses the steps that another has read.
+  squall::Result<ReadStep> add(const std::string& typed);
+  void add(const ReadStep& step) { text_ += step.line; }
   void add_pause(raft::Duration pause);
 
   const std::string& text() const { return text_; }

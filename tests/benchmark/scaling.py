@@ -8,6 +8,7 @@ import json
 import os
 import random
 import re
+import shlex
 import signal
 import subprocess
 import sys
@@ -150,7 +151,7 @@ def of_a_suite(bench: Bench, factor: int) -> Iterator[tuple[str, Cost]]:
 def of_a_test(bench: Bench, factor: int, kind: str) -> Iterator[tuple[str, Cost]]:
     steps = "squall step '{fault: delay, latency: 1ms}' && squall step 'heal: all'"
     script = f"for i in $(seq {15 * factor}); do {steps} || exit 1; done"
-    yield "run --test", bench.cost(*RUN, "--kind", kind, "--test", script)
+    yield "run --test", bench.cost(*RUN, "--kind", kind, "--test", shlex.join(["sh", "-c", script]))
 
 
 def of_many_runs(bench: Bench, factor: int) -> Iterator[tuple[str, Cost]]:
