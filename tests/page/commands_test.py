@@ -197,6 +197,8 @@ class Suite(InFolder):
         self.assertIn(result["rule"], others)
         self.assertEqual((cause["signature"], again["cases"][0]["rules"][0]), (result["rule"],) * 2)
         self.assertNotEqual(cause["message"], page["causes"][0]["message"])
+        _, excused = self.suite(*words, "--known", ",".join(first["rules"]), code=0)
+        self.assertEqual([one["cases"][0]["known"] for one in (again, excused)], [False, True])
 
     def test_no_earlier_page_outlasts_a_suite_but_a_file_of_the_user_does(self):
         words = ["guide/one_vote_per_term", "--set", "description=a,b"]

@@ -177,6 +177,15 @@ await pageTest("a lane has the role that the wire shows, and nothing from outsid
   assert.deepEqual(outside, []);
 });
 
+await pageTest("an election after a pre-vote leads back to its fault", async (t) => {
+  await t.open(staleRead);
+  await t.page.keyboard.press("Escape");
+  await t.page.locator(".found").getByText(/becomes leader/).last().click();
+  const chain = await t.texts(".chain li");
+  assert.match(chain.join("\n"), /is candidate.*\n.*pre_vote_reply/);
+  assert.match(chain.at(-1), /^ ?(pause|partition|hold) '/);
+});
+
 await pageTest("a phone shows the result of a filter and of a proof line", async (t) => {
   const isInView = (selector) => {
     const {top, bottom} = document.querySelector(selector)?.getBoundingClientRect() ?? {};

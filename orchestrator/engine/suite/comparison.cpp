@@ -180,10 +180,15 @@ std::vector<std::string> notes_on(const std::vector<Repetitions>& all, bool has_
   };
   if (std::ranges::any_of(all, has_lower_bound))
     notes.emplace_back(">: at least; an outage never ended, or operations got no answer.");
-  const bool lacks_clients =
-      std::ranges::all_of(all, [](const Repetitions& one) { return one.outage.empty(); });
-  notes.emplace_back(lacks_clients ? "Outages need a scenario with a `workload`."
-                                   : "A client waits for a dead node until its `request_timeout`.");
+  const auto has_outage = [](const Repetitions& one) { return !one.outage.empty(); };
+  const auto has_finished_run = [](const Repetitions& one) {
+    return runs_cut_short(one) < one.runs;
+  };
+  if (std::ranges::any_of(all, has_outage)) {
+    notes.emplace_back("A client waits for a dead node until its `request_timeout`.");
+  } else if (std::ranges::any_of(all, has_finished_run)) {
+    notes.emplace_back("Outages need a scenario with a `workload`.");
+  }
   return notes;
 }
 

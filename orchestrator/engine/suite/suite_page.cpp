@@ -59,6 +59,7 @@ Json json_of_case(const SuiteSummary::Case& one, const fs::path& out) {
             {"name", one.name},
             {"topic", one.topic},
             {"outcome", SuiteSummary::kOutcomeNames.at(one.outcome)},
+            {"known", one.is_known},
             {"runs", one.runs},
             {"passed_runs", one.passed_runs},
             {"reason", one.reason},

@@ -25,6 +25,7 @@ Case case_of(const RunRecord& run) {
   one.seconds = run.figures.wall_seconds;
   one.run_again = run.run_again;
   one.varied = run.varied;
+  one.is_known = run.figures.is_known;
   one.named = run.figures.named;
   one.reached = run.figures.reached;
   if (run.passed()) return one;
@@ -48,7 +49,8 @@ std::vector<Case> cases_of(const RunRecords& runs, const std::vector<SkippedScen
     one.has_run = true;
     Case& worst = by_path.try_emplace({run.path, one.name}, one).first->second;
     const std::pair counts(worst.runs + 1, worst.passed_runs + (run.passed() ? 1 : 0));
-    if (one.outcome < worst.outcome) worst = one;
+    if (std::pair(one.outcome, one.is_known) < std::pair(worst.outcome, worst.is_known))
+      worst = one;
     std::tie(worst.runs, worst.passed_runs) = counts;
   }
   for (const SkippedScenario& one : skipped) {
@@ -60,7 +62,8 @@ std::vector<Case> cases_of(const RunRecords& runs, const std::vector<SkippedScen
   cases.reserve(by_path.size());
   for (auto& [path, one] : by_path)
     cases.push_back(std::move(one));
-  std::ranges::stable_sort(cases, {}, &Case::outcome);
+  std::ranges::stable_sort(cases, {},
+                           [](const Case& one) { return std::pair(one.outcome, one.is_known); });
   return cases;
 }
 
@@ -220,8 +223,9 @@ std::string SuiteSummary::score() const {
   std::string text =
       fmt::format("{} of {} passed", totals[kPassed], cases.size() + not_run - left_out);
   if (totals[kFailed] > 0) text += fmt::format(", {} failed", totals[kFailed]);
-  if (totals[kFailed] > 0 && std::ranges::all_of(causes, &FailureCause::is_known))
-    text += " as known";
+  if (const auto known = std::ranges::count_if(cases, &Case::is_known); known > 0)
+    text +=
+        std::cmp_equal(known, totals[kFailed]) ? " as known" : fmt::format(" ({} as known)", known);
   if (totals[kUndecided] > 0) text += fmt::format(", {} unknown", totals[kUndecided]);
   if (totals[kNotReached] > 0) text += fmt::format(", {} not reached", totals[kNotReached]);
   if (skipped_midway > 0) text += fmt::format(", {} skipped midway", skipped_midway);

@@ -42,6 +42,7 @@ struct SuiteSummary {
     checks::PointCounts reached{};
     std::vector<std::string> varied{};  // the settings of its variant in a comparison
     std::size_t runs = 0, passed_runs = 0;
+    bool is_known = false;  // so are all its failures
   };
   struct RuleRow {
     const checks::RaftRule* rule = nullptr;

@@ -21,6 +21,7 @@ WireRoles::Told WireRoles::on_event(const LogEvent& event) {
     node.server.on_restart();
     node.is_shown = false;
     node.may_have_lost_term = true;
+    node.has_resigned = false;
   }
   replay::wire::Shown& shown = node.server.shown;
   const raft::Role before = shown.role;
@@ -29,6 +30,12 @@ WireRoles::Told WireRoles::on_event(const LogEvent& event) {
   if (!node.is_shown) return {event};
   const bool is_poll = std::holds_alternative<evidence::RoleChanged>(own.detail) ||
                        std::holds_alternative<evidence::TermAdvanced>(own.detail);
+  if (const auto* polled = std::get_if<evidence::RoleChanged>(&own.detail)) {
+    const bool is_of_reign = polls_have_terms_ && own.term.value >= node.led;
+    const bool resigns = polled->from_role == raft::Role::leader && polled->reason != "unanswered";
+    if (is_of_reign && (resigns || own.role == raft::Role::leader))
+      node.has_resigned = own.role != raft::Role::leader;
+  }
   if (is_poll && is_outdated(own, shown)) return {event, nullptr, &shown};
   // A poll that contradicts the messages may be of any term. A leader resigns without a message.
   if (std::holds_alternative<evidence::RoleChanged>(own.detail) && own.role != shown.role) {
@@ -51,6 +58,7 @@ WireRoles::Told WireRoles::on_event(const LogEvent& event) {
   change_.has_role = true;
   const bool has_won =
       shown.role == raft::Role::leader && std::exchange(node.led, shown.term) != shown.term;
+  if (has_won) node.has_resigned = false;
   change_.detail = evidence::RoleChanged{
       before, std::string(has_won ? kWonOnWire : kShownOnWire), {}, {}, {}, 0};
   return {&with_term_, &change_};
@@ -75,6 +83,12 @@ bool WireRoles::is_changed_by(const evidence::OnWire& wire, raft::NodeId id, Nod
   if (!message.group.empty()) return false;
   const bool is_pre_vote =
       message.type == node::WireType::pre_vote || message.type == node::WireType::pre_vote_reply;
+  // It has waited in the kernel for the end of a partition.
+  if (wire.is_sent && message.replicates() && node.has_resigned && message.term == node.led)
+    return false;
+  const bool campaigns_anew = wire.is_sent && message.type == node::WireType::pre_vote &&
+                              node.led && message.term > node.led;
+  node.has_resigned = node.has_resigned || campaigns_anew;
   const replay::wire::Shown before = node.server.shown;
   if (wire.is_sent && !is_pre_vote && message.term > 0 &&
       std::exchange(node.may_have_lost_term, false) && message.term < before.term)

@@ -37,6 +37,7 @@ class WireRoles {
     bool is_shown = false;               // by a message of this incarnation
     bool may_have_lost_term = false;     // in a restart, after which it has stated none
     std::optional<std::uint64_t> led{};  // the latest such term
+    bool has_resigned = false;           // from that term, by its own word
   };
 
   bool is_outdated(const evidence::NodeEvent& poll, const replay::wire::Shown& shown) const;

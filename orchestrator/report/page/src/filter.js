@@ -7,6 +7,15 @@ import {search} from "./table.js";
 
 const kTables = ["marks", "events", "messages", "operations"];  // items of one time are in this order
 
+const isDigit = (letter) => letter >= "0" && letter <= "9";
+// A number at either end of the word must be whole, so that c1/3 is not c1/30.
+function has(text, word) {
+  for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1)) {
+    if (!(isDigit(word[0]) && isDigit(text[at - 1])) && !(isDigit(word.at(-1)) && isDigit(text[at + word.length]))) return true;
+  }
+  return false;
+}
+
 export class Filter {
   nodes = new Set();
   terms = new Set();
@@ -24,7 +33,7 @@ export class Filter {
   }
   #has(text, words = this.words) {
     const lower = text.toLowerCase();
-    return words.every((word) => lower.includes(word));
+    return words.every((word) => has(lower, word));
   }
   #hasNode(one, other) { return !this.nodes.size || this.nodes.has(one) || this.nodes.has(other); }
 

@@ -7,7 +7,6 @@ import {kRoles, Run} from "./model.js";
 import {Panel} from "./panel.js";
 import {reportLink} from "./runs.js";
 import {ask} from "./token.js";
-import {partsOf} from "./verdict.js";
 import {clock} from "./view.js";
 
 const kWindow = 2.5e6;  // microseconds on the timeline at normal speed
@@ -130,7 +129,7 @@ class Play {
     if (!state.verdict) return;
     this.controls.disabled = true;
     fill(this.end, element("p.tools", badge(state.verdict), state.rule && element("code", state.rule),
-      element("a", {href: reportLink(state.run)}, "Open the report")), element("p.finding", partsOf(state.reason).finding));
+      element("a", {href: reportLink(state.run)}, "Open the report")), element("p.finding", state.reason.split("\n\n")[0]));
   }
 }
 

@@ -52,7 +52,7 @@ function commitTable(runs) {
 // A number is a seed, unless it belongs to the word before it, as in "figure 8". A commit is found by its start.
 export function matches(run, query) {
   const text = [run.scenario, run.kind, ...run.settings ?? [], folderOf(run.run), run.check, ...run.rules ?? [], run.cluster].join(" ").toLowerCase();
-  return query.toLowerCase().split(/\s+/).every((word, i, words) => {
+  return query.toLowerCase().replace(/\bseed\s+(?=\d)/, "").split(/\s+/).every((word, i, words) => {
     if (word.length >= kShortestCommit && run.commit?.startsWith(word)) return true;
     return /^\d+$/.test(word) ? run.seed === word || (i > 0 && text.includes(`${words[i - 1]} ${word}`)) : text.includes(word);
   });

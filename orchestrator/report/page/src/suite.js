@@ -26,12 +26,15 @@ function verdict(suite, totals) {
     suite.notes.map((/** @type {string} */ note) => element("p.note", prose(note)))];
 }
 
-/** @param {Data} cause @param {number} number @param {(path: string) => string} short */
-function causeCard(cause, number, short) {
+/** @param {Data} cause @param {number} number @param {Data[]} cases @param {(path: string) => string} short */
+function causeCard(cause, number, cases, short) {
+  // A search that finds a failed variant must find its cause.
+  const names = cases.filter(({path, rules}) => cause.paths.includes(path) &&
+    rules.some((/** @type {string} */ rule) => cause.signature.startsWith(rule))).map(({name}) => name);
   const [message, ...diagram] = cause.message.split("\n");
   const others = cause.paths.filter((/** @type {string} */ path) => path !== cause.path).map(short);
   return element("div.card.violation",
-    {"data-status": "failed", id: `cause-${number + 1}`, "data-words": cause.broke},
+    {"data-status": "failed", id: `cause-${number + 1}`, "data-words": [cause.broke, ...names].join(" ")},
     element("p", element("b", cause.signature), " ",
       soft(`in ${count(cause.runs, "run")}${cause.known ? ", known" : ""}:`), " ",
       linked(pageUrl(cause.kept), short(cause.path)), " ", soft(cause.where), " "),
@@ -59,7 +62,7 @@ function scenarioRow(one, short) {
   const path = code(short(one.path));
   const style = ["fail", "unknown", "", "pass", ""][kOutcomes.indexOf(one.outcome)];
   const rate = one.runs > 1 && element("span.rate.unsearched", `${grouped(one.passed_runs)} of ${grouped(one.runs)} passed`);
-  const made = row([badge(style, one.outcome), " ", rate],
+  const made = row([one.known ? badge("known", "failed, known") : badge(style, one.outcome), " ", rate],
     facts.length === 0 ? [one.name, " ", path] : [linked(caseUrl(one), one.name), " ",
       element("details", element("summary", path), " ", element("dl", facts))],
     one.topic, "seconds" in one && element("span.unsearched", timeTaken(one.seconds)),
@@ -121,7 +124,7 @@ export function showSuite(suite, main) {
         element("button", {value: ""}, `all ${cases.length}`),
         kOutcomes.map((value, i) => totals[i] > 0 && element("button", {value}, `${value} ${totals[i]}`)),
         element("output.soft")),
-      section("failures", "Failures, by cause", causes.map((cause, i) => causeCard(cause, i, short)),
+      section("failures", "Failures, by cause", causes.map((cause, i) => causeCard(cause, i, cases, short)),
         suite.run_failures && element("p", "Run the failures again: ", code(suite.run_failures))),
       section("scenarios", "Scenarios", table(["status", "scenario", "topic", "time", "details"],
         [...cases.map((one) => scenarioRow(one, short)),

@@ -9,6 +9,7 @@ import {lowerBound} from "./table.js";
 /** @typedef {{table: string, row: number} | null} Item */
 
 const kReach = 100_000;  // messages that a search looks at
+const kSameRound = 20_000;  // microseconds
 const kReply = "_reply";
 const kOfLeader = ["append_entries", "heartbeat", "install_snapshot"];
 
@@ -80,7 +81,9 @@ export function causeOfWireMessage(run, row, whyCampaign) {
   const [src, dst, at, term] = ["src", "dst", "at", "term"].map((name) => run.messages[name][row]);
   const type = run.typeOf(row);
   if (type.endsWith(kReply)) return requestOf(run, row);
-  if (type === "pre_vote") return whyCampaign(src, at);
+  // Its requests to the peers leave one after the other, and all but the first find it a pre-candidate.
+  const round = run.roles[src].findLast((/** @type {{from: number}} */ span) => span.from <= at);
+  if (type === "pre_vote") return whyCampaign(src, round?.role === kLeader - 2 && at - round.from < kSameRound ? round.from : at);
   if (type === "request_vote") return changeTo(run, src, at, kLeader - 1, term) ?? whyCampaign(src, at);
   if (!kOfLeader.includes(type)) return null;
   const answer = lastArrival(run, src, at, (other) => run.messages.src[other] === dst);
@@ -93,6 +96,10 @@ export function causeOfWireMessage(run, row, whyCampaign) {
 export function causeOfRole(run, row, whyCampaign) {
   const [node, at, role, term] = ["node", "at", "role", "term"].map((name) => run.events[name][row]);
   if (role === kLeader) return lastVote(run, node, at, term);
+  const lastPreVote = () => lastArrival(run, node, at,
+    (message) => run.typeOf(message) === "pre_vote_reply" && run.messages.granted[message] === 1);
+  const wasPreCandidate = run.stateOf(node, at - 1).role === kLeader - 2;
+  if (role === kLeader - 1 && wasPreCandidate) return lastPreVote() ?? whyCampaign(node, at);
   if (role > 0) return whyCampaign(node, at);
   // The first message that has told it of this term. A pre-vote names a term that has not begun.
   let first = -1;

@@ -91,6 +91,7 @@ test("the film strip has the state at any time, and the ends of all logs", () =>
 });
 test("the filter takes nodes, terms, types and words", () => {
   assert.deepEqual(new Filter(run, "n2 term:1 appends").first(9), [item("events", 3)]);
+  assert.deepEqual(["110", "11", "10"].map((text) => new Filter(run, text).first(9).length), [1, 0, 0]);
   const kept = (text) => [0, 1, 2].filter((row) => new Filter(run, text).message(row));
   assert.deepEqual(["lost", "type:append_entries_reply", "term:2", "n3", "n2"].map(kept), [[2], [1], [], [], [0, 1, 2]]);
 });
@@ -103,7 +104,7 @@ test("the filter steps through all tables in the order of time, in both directio
 });
 test("a number finds a seed and no other digits, and a rule finds its runs", () => {
   const listed = {run: "figure_8/20270101T000000Z-12", scenario: "figure 8", seed: "12", commit: "0812345abc", rules: ["conformance.up_to_date"]};
-  const queries = {12: true, 1: false, 8: false, 812: false, "figure 8": true, "figure 12": true, "0812345": true, abc: false, "conformance.up_to": true};
+  const queries = {12: true, 1: false, 8: false, 812: false, "figure 8": true, "figure 12": true, "seed 12": true, "0812345": true, abc: false, "conformance.up_to": true};
   assert.deepEqual(Object.fromEntries(Object.keys(queries).map((query) => [query, matches(listed, query)])), queries);
 });
 test("runs of one seed differ in any event, other runs only in elections", () => {

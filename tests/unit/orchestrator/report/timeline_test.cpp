@@ -119,7 +119,7 @@ TEST_F(TimelineTest, a_late_poll_does_not_undo_what_the_wire_has_shown) {
   roles.on_event(&started);
   const auto send = [&](node::WireType type) {
     const NodeEvent event = node_event(n1, 0, evidence::OnWire{true, n2, 0, 0, {type, 3}});
-    roles.on_event(&event);
+    return roles.on_event(&event).change != nullptr;
   };
   const auto role_after_poll = [&](std::uint64_t term) {
     NodeEvent poll = node_event(n1, 0, evidence::RoleChanged{});
@@ -133,7 +133,13 @@ TEST_F(TimelineTest, a_late_poll_does_not_undo_what_the_wire_has_shown) {
   EXPECT_EQ(role_after_poll(3), raft::Role::candidate);
   send(node::WireType::append_entries);
   EXPECT_EQ(role_after_poll(2), raft::Role::leader);
-  EXPECT_EQ(role_after_poll(3), raft::Role::follower);  // it has resigned
+  EXPECT_EQ(role_after_poll(3), raft::Role::follower);  // it may have resigned
+  EXPECT_TRUE(send(node::WireType::append_entries));    // so that poll was late too
+  NodeEvent resigned = node_event(n1, 0, evidence::RoleChanged{raft::Role::leader});
+  resigned.role = raft::Role::follower;
+  resigned.term = raft::Term{3};
+  roles.on_event(&resigned);
+  EXPECT_FALSE(send(node::WireType::append_entries));  // this time the message is
 }
 
 TEST_F(TimelineTest, wraps_long_texts_below_themselves) {
