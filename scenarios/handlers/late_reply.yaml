@@ -38,9 +38,13 @@ parts:
       variables: {reply: [install_snapshot_reply]}
       steps:
         - include: parts/receiver_leads.yml
-        - {include: parts/needs_a_snapshot.yml, with: {who: sender, fault: asked}}
-        - {include: parts/is_held.yml, with: {fault: asked}}
-        - {fault: freeze_timers, target: receiver}
+        - {include: parts/misses_a_snapshot.yml, with: {who: sender, fault: asked}}
+        # The timeout of its call must not run while the sender starts.
+        - parallel:
+            - restart: sender
+            - serial:
+                - {include: parts/is_held.yml, with: {fault: asked}}
+                - {fault: freeze_timers, target: receiver}
   receiver:
     follower_older:
       steps:

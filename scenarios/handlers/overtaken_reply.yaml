@@ -17,7 +17,9 @@ parts:
         - put: {key: y, at: receiver}
     install_snapshot_reply:
       variables: {reply: [install_snapshot_reply]}
-      steps: [{include: parts/needs_a_snapshot.yml, with: {who: sender, fault: asked}}]
+      steps:
+        - {include: parts/misses_a_snapshot.yml, with: {who: sender, fault: asked}}
+        - restart: sender
 steps:
   - include: parts/start.yml
   - include: parts/receiver_leads.yml
