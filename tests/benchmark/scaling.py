@@ -149,8 +149,8 @@ def of_a_suite(bench: Bench, factor: int) -> Iterator[tuple[str, Cost]]:
 
 
 def of_a_test(bench: Bench, factor: int, kind: str) -> Iterator[tuple[str, Cost]]:
-    steps = "squall step '{fault: delay, latency: 1ms}' && squall step 'heal: all'"
-    script = f"for i in $(seq {15 * factor}); do {steps} || exit 1; done"
+    steps = "squall step '{fault: kill, target: n3}' && squall step 'restart: n3'"
+    script = f"for i in $(seq {3 * factor}); do {steps} || exit 1; done"
     yield "run --test", bench.cost(*RUN, "--kind", kind, "--test", shlex.join(["sh", "-c", script]))
 
 
