@@ -183,7 +183,8 @@ void Client::advance(Open& one) {
     if (!reply) return;
     const Tree& described = *one.operation.described();
     const bool was_probing = one.operation.is_probing();
-    one.operation.on_reply(*reply);
+    one.operation.on_reply(*reply, one.requests > 1 && !pairs_replies(described));
+    if (one.operation.has_got_notice()) reuse_.on_unasked_reply();
     // Otherwise the true reply may still come, and would pass for that of the next request.
     const bool is_answered = pairs_replies(described) || one.operation.has_understood_reply();
     if (connection_of(described) == Connection::kept && is_answered && one.attempt->is_reusable() &&

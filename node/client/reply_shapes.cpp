@@ -191,6 +191,19 @@ const ReplyShapes::Sample* ReplyShapes::ambiguous_missing() const {
   return missing != nullptr && admits("read", Meaning::without_value, *missing) ? missing : nullptr;
 }
 
+bool ReplyShapes::has_unseen_field(const Reply& reply) const {
+  return std::ranges::any_of(reply.fields.children, [this](const Tree& field) {
+    const auto is_same = [&field](const Tree& leaf) {
+      return std::string_view(leaf.key).substr(0, leaf.key.find('.')) == field.key;
+    };
+    const auto has_it = [&](const Sample& one) {
+      return std::ranges::any_of(one.fields.children, is_same);
+    };
+    const bool is_of_body = field.key != kStatusKey && field.key != kTextKey;
+    return is_of_body && !field.is_zero() && std::ranges::none_of(samples_, has_it);
+  });
+}
+
 bool ReplyShapes::has_errors_in_good_status() const {
   return std::ranges::any_of(samples_, [](const Sample& one) {
     return one.request == "write" && one.meaning == Meaning::refuted && one.has_good_status;

@@ -63,6 +63,8 @@ class ReplyShapes {
   }
   // A read's reply without the names of keys (keyed_reply.h). Nothing if `place` does not fit it.
   std::optional<Reply> seen_at(const Tree& place, const Reply& reply, const Values& values) const;
+  // Whether its body has a field that no sample has.
+  bool has_unseen_field(const Reply& reply) const;
   // The reply for a missing key, if a read of a written key has got it too. Otherwise null.
   const Sample* ambiguous_missing() const;
   // Whether the server has refused a write with a good status, so that any text may be an error.

@@ -53,7 +53,7 @@ async def serve(reader, writer):
         if "value" in request:
             values[request["key"]] = request["value"]
         if request["key"] == "slow":
-            writer.write(b'{"notice": "pending"}\\n')
+            writer.write(os.environ["NOTICE"].encode() + b"\\n")
             await asyncio.sleep(0.2)
         value = values.get("x" if "BUG" in os.environ and request["key"] == "y" else request["key"])
         writer.write(json.dumps({"ok": True, "value": value}).encode() + b"\\n")
@@ -91,8 +91,9 @@ class EmbeddedClient(Case):
         steps = ("put: {key: x, value: a}, put: {key: y, value: b}, "
                  "put: {key: slow, value: c, timeout: 1ms, may_fail: true}, "
                  "get: {key: x, value: a}, get: {key: y, value: b}")
-        self.squall(PASS, "run", "--simulate", self.alone(steps, TALKATIVE))
-        self.squall(FAIL, "run", "--simulate", self.alone(steps, TALKATIVE, BUG="1"))
+        for notice in '{"state": "pending"}', '{"ok": true, "event": "compacted"}':
+            self.squall(PASS, "run", "--simulate", self.alone(steps, TALKATIVE, NOTICE=notice))
+        self.squall(FAIL, "run", "--simulate", self.alone(steps, TALKATIVE, NOTICE=notice, BUG="1"))
 
     def test_a_full_backlog_delays_its_requests_alike_in_each_run(self):
         scenario = self.alone(self.at_once(6, "x"), BACKLOG="1")
