@@ -297,7 +297,7 @@ struct FaultSentence {
     return fmt::format("step {}: {}", e.number, e.text);
   }
   std::string operator()(const evidence::TargetResolved& e) const {
-    return fmt::format("{} is {}{}", e.word, names_of_nodes(e.nodes),
+    return fmt::format("{} is {}{}", e.word, e.nodes.empty() ? "no node" : names_of_nodes(e.nodes),
                        e.is_guessed ? ", guessed from the traffic" : "");
   }
   std::string operator()(const evidence::Expectation& e) const {

@@ -154,9 +154,9 @@ await pageTest("cause and effect lead somewhere, or are disabled", async (t) => 
       const button = t.page.getByRole("button", {name});
       let steps = 0;
       for (; steps < 30 && await button.isEnabled(); steps++) {
-        const before = await t.panel((panel) => panel.run.placeOf(panel.selected));
+        const before = await t.panel((panel) => `${panel.selected.table} ${panel.selected.row}`);
         await button.click();
-        assert.notEqual(await t.panel((panel) => panel.run.placeOf(panel.selected)), before);
+        assert.notEqual(await t.panel((panel) => `${panel.selected.table} ${panel.selected.row}`), before);
       }
       assert.ok(steps < 30 && (steps > 0 || (url === staleRead && name === "Effect →")), `${name} ${steps}`);
     }

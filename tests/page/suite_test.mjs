@@ -151,7 +151,7 @@ await pageTest("suite: each setting has a line and a rate, and unfinished runs a
   const timeouts = "cluster.election_timeout={min: 1s, max: 2s},{min: 4s, max: 8s},{min: 10s, max: 20s}";
   writeFileSync(`${folder}/strict.yaml`, `{version: 1, name: strict, workload: {clients: 2, rate: 50},
     steps: [wait_for: {leader: one, timeout: 4500ms}, sleep: 1s]}`);
-  await t.open(pageOf("timeouts", ["strict.yaml", "--repeat", "8", "--set", timeouts], 1));
+  await t.open(pageOf("timeouts", ["strict.yaml", "--repeat", "8", "--set", timeouts], 2));
   const verdicts = (await t.texts("#comparison td:nth-child(2)")).filter((text) => text.includes("/"));
   const passed = verdicts.map((text) => Number(/\d+/.exec(text)));
   assert.ok(passed[0] === 8 && passed[1] > 0 && passed[1] < 8 && passed[2] === 0, `${passed}`);

@@ -25,6 +25,7 @@ export function spansOf(faults, end) {
 
 /**
  * A gap that overlaps the span counts in full, so it includes the recovery after the fault.
+ * Once service has resumed, a later fault takes over the rest of its gap.
  * @param {Run} run
  * @param {number} ok the outcome of an answered operation
  * @param {Span[]} spans
@@ -42,7 +43,9 @@ export function effectsIn(run, ok, spans, end) {
     eachLatency(run, from, to, (_, latency) => latencies.push(latency));
     let gap = 0;
     for (let i = 1; i < answers.length && answers[i - 1] < to; i++) {
-      if (answers[i] > from) gap = Math.max(gap, answers[i] - answers[i - 1]);
+      if (answers[i] <= from || answers[i] - answers[i - 1] <= gap) continue;
+      const later = answers[i - 1] > from ? spans.find((other) => other.from >= answers[i - 1]) : undefined;
+      gap = Math.max(gap, Math.min(answers[i], later?.from ?? end) - answers[i - 1]);
     }
     return {answers: within.length, median: percentile(latencies, 50), slowest: percentile(latencies, 100), gap};
   });

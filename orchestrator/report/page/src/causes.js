@@ -135,14 +135,24 @@ function answerOf(run, operation) {
   return read || reaching(run, node, at, "applied", (row) => run.events.commit_index[row], index);
 }
 
+// A fault that ends a process is logged once that has ended.
+function killOf(run, row) {
+  const {node, at} = run.marks[row];
+  const restart = run.lives[node].find(({from}) => from > at)?.from ?? Infinity;
+  const fault = run.faults.find((one) => one.row > row && !one.lasts && one.nodes.includes(node));
+  return fault?.from <= restart ? item("marks", fault.row) : null;
+}
+
 // Null if the item begins a chain: a timer, a request of a client, a fault.
 export function causeOf(run, one) {
   const {table, row} = one;
   if (table === "events") return causeOfEvent(run, row);
   if (table === "operations") return answerOf(run, one);
   if (table === "marks") {
-    const begins = ({event}, i) => i < row && ["step", "finishing"].includes(event);
-    return ["expectation", "not_converged"].includes(run.marks[row].event) ? item("marks", run.marks.findLastIndex(begins)) : null;
+    const {event} = run.marks[row];
+    if (event === "node_killed") return killOf(run, row);
+    const begins = (mark, i) => i < row && ["step", "finishing"].includes(mark.event);
+    return ["expectation", "not_converged"].includes(event) ? item("marks", run.marks.findLastIndex(begins)) : null;
   }
   const fault = run.isLost(row) && run.faults.find(({id, to}) => id === run.fateOf(row).rule && to >= run.messages.at[row]);
   return fault ? item("marks", fault.row) : senderOf(run, row);
@@ -166,6 +176,7 @@ export function effectsOf(run, one, most = 8) {
   const candidates = [
     ...near("events", lowerBound(run.events.at, arrival), 300).filter(({row}) => run.kindOf(row) !== "timed_out"),
     ...run.notable.filter((row) => run.events.at[row] >= at && run.kindOf(row) === "timed_out").slice(0, 20).map((row) => item("events", row)),
+    ...run.lives.flat().map(({end}) => item("marks", end)).filter((other) => one.table === "marks" && other?.row < one.row),
     ...near("messages", lowerBound(run.messages.at, arrival), 200),
     ...run.byClient.slice(0, 64).map((rows) => item("operations", rows[lowerBound(rows, lowerBound(run.operations.at, at + 1)) - 1])),
   ];

@@ -32,8 +32,12 @@ function lastArrival(run, node, time, test) {
   return null;
 }
 
-/** @param {Run} run @param {number} node @param {number} time @returns {Item} */
-export const lastWordOfLeader = (run, node, time) => lastArrival(run, node, time, (row) => kOfLeader.includes(run.typeOf(row)));
+/** The word of a deposed leader resets no timer. @param {Run} run @param {number} node @param {number} time @returns {Item} */
+export function lastWordOfLeader(run, node, time) {
+  const term = run.roles[node].findLast((/** @type {{from: number, role: number}} */ span) => span.from < time && span.role === 0)?.term ?? 0;
+  const isWord = (/** @type {number} */ row) => kOfLeader.includes(run.typeOf(row));
+  return lastArrival(run, node, time, (row) => isWord(row) && run.messages.term[row] >= term) ?? lastArrival(run, node, time, isWord);
+}
 
 /** @param {Run} run @param {number} node @param {number} time @param {number} term @returns {Item} */
 const lastVote = (run, node, time, term) => lastArrival(run, node, time,

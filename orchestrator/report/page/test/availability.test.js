@@ -16,6 +16,12 @@ test("a gap includes the recovery after the fault", () => {
     {answers: 0, median: null, slowest: null, gap: 29}]);
 });
 
+test("a gap that a later fault begins is not that of the earlier one", () => {
+  const operations = {at: [0, 14, 18, 80], took: [1, 1, 1, 1], outcome: [1, 1, 1, 1], waited: [0, 0, 0, 0], answered: [1, 1, 1, 1]};
+  const effects = effectsIn({operations, data: {unsent: []}, result: {}}, 1, [{from: 5, to: 21}, {from: 20, to: 81}], 82);
+  assert.deepEqual(effects.map(({gap}) => gap), [14, 62]);
+});
+
 test("an operation counts from when it was due, also if it was never sent, but not during the start-up", () => {
   const operations = {at: [0, 10, 90], took: [9, 80, 1], outcome: [1, 1, 1], waited: [0, 0, 70], answered: [1, 1, 1]};
   const run = {operations, data: {unsent: [[30, 10, 6, 90]]}, result: {latency: [{from: 9e-6}]}};

@@ -67,6 +67,12 @@ test("a timeout leads to a fault of the leader if the data says that it holds a 
     assert.deepEqual(chainOf(new Run(other), item("events", 7)).slice(1), holdsUp ? [item("marks", 2)] : []);
   }
 });
+test("a kill leads to its fault, which is logged after it", () => {
+  const other = data();
+  other.marks.push({at: 910, event: "fault_started", id: "boom", lasts: false, nodes: [1], text: "kill"});
+  assert.deepEqual(chainOf(new Run(other), item("marks", 3)), [item("marks", 3), item("marks", 4)]);
+  assert.deepEqual(effectsOf(new Run(other), item("marks", 4)), [item("marks", 3)]);
+});
 test("effects are the inverse of causes, and places the inverse of items", () => {
   for (const chain of [answer, timeout]) {
     chain.slice(1).forEach((cause, i) => assert.deepEqual(effectsOf(run, cause), [chain[i]]));
