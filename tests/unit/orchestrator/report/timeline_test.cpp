@@ -135,7 +135,8 @@ TEST_F(TimelineTest, a_late_poll_does_not_undo_what_the_wire_has_shown) {
   EXPECT_EQ(role_after_poll(2), raft::Role::leader);
   EXPECT_EQ(role_after_poll(3), raft::Role::follower);  // it may have resigned
   EXPECT_TRUE(send(node::WireType::append_entries));    // so that poll was late too
-  NodeEvent resigned = node_event(n1, 0, evidence::RoleChanged{raft::Role::leader});
+  NodeEvent resigned =
+      node_event(n1, 0, evidence::RoleChanged{raft::Role::leader, "", {}, {}, {}, 0});
   resigned.role = raft::Role::follower;
   resigned.term = raft::Term{3};
   roles.on_event(&resigned);
