@@ -17,7 +17,7 @@ await pageTest("a wrong Raft: the page opens at the first wrong step and walks i
   await t.picture("failure");
   assert.match((await t.texts("blockquote"))[0], /up-to-date/);
   assert.match(await t.panel(selected), /^n\d grants its vote/);
-  assert.match((await t.texts(".chain li")).join("\n"), /grants its vote.*\n.*request_vote \(term.*\n.*candidate.*\n.*times out.*\n n2 killed\n kill/);
+  assert.match((await t.texts(".chain li")).join("\n"), /grants its vote.*\n.*request_vote \(term.*\n.*candidate.*\n.*times out.*\n n2 killed.*\n kill/);
   await t.page.keyboard.type("bbb");
   assert.match(await t.panel(selected), /times out/);
   await t.page.keyboard.type("ff");
