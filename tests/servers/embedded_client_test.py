@@ -95,6 +95,13 @@ class EmbeddedClient(Case):
             self.squall(PASS, "run", "--simulate", self.alone(steps, TALKATIVE, NOTICE=notice))
         self.squall(FAIL, "run", "--simulate", self.alone(steps, TALKATIVE, NOTICE=notice, BUG="1"))
 
+    def test_a_wrong_reply_that_looks_like_a_notice_still_fails(self):
+        forgetful = TALKATIVE.replace('"value": value}', '"value": value} if request["key"] != "y" '
+                                      'or "value" in request else {"ok": True, "evicted": True}')
+        steps = "put: {key: x, value: a}, put: {key: y, value: b}, get: {key: y}"
+        self.squall(FAIL, "run", "--simulate", self.alone(steps, forgetful))
+        self.assertIn("no_stale_read", self.checks("fail"))
+
     def test_a_full_backlog_delays_its_requests_alike_in_each_run(self):
         scenario = self.alone(self.at_once(6, "x"), BACKLOG="1")
         logs = []
