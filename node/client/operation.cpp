@@ -120,7 +120,7 @@ void Operation::on_reply(const Reply& reply, bool may_be_notice) {
   // A notice can match `ok` by chance, but it has no value that was written.
   const bool rests_on_ok = outcome.kind == missing || (outcome.kind == ok && type_ != "read");
   has_got_notice_ = may_be_notice && rests_on_ok && shapes_.has_unseen_field(reply);
-  if (has_got_notice_) return on_lost("it may be no reply: " + reply.quoted());
+  if (has_got_notice_) return on_lost("perhaps an unsolicited message: " + reply.quoted());
   has_understood_reply_ = outcome.kind != unclear && !outcome.unclear;
   if (outcome.kind == refused) return on_unsent(reply.quoted());
   if (is_survey_ && type_ == "read" && line_.text_at("body.key") == kSettledKey) {

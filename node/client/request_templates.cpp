@@ -114,12 +114,12 @@ bool RequestTemplates::embeds_any(std::initializer_list<std::string_view> placeh
   return false;
 }
 
-// The host has filled in {number}, in a pattern.
 bool RequestTemplates::runs_commands() const {
   return std::ranges::any_of(
       keys_.children, [](const Tree& request) { return request.find("command") != nullptr; });
 }
 
+// The host has filled in {number}, in a pattern.
 std::uint16_t RequestTemplates::port_of(const Tree& described) const {
   const Tree* port = setting(described, "port");
   if (port != nullptr && !port->children.empty())

@@ -70,7 +70,7 @@ int fit_to_time_scales(std::vector<engine::ScenarioFile>& files, const engine::R
   return 0;
 }
 
-// The tests of squall have read such a file, and to check a suite of them again takes long.
+// squall's own tests validate these files, and validating a whole suite again would be slow.
 bool is_as_shipped(const engine::ScenarioFile& file, const engine::RunOptions& options) {
   const bool sets_only_kind = options.overrides.size() == (engine::has_other_kind(options) ? 1 : 0);
   return sets_only_kind && scenario::is_shipped(file.path);

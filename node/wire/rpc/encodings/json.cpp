@@ -128,8 +128,8 @@ class JsonEncoding final : public Encoding {
 
 }  // namespace
 
-// simdjson is ten times as fast. But it refuses a number beyond 64 bits and a byte order mark, and
-// it needs many times the memory of its text.
+// simdjson is much faster. But it refuses a number beyond 64 bits and a byte order mark, and it
+// needs many times the memory of its text.
 Tree parse_json(std::string_view text) {
   constexpr std::size_t kMaxFastBytes = 8 << 20;
   simdjson::dom::parser parser;
