@@ -214,7 +214,7 @@ int main(int argc, char** argv) {
   report::standard_error().hurry_when(cluster::Interrupts::has_come);
   std::set_new_handler([] { throw command_line::OutOfMemory(); });
   if (report::is_on_github_actions()) report::guard_workflow();
-  if (report::is_in_ci()) engine::mask_console({argv + 1, argv + argc});
+  if (argc > 0) engine::prepare_masking({argv + 1, argv + argc});
   proxy::diagnostics::begin("squall");
   if (argc > 0) engine::set_program(argv[0]);
   try {

@@ -209,10 +209,9 @@ int logs(const LogsOptions& options) {
   const auto print = [&page](std::string_view text) { return page.print(text); };
   if (const auto format = report::export_from(options.format)) {
     request->filter.messages = true;
-    const report::Secrets secrets = engine::secrets_of_run(folder);
-    report::write_export(
-        *format, *request, merge,
-        [&](std::string_view text) { return print(secrets.masked(text)); }, warn_of_cap);
+    page.keep_whole();
+    report::write_export(*format, *request, merge, engine::secrets_of_run(folder), print,
+                         warn_of_cap);
     warn_of_omissions(run, from, merge);
     return report_damage(merge);
   }

@@ -38,8 +38,10 @@ int merge(const MergeOptions& options) {
   }
   all.mark_known(options.known);
   // A record is not trusted to be redacted.
+  report::Secrets secrets;
   for (const auto& group : all.groups)
-    engine::secrets_of_command().add_credentials_in(group.run_again);
+    secrets.add_credentials_in(group.run_again);
+  engine::learn_secrets(secrets);
   search::SoakOutcome outcome{all, fmt::format("{} of {} shards of campaign {}", shards->size(),
                                                first.shard.count, first.id)};
   console.prose(report::indented(fmt::format("{}, commit {}", outcome.title, first.commit), 0));

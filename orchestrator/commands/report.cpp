@@ -26,7 +26,7 @@ int report_error(std::string_view text, int exit_code) {
   return exit_code;
 }
 
-// Printing copies its text twice. A piece ends between two columns, so no secret is cut in two.
+// Printing copies its text twice.
 void print_in_pieces(std::string_view json, engine::Page& page) {
   for (std::size_t end = 0; (end = json.find("],\"")) != std::string_view::npos;) {
     page.print(json.substr(0, end + 1));
@@ -46,6 +46,7 @@ int report(const ReportOptions& options) {
     const auto data = engine::page_data_of(runs, {.focus = options.around, .plain = options.json});
     failure = engine::kHarnessError;
     engine::Page page(true);
+    page.keep_whole();
     if (options.json) {
       for (const std::string& run : data)
         print_in_pieces(run, page);

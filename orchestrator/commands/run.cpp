@@ -11,7 +11,6 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/kinds/ignored_keys.h"
-#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/stored/as_written.h"
 #include "orchestrator/engine/suite/commands_again.h"
@@ -155,8 +154,8 @@ int write_junit(const fs::path& file, const engine::SuiteResult& result,
                 const std::vector<engine::SkippedScenario>& skipped, report::ConsoleLog& console,
                 const std::string& summary = {}) {
   if (file.empty()) return result.exit_code;
-  const squall::Result<void> written = engine::write_output(
-      file, engine::for_sharing(engine::junit_xml(result.runs, skipped, summary)));
+  const squall::Result<void> written =
+      engine::write_output(file, engine::junit_xml(result.runs, skipped, summary));
   if (!written) console.warn("--junit: " + written.error());
   return written || result.exit_code != engine::kPass ? result.exit_code : engine::kHarnessError;
 }
@@ -166,8 +165,8 @@ int write_markdown(const engine::SuiteSummary& summary, const engine::RunOptions
                    report::ConsoleLog& console) {
   if (options.markdown.empty()) return summary.exit_code;
   engine::make_folder_among_runs(options.markdown, options.out);
-  const squall::Result<void> written = engine::write_summary(
-      options.markdown, engine::for_sharing(engine::summary_markdown(summary)));
+  const squall::Result<void> written =
+      engine::write_summary(options.markdown, engine::summary_markdown(summary));
   if (!written) console.warn("--markdown: " + written.error());
   return written || summary.exit_code != engine::kPass ? summary.exit_code : engine::kHarnessError;
 }
@@ -284,7 +283,7 @@ int list_chosen(const engine::RunOptions& options) {
   for (const engine::SkippedScenario& one : skipped)
     if (!scenario::is_shipped(one.path)) paths.insert(one.path);
   for (const std::string_view path : paths)
-    report::standard_output().print(fmt::format("{}\n", path));
+    report::standard_output().print_whole(fmt::format("{}\n", path));
   return paths.empty() ? engine::kNothingMatched : engine::kPass;
 }
 
@@ -355,7 +354,7 @@ int run(engine::RunOptions options) {
   if (options.annotate) {
     report::Stream& out = options.json ? report::standard_error() : report::standard_output();
     for (const engine::RunRecord& record : result.runs)
-      out.print_workflow_command(engine::for_sharing(engine::github_annotation(record)));
+      out.print_workflow_command(engine::github_annotation(record));
   }
   engine::make_folder_among_runs(options.junit,
                                  options.out);  // a run removes its folder if it is empty

@@ -16,6 +16,7 @@
 #include "orchestrator/search/campaign/campaign_file.h"
 #include "orchestrator/search/grammar/motif_loop.h"
 #include "orchestrator/text/printable.h"
+#include "orchestrator/text/secrets.h"
 
 namespace command_line {
 namespace {
@@ -230,7 +231,16 @@ int resume_last(const search::SoakOptions& given) {
                         report::printable(given.out.string()));
     return engine::kUsage;
   }
-  report::print_error("{} --resume\n", report::printable(search::command_of(*last)));
+  const std::string command = report::printable(search::command_of(*last));
+  if (command.contains(report::Secrets::kMask)) {
+    report::print_error(
+        "squall soak: cannot resume: the record has masked a secret in its options. Give them "
+        "again, with the real value:\n{} --resume\n",
+        command);
+    return engine::kUsage;
+  }
+  // The secrets among the options are not known yet, so the log of a CI job gets none of them.
+  if (!report::is_in_ci()) report::print_error("{} --resume\n", command);
   CLI::App soak;
   const std::shared_ptr<search::SoakOptions> o = add_soak_options(soak);
   try {

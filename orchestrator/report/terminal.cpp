@@ -42,9 +42,11 @@ std::FILE* open_guarded(GuardedFile& file) {
 }  // namespace
 
 void Stream::print(std::string_view text) {
+  masked_ != nullptr ? print_whole(masked_(text)) : print_whole(text);
+}
+
+void Stream::print_whole(std::string_view text) {
   if (error_ != 0) return;
-  const std::string masked = masked_ != nullptr ? masked_(text) : "";
-  if (masked_ != nullptr) text = masked;
   kept_ += guard_ ? guard_->guarded(text) : text;
   write_kept(false);
 }

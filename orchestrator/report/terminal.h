@@ -22,9 +22,11 @@ class Stream {
 
   // Writes as much as the reader takes without waiting, and keeps the rest for the next call.
   void print(std::string_view text);
+  // The same, for paths that a program reads, and for a document whose values are masked already.
+  void print_whole(std::string_view text);
   // From now on, no printed text is a command of GitHub Actions.
   void guard_workflow() { guard_.emplace(); }
-  // From now on, all printed text passes through this function.
+  // From now on, the text of print() passes through this function.
   void mask_with(std::string (*masked)(std::string_view)) { masked_ = masked; }
   // Prints whole lines that are meant as such commands.
   void print_workflow_command(std::string_view lines);

@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """Nothing of the user's leaks into a report or to another user, and reading executes nothing."""
+import contextlib
 import json
 import os
 import pathlib
 import shutil
 import stat
+import string
 import subprocess
+import xml.etree.ElementTree
 from unittest import mock
 
 from kit import FAIL, PASS, SQUALL, USAGE, Case, needs_namespaces
@@ -30,10 +33,12 @@ class Server(Case):
 
 
 def command_lines_below(pid):
-    for children in pathlib.Path(f"/proc/{pid}/task").glob("*/children"):
-        for child in children.read_text().split():
-            yield pathlib.Path(f"/proc/{child}/cmdline").read_bytes()
-            yield from command_lines_below(child)
+    # A command of the client may end at any moment.
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+        for children in pathlib.Path(f"/proc/{pid}/task").glob("*/children"):
+            for child in children.read_text().split():
+                yield from command_lines_below(child)
+        yield pathlib.Path(f"/proc/{pid}/cmdline").read_bytes()
 
 
 class Sharing(Server):
@@ -82,6 +87,67 @@ class Sharing(Server):
         for name in "a.xml", "runs/latest/report.html":
             self.assertIn("REDACTED", self.text(name))
             self.assertNotIn("Made-Up", self.text(name))
+
+    def shared_outputs(self, *arguments):
+        """Runs a scenario that fails in CI. Returns all that is made to be shared."""
+        with mock.patch.dict(os.environ, CI="true", GITHUB_ACTIONS="true"):
+            shared = {"console": self.squall(FAIL, "run", "--simulate", "--junit=a.xml",
+                                             "--markdown=a.md", *arguments),
+                      "logs": self.lines("logs", "--json")}
+        for name in "a.xml", "a.md", "runs/latest/report.html":
+            shared[name] = self.text(name)
+        for name in "sqlite", "perfetto", "shiviz":
+            shared[name] = self.lines("logs", "--format", name)
+        shared["data"] = self.lines("report", "--json")
+        xml.etree.ElementTree.fromstring(shared["a.xml"])
+        for text in shared["data"], shared["perfetto"], *shared["logs"].splitlines():
+            json.loads(text)
+        self.assertEqual(stat.S_IMODE((self.folder / "runs/latest").stat().st_mode), 0o700)
+        return shared
+
+    def test_a_password_may_have_any_sign_in_any_place(self):
+        signs = string.punctuation + " "
+        for first in range(0, len(signs), 11):
+            # Each place has its own password, or the others would hide that it was overlooked.
+            a, b, c, d = (f"Zq{place}".join(["", *signs[first:first + 11], ""]) for place in "abcd")
+            script = 'echo up; sleep 0.1; printf "panic: %s\\n" "$A_TOKEN" "$@" "$GIVEN"; exit 2'
+            kind = self.kind(speaks="ip", ready={"text": "up"}, time_scale=1, inherits=["GIVEN"],
+                             environment={"A_TOKEN": a},
+                             command=["sh", "-c", script, "sh", "--password", b, f"db://me:{c}@db"])
+            with mock.patch.dict(os.environ, GIVEN=d):
+                for name, text in self.shared_outputs(self.alone(kind, "sleep: 1s")).items():
+                    self.assertNotIn("Zq", text, name)
+                    self.assertIn("REDACTED", text, name)
+
+    def test_a_password_in_the_step_of_a_test_is_masked(self):
+        self.write("t.sh", """step='run: {command: [echo, --password, "Zq$%&{a}Zq"], target: n1}'
+                              squall step "$step"; echo "$step"; exit 1""")
+        for name, text in self.shared_outputs("--kind", self.server(), "--test", "sh t.sh").items():
+            self.assertNotIn("Zq", text, name)
+
+    def test_a_list_of_scenarios_keeps_its_paths(self):
+        (self.folder / "my-kv-store").mkdir()
+        kind = self.server(environment={"CLUSTER_NAME": "my-kv-store"})
+        shutil.move(self.folder / self.alone("../" + kind), self.folder / "my-kv-store")
+        with mock.patch.dict(os.environ, CI="true"):
+            self.assertEqual(self.lines("run", "--list", "my-kv-store"), "my-kv-store/s.yaml\n")
+
+    def test_a_soak_resumes_with_the_secret_that_its_record_masks(self):
+        kind = self.server(client=ON_FILES) + ":API_TOKEN=Made-Up-1"
+        self.squall(None, "soak", "--simulate", "--kind", kind, "--faults", "pause", "--seeds", 2,
+                    "--rate", 2, "--no-shrink")
+        shared, = self.folder.glob("runs/campaign-*.json")
+        self.assertNotIn("Made-Up", shared.read_text())
+        whole = shared.parent / ".private" / shared.name
+        self.assertEqual(stat.S_IMODE(whole.parent.stat().st_mode), 0o700)
+        for record in shared, whole:
+            record.write_text(json.dumps(json.loads(record.read_text()) | {"finished": False}))
+        unfinished = shared.read_text()
+        self.squall(None, "soak", "--resume")
+        self.assertTrue(json.loads(shared.read_text())["finished"])
+        shared.write_text(unfinished)
+        whole.unlink()
+        self.squall(USAGE, "soak", "--resume", says="masked")
 
     def test_no_command_line_has_a_header(self):
         client = ON_FILES | {"headers": {"Authorization": "Bearer in-header"}}

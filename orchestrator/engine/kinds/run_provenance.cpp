@@ -96,14 +96,17 @@ void show_nodes_the_kept_paths(const evidence::Provenance& kept, const evidence:
 void prepare_kinds(const scenario::Scenario& scenario) {
   static std::set<std::string> prepared;
   static std::set<std::string> sources;
-  add_secrets_of_commands(scenario, secrets_of_command());
+  learn_secrets_of_commands(scenario);
   for (const scenario::NodeKind* kind : foreign_kinds_of(scenario)) {
     if (sources.insert(kind->file + '\n' + kind->source).second) {
       version_of_kind(*kind);
       files_of_kind(*kind);
-      add_secrets_of_kind(kind->source, text_of_kind(*kind), secrets_of_command());
+      report::Secrets secrets;
+      add_secrets_of_kind(kind->source, text_of_kind(*kind), secrets);
       for (const auto& [name, value] : inherited_by(*kind))
-        secrets_of_command().add_variable(name, value);
+        secrets.add_variable(name, value);
+      secrets.keep_whole(kind->file);
+      learn_secrets(secrets);
     }
     if (!prepared.insert(kind->file).second) continue;
     const std::vector<std::string> names = ignored_variables(*kind, node::exported_variables());

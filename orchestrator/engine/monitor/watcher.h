@@ -9,6 +9,7 @@
 #include "orchestrator/engine/monitor/read_ahead.h"
 #include "orchestrator/engine/monitor/slow_simulation.h"
 #include "orchestrator/engine/monitor/stack_saver.h"
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "proxy/edge/descriptor.h"
@@ -26,6 +27,10 @@ class Watcher final : public run::RunObserver {
 
   void on_event(const run::RunEvent& event, raft::Duration since_start, raft::Duration wall_offset,
                 raft::Time at) override {
+    const auto* test = run::get_event<evidence::TestEvent>(event);
+    if (test && test->report.what == node::TestNews::step &&
+        learn_secrets_of_step(test->report.text))
+      std::filesystem::permissions(folder_, std::filesystem::perms::owner_all);
     console_.event(event, since_start, wall_offset, at);
     const auto* expectation = run::get_event<run::Expectation>(event);
     if (expectation && !expectation->met) unmet_line_ = expectation->line;

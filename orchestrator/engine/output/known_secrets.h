@@ -15,18 +15,26 @@ namespace engine {
 // `source` is the kind as a scenario names it, and `text` that of its file.
 void add_secrets_of_kind(const std::string& source, std::string_view text,
                          report::Secrets& secrets);
-// Those in its tests and its `run` steps.
-void add_secrets_of_commands(const scenario::Scenario& scenario, report::Secrets& secrets);
 
 // The folder has no value of an inherited variable, so that is taken from this process.
 report::Secrets secrets_of_run(const std::filesystem::path& folder);
 
-// Those of all scenarios that this command has prepared (prepare_kinds).
-report::Secrets& secrets_of_command();
-// The text without them.
-std::string for_sharing(std::string_view text);
-// Masks them on stdout and stderr too, with those of the arguments and of the runs that these name.
-void mask_console(const std::vector<std::string>& arguments);
+// Those of all scenarios that this command has prepared (prepare_kinds), and of the steps that
+// their tests have taken in any worker.
+const report::Secrets& secrets_of_command();
+void learn_secrets(const report::Secrets& more);
+// Those in its tests and its `run` steps. Call it before the scenario's workers start.
+void learn_secrets_of_commands(const scenario::Scenario& scenario);
+// For the text of a step that a test takes. Returns whether it has any.
+bool learn_secrets_of_step(std::string_view step);
+
+// One value of a shared output without them. Call it before the value is cut or encoded.
+std::string for_sharing(std::string_view value);
+std::string json_for_sharing(std::string_view json);
+
+// Keeps the paths among the arguments of squall whole. In CI, it also masks stdout and stderr, with
+// the secrets of the arguments and of the runs that these name.
+void prepare_masking(const std::vector<std::string>& arguments);
 // In CI, adds those of a run that the command has found by itself.
 void mask_on_console(const std::filesystem::path& run);
 

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"
 
@@ -10,7 +11,7 @@ namespace engine {
 
 // Nothing in a fenced block is markup, and only as many backticks as began it can end it.
 std::string fenced_block(std::string_view raw, std::size_t max_bytes) {
-  const std::string whole = report::printable_lines(raw);
+  const std::string whole = report::printable_lines(for_sharing(raw));
   const std::string_view text = squall::first_bytes(whole, max_bytes);
   std::string fence = "```";
   while (text.contains(fence))
@@ -20,7 +21,7 @@ std::string fenced_block(std::string_view raw, std::size_t max_bytes) {
 
 std::string without_markup(std::string_view raw, std::size_t max_columns) {
   std::string text;
-  for (const char c : report::brief(raw, max_columns)) {
+  for (const char c : report::brief(for_sharing(raw), max_columns)) {
     if (std::string_view("\\`*_[]<>&#|~!$@").contains(c)) text += '\\';
     text += c;
   }

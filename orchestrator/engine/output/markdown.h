@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts any text into GitHub's Markdown, so that it stays text.
+// Puts any text into GitHub's Markdown, so that it stays text. Markdown is made to be shared, so
+// the secrets of this command are masked first.
 #pragma once
 
 #include <string>

@@ -175,7 +175,7 @@ void make_folder_among_runs(const fs::path& file, const fs::path& out) {
 squall::Result<void> write_output(const fs::path& path, std::string_view text) {
   if (const auto problem = output_problem(path)) return squall::Error{problem->text};
   if (report::Stream* stream = own_stream(path)) {
-    stream->print(text);
+    stream->print_whole(text);
     return {};
   }
   // Opening a FIFO waits for its reader, who may first wait for the printed text.

@@ -42,9 +42,10 @@ Page::~Page() {
 }
 
 void Page::flush() {
-  report::standard_output().print(buffer_);
+  report::Stream& out = report::standard_output();
+  is_whole_ ? out.print_whole(buffer_) : out.print(buffer_);
   buffer_.clear();
-  report::standard_output().flush();
+  out.flush();
 }
 
 bool Page::print(std::string_view text) {

@@ -25,11 +25,14 @@ class Page {
 
   // Returns false once the reader has closed stdout.
   bool print(std::string_view text);
+  // From now on, the text is a document whose values are masked already.
+  void keep_whole() { is_whole_ = true; }
   // Hands over the text that print() has kept.
   void flush();
 
  private:
   bool colour_ = false;
+  bool is_whole_ = false;
   unsigned width_ = 0;
   std::string buffer_;
 };

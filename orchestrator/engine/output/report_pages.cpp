@@ -7,6 +7,7 @@
 
 #include "orchestrator/checks/judge.h"
 #include "orchestrator/engine/output/known_secrets.h"
+#include "orchestrator/engine/output/masked_json.h"
 #include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -94,7 +95,7 @@ std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
       throw std::runtime_error(fmt::format("cannot read {}: {}", folder.string(), why));
     }
     const report::Secrets secrets = secrets_of_run(folder);
-    all.push_back(secrets.masked(unmasked_data_of(run, options, runs.size() > 1, secrets)));
+    all.push_back(masked_json(unmasked_data_of(run, options, runs.size() > 1, secrets), secrets));
   }
   return all;
 }

@@ -176,9 +176,9 @@ void add_files(const std::vector<ScenarioFile>& files, const RunOptions& options
   page["shared_folder"] = common_folder(paths);
 }
 
-void make_texts_shareable(Json& json) {
-  if (json.is_string()) json = report::printable_lines(for_sharing(json.get<std::string>()));
-  if (json.is_structured()) std::ranges::for_each(json, make_texts_shareable);
+void make_texts_printable(Json& json) {
+  if (json.is_string()) json = report::printable_lines(json.get<std::string>());
+  if (json.is_structured()) std::ranges::for_each(json, make_texts_printable);
 }
 
 }  // namespace
@@ -214,8 +214,8 @@ std::string suite_page_data(const SuiteSummary& summary, const std::vector<Scena
   for (const auto& [keys, count] : summary.skips)
     page["skips"].push_back({{"keys", keys}, {"count", count}});
   add_files(files, options, page);
-  make_texts_shareable(page);
-  return Json{{"suite", page}}.dump();
+  make_texts_printable(page);
+  return json_for_sharing(Json{{"suite", page}}.dump());
 }
 
 void remove_suite_page(const fs::path& page) {

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/suite/comparison.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/wrap.h"
@@ -117,16 +118,17 @@ JunitCase junit_case(const RunRecord& run, const node::TestCase& test) {
 }
 
 std::string xml_of(const JunitCase& one) {
-  const std::string head = fmt::format(
-      R"(    <testcase classname="{}" file="{}" name="{}" time="{:.3f}")",
-      xml_text(junit_class(one.path)), xml_text(one.path), xml_text(one.name), one.seconds);
+  const std::string head =
+      fmt::format(R"(    <testcase classname="{}" file="{}" name="{}" time="{:.3f}")",
+                  xml_text(junit_class(one.path)), xml_text(one.path),
+                  xml_text(for_sharing(one.name)), one.seconds);
   std::string body;
   if (!one.element.empty()) {
     body += fmt::format("      <{0} message=\"{1}\">{2}</{0}>\n", one.element,
-                        xml_text(one.message), xml_text(one.details));
+                        xml_text(for_sharing(one.message)), xml_text(for_sharing(one.details)));
   }
   if (!one.output.empty())
-    body += fmt::format("      <system-out>{}</system-out>\n", xml_text(one.output));
+    body += fmt::format("      <system-out>{}</system-out>\n", xml_text(for_sharing(one.output)));
   return body.empty() ? head + "/>\n" : fmt::format("{}>\n{}    </testcase>\n", head, body);
 }
 
@@ -298,7 +300,7 @@ std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>
     cases += xml_of(one);
   }
   if (!summary.empty())
-    cases += fmt::format("    <system-out>{}</system-out>\n", xml_text(summary));
+    cases += fmt::format("    <system-out>{}</system-out>\n", xml_text(for_sharing(summary)));
   const auto with = [&all](std::string_view element) {
     return std::ranges::count(all, element, &JunitCase::element);
   };
@@ -323,7 +325,8 @@ std::string github_annotation(const RunRecord& run) {
       "::{} file={},line={},title={}::{}\n",
       run.figures.exit_code == kUnknown || run.figures.is_known ? "warning" : "error",
       property(scenario::file_with_parts_of(run.path).value_or(run.path).string()),
-      std::max(run.figures.line, 1), property(headline_of(run)), data(details_of(run)));
+      std::max(run.figures.line, 1), property(headline_of(run)),
+      data(for_sharing(details_of(run))));
 }
 
 std::string progress_heading() {

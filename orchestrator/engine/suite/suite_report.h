@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The texts about many runs: for people, for JUnit readers and for GitHub Actions. Pure.
+// The texts about many runs: for people, for JUnit readers and for GitHub Actions. Those of the
+// last two have no secret of this command (known_secrets.h).
 #pragma once
 
 #include <cstdint>

@@ -23,6 +23,38 @@ LogLine in_full(const LogEvent& event, const Narrator& narrator) {
   return narrator.describe(&whole);
 }
 
+// Masks each value that an export takes from a line or an event, before the export encodes it.
+class MaskedValues {
+ public:
+  explicit MaskedValues(const Secrets& secrets) : secrets_(secrets) {}
+
+  LogLine of(LogLine line) const {
+    if (!secrets_.empty()) line.text = secrets_.masked(line.text);
+    return line;
+  }
+  // The result is valid until the next call.
+  LogEvent of(const LogEvent& event) {
+    if (secrets_.empty()) return event;
+    if (const auto* operation = std::get_if<const evidence::Operation*>(&event)) {
+      operation_ = **operation;
+      operation_.key = secrets_.masked(operation_.key);
+      operation_.value = secrets_.masked(operation_.value);
+      return &operation_;
+    }
+    const auto* fault = std::get_if<const evidence::FaultEvent*>(&event);
+    if (!fault || !std::holds_alternative<evidence::FaultStarted>((*fault)->detail)) return event;
+    fault_ = **fault;
+    std::string& action = std::get<evidence::FaultStarted>(fault_.detail).action;
+    action = secrets_.masked(action);
+    return &fault_;
+  }
+
+ private:
+  const Secrets& secrets_;
+  evidence::Operation operation_;
+  evidence::FaultEvent fault_;
+};
+
 }  // namespace
 
 Timeline::Timeline(Options options, LogRequest request, Merge& merge, const Layout& layout,
@@ -87,7 +119,8 @@ bool Timeline::print(const LogEvent& event, Choice choice, bool centre) {
   return out_(text);
 }
 
-void write_export(Export& format, const LogRequest& request, Merge& merge, const PrintText& print,
+void write_export(Export& format, const LogRequest& request, Merge& merge, const Secrets& secrets,
+                  const PrintText& print,
                   const std::function<void(const evidence::Capped&)>& on_capped) {
   Narrator narrator;
   const auto is_chosen = [&](const LogEvent& event) {
@@ -97,9 +130,11 @@ void write_export(Export& format, const LogRequest& request, Merge& merge, const
     return request.filter.choose(event, narrator) != Choice::no &&
            request.fields.allows(event, merge.line());
   };
+  MaskedValues masked(secrets);
   auto event = merge.next();
   for (; event && narrator.since_start(*event) < request.from; event = merge.next()) {
-    if (is_chosen(*event)) format.add_earlier(*event, narrator.describe(*event));
+    if (is_chosen(*event))
+      format.add_earlier(masked.of(*event), masked.of(narrator.describe(*event)));
     narrator.on_event(*event);
   }
   std::string out;
@@ -108,7 +143,7 @@ void write_export(Export& format, const LogRequest& request, Merge& merge, const
   for (; event && narrator.since_start(*event) <= request.to; event = merge.next()) {
     last = narrator.since_start(*event);
     if (is_chosen(*event)) {
-      format.add(*event, in_full(*event, narrator), out);
+      format.add(masked.of(*event), masked.of(in_full(*event, narrator)), out);
       if (!print(out)) return;
       out.clear();
     }

@@ -13,6 +13,7 @@
 #include "orchestrator/report/logs/request.h"
 #include "orchestrator/report/logs/window.h"
 #include "orchestrator/report/logs/wire_roles.h"
+#include "orchestrator/text/secrets.h"
 
 namespace report {
 
@@ -50,9 +51,10 @@ class Timeline {
   bool has_printed_ = false;
 };
 
-// Prints the events in the format of another tool. `on_capped` is called if the proxy has stopped
-// logging some messages.
-void write_export(Export& format, const LogRequest& request, Merge& merge, const PrintText& print,
+// Prints the events in the format of another tool, without the secrets. `on_capped` is called if
+// the proxy has stopped logging some messages.
+void write_export(Export& format, const LogRequest& request, Merge& merge, const Secrets& secrets,
+                  const PrintText& print,
                   const std::function<void(const evidence::Capped&)>& on_capped);
 
 }  // namespace report

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The file in which a soak keeps its state. No soak overwrites the record of another one, whether
 // that has ended or still runs.
+//
+// CI jobs pass the record on to `merge`, so it has no secrets. But a resumed soak needs its options
+// and signatures whole. So a record in which anything is masked has a twin in a folder that only
+// its owner can enter.
 #pragma once
 
 #include <filesystem>
@@ -24,7 +28,7 @@ class CampaignFile {
   std::optional<std::string> resume();
   // Returns the new name of an earlier soak's file, if one was in the way. Throws if it cannot
   // write.
-  std::optional<std::filesystem::path> save(std::string_view text);
+  std::optional<std::filesystem::path> save(std::string_view whole);
 
  private:
   std::filesystem::path path_;

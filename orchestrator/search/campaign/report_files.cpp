@@ -4,7 +4,6 @@
 #include <system_error>
 #include <tuple>
 
-#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/search/campaign/soak_reports.h"
 
@@ -53,10 +52,9 @@ bool write_reports(const ReportFiles& files, const SoakOutcome& outcome,
     are_written = false;
   };
   if (!files.junit.empty())
-    note("--junit: ", engine::write_output(files.junit, engine::for_sharing(soak_junit(outcome))));
+    note("--junit: ", engine::write_output(files.junit, soak_junit(outcome)));
   if (!files.markdown.empty())
-    note("--markdown: ",
-         engine::write_summary(files.markdown, engine::for_sharing(soak_markdown(outcome))));
+    note("--markdown: ", engine::write_summary(files.markdown, soak_markdown(outcome)));
   return are_written;
 }
 

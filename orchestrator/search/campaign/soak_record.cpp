@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace search {
@@ -19,7 +18,9 @@ std::string why_no_fresh_start(const SoakOptions& options) {
     return fmt::format("{} changed since that soak ran",
                        other->commit != options.commit ? "squall has" : "its grammar or kind has");
   if (other->commit != options.commit || options.shard.count > 1) return {};
-  return "the unfinished soak has other options: " + command_of(*other) +
+  // That soak's secrets are not those of this command.
+  return "the unfinished soak has other options" +
+         (report::is_in_ci() ? "" : ": " + command_of(*other)) +
          " (--resume alone continues that one. Omit --resume to start this one.)";
 }
 
@@ -56,8 +57,7 @@ squall::Result<std::optional<Campaign>> SoakRecord::resume(report::ConsoleLog& c
 
 void SoakRecord::save(const Campaign& campaign, report::ConsoleLog& console) try {
   if (!is_saved()) return;
-  // CI jobs pass it on to `merge`.
-  if (const auto earlier = file().save(engine::for_sharing(to_json(campaign))))
+  if (const auto earlier = file().save(to_json(campaign)))
     console.warn("The record of an earlier soak is now " + earlier->string());
 } catch (const std::exception& error) {
   if (!std::exchange(has_warned_, true))

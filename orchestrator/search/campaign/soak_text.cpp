@@ -470,7 +470,7 @@ int summarize(const Campaign& campaign, const std::filesystem::path& coverage,
   const int verdict = exit_code_of(campaign);
   if (coverage.empty()) return verdict;
   const squall::Result<void> written =
-      engine::write_output(coverage, engine::for_sharing(coverage_json(campaign)));
+      engine::write_output(coverage, engine::json_for_sharing(coverage_json(campaign)));
   if (!written) console.warn("--coverage: " + written.error());
   return written || verdict != engine::kPass ? verdict : engine::kHarnessError;
 }

@@ -13,7 +13,6 @@
 #include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/engine/kinds/resolve.h"
-#include "orchestrator/engine/output/known_secrets.h"
 #include "orchestrator/engine/output/markdown.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
@@ -21,6 +20,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/writer.h"
+#include "orchestrator/text/secrets.h"
 #include "proxy/wire/strings.h"
 #include "raft/assert.h"
 
@@ -217,12 +217,11 @@ std::string TrackerReport::text() const {
   const std::string title = fmt::format(
       "{}: {}", engine::system_of(scenario),
       broken.detail.empty() ? fmt::format("broken guarantee: {}", rule->statement) : broken.detail);
-  const std::string whole =
+  std::string shared =
       fmt::format("# {}\n{}\n## Steps\n\n{}\n## Expected\n\n{}\n{}{}",
                   engine::without_markup(title, 160), setup_section(scenario),
                   plain_steps(scenario), expected_by(*rule), results(), how_to_repeat());
-  std::string shared = engine::for_sharing(whole);
-  if (shared != whole)
+  if (shared.contains(report::Secrets::kMask))
     shared += fmt::format("\n`{}` stands for a value that may be secret. Use one of your own.\n",
                           report::Secrets::kMask);
   return without_local_paths(shared, scenario, inquiry_.folder());

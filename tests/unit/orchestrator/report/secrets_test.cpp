@@ -38,10 +38,27 @@ TEST(Secrets, a_setting_stays) {
 TEST(Secrets, a_short_credential_is_masked_only_after_its_name) {
   EXPECT_EQ(masked_with("DB_PASSWORD", "n1", R"(n1: DB\_PASSWORD=n1 "DB_PASSWORD":"n1")"),
             R"(n1: DB\_PASSWORD=REDACTED "DB_PASSWORD":"REDACTED")");
-  EXPECT_EQ(masked_with("PIN", "123456", R"({"at":123456,"text":"PIN=123456"})"),
-            R"({"at":123456,"text":"PIN=REDACTED"})");
-  EXPECT_EQ(masked_with("API_KEY", "leader", R"({"leader":"it is leader"})"),
-            R"({"leader":"it is REDACTED"})");
+  EXPECT_EQ(masked_with("PIN", "1234", "1234 bytes, PIN=1234"), "1234 bytes, PIN=REDACTED");
+  EXPECT_EQ(masked_with("PIN", "123456", "123456, not 91234567"), "REDACTED, not 91234567");
+}
+
+TEST(Secrets, a_placeholder_in_a_secret_stands_for_any_text) {
+  EXPECT_EQ(masked_with("PASSWORD", "Made-{name}9Up", "Made-n2.x9Up Made-{name}9Up"),
+            "REDACTED REDACTED");
+  EXPECT_EQ(masked_with("TOKEN", "squall-{name}", "squall-node"), "squall-node");
+}
+
+TEST(Secrets, both_ends_are_masked_if_a_cut_has_taken_the_middle) {
+  EXPECT_EQ(masked_with("TOKEN", "Made-up-long-Value", "a Made-..Value b"),
+            "a REDACTED..REDACTED b");
+}
+
+TEST(Secrets, a_known_path_stays_whole) {
+  Secrets secrets;
+  secrets.add_variable("CLUSTER_NAME", "my-kv-store");
+  secrets.keep_whole("/src/my-kv-store");
+  EXPECT_EQ(secrets.masked("my-kv-store in /src/my-kv-store/a.yaml, /v1/my-kv-store"),
+            "REDACTED in /src/my-kv-store/a.yaml, /v1/REDACTED");
 }
 
 TEST(Secrets, the_parts_that_a_server_may_print_are_masked) {
