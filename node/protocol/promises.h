@@ -38,8 +38,6 @@ struct Promises {
   bool writes_once = true;
   Isolation isolation = Isolation::strict_serializable;
   Delivery events = Delivery::exactly_once;
-  // False: the scenario has a `recover` step that may lose writes. No kind file says this.
-  bool survives_recovery = true;
 
   // The defaults of these two suit Redis Sentinel and etcd, and released kind files rely on them.
   // Without `survives_failover`, a deposed leader may accept writes for this long.
@@ -55,35 +53,11 @@ struct Promises {
   bool queues_keep_order = false;
   bool redelivers_only_after_timeout = false;
 
-  // These come from the kind and the scenario together.
-  bool majority_serves = false;     // false: service is owed only while all nodes are healthy
-  bool majority_may_serve = false;  // the kind has not said whether it does
-  bool members_may_change = false;
-  bool addresses_are_reused = false;  // so an address in a message does not tell its node
-  bool clients_are_pinned = false;    // each talks to only one node
-  // The scenario's election timeouts may have no spread, since the server adds its own.
-  bool draws_own_timeouts = false;
-  // Of a kind that ignores the scenario's election timeout, by its time scale; else 0.
-  std::chrono::microseconds own_election_timeout{};
   std::vector<std::string> departs_from{};  // the ids of rules of Raft that it breaks on purpose
-  // The ids of rules that it seems to break routinely, but whose experiment it has passed.
-  std::vector<std::string> judged_by_experiment{};
-  std::vector<std::string> undecided_by_experiment{};  // the same, where it could not tell
-  bool leaves_syncs_to_other_runs = false;  // it breaks their rules routinely, and they say so
 
   // Twice the ten election timeouts that Raft itself gets, since clients must also find the leader.
   std::chrono::microseconds grace(std::chrono::microseconds election_timeout) const {
     return std::max(20 * election_timeout + std::chrono::seconds(2), recovers_within);
-  }
-  // Until a healthy cluster must serve. Short timeouts need many rounds, because votes split, and a
-  // server's fixed timers, such as that for a reconnect, dwarf them. Long ones need only a few.
-  std::chrono::microseconds service_grace(std::chrono::microseconds election_timeout) const {
-    if (own_election_timeout.count() > 0) election_timeout = own_election_timeout;
-    return std::min(grace(election_timeout),
-                    std::max(5 * election_timeout + std::chrono::seconds(15), recovers_within));
-  }
-  bool keeps_writes() const {
-    return survives_power_loss && survives_failover && survives_recovery;
   }
   // Whether any way to read may show an older state.
   bool may_lag() const {

@@ -19,12 +19,13 @@ std::vector<const Rule*>& registered_rules() {
 }  // namespace
 
 Rule::Rule(const char* its_id, Class its_class, const char* its_source, const char* its_statement,
-           unsigned its_excuses) noexcept
+           unsigned its_excuses, unsigned its_reliances) noexcept
     : id(its_id),
       rule_class(its_class),
       source(its_source),
       statement(its_statement),
-      excuses(its_excuses) {
+      excuses(its_excuses),
+      relies_on(its_reliances) {
   RAFT_ASSERT(check() != id && find_rule(id) == nullptr);
   std::vector<const Rule*>& rules = registered_rules();
   rules.insert(std::ranges::upper_bound(rules, id, {}, &Rule::id), this);

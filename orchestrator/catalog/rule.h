@@ -40,6 +40,21 @@ inline constexpr unsigned kLossEverywhere = kWipe | kLostWrite | kRecovery;
 inline constexpr unsigned kAnyLoss = kLossOnNode | kLossEverywhere;
 }  // namespace by
 
+// What a rule, or the expectation of a step, may rely on, as bits. rule_status.h decides whether
+// the terms of a run provide it.
+namespace on {
+inline constexpr unsigned kFreshReads = 1U << 0;
+inline constexpr unsigned kFreshFetches = 1U << 1;
+inline constexpr unsigned kSurvivingPowerLoss = 1U << 2;
+inline constexpr unsigned kSurvivingFailover = 1U << 3;
+inline constexpr unsigned kWritesOnce = 1U << 4;
+inline constexpr unsigned kResignation = 1U << 5;
+inline constexpr unsigned kQueueOrder = 1U << 6;
+inline constexpr unsigned kRedeliveryTimeout = 1U << 7;
+inline constexpr unsigned kFixedMembers = 1U << 8;
+inline constexpr unsigned kRoamingClients = 1U << 9;
+}  // namespace on
+
 struct Rule {
   enum Class : std::uint8_t {
     safety,    // no delay can cause a violation
@@ -49,7 +64,7 @@ struct Rule {
 
   // Adds the rule to all_rules(), so define it only at namespace scope.
   Rule(const char* its_id, Class its_class, const char* its_source, const char* its_statement,
-       unsigned its_excuses = by::kWipe) noexcept;
+       unsigned its_excuses = by::kWipe, unsigned its_reliances = 0) noexcept;
   Rule(const Rule&) = delete;
   Rule& operator=(const Rule&) = delete;
 
@@ -64,6 +79,7 @@ struct Rule {
   std::string_view source;     // figures and sections are those of the Raft paper
   std::string_view statement;  // text in quotation marks is quoted from the source
   unsigned excuses;
+  unsigned relies_on;  // it does not apply to a server without all of these
 };
 
 // Sorted by id.

@@ -29,8 +29,12 @@ inline const Rule kMissingEntry{"leader_completeness.missing_entry", Rule::safet
 inline const Rule kOldTermCommit{"commit_safety.old_term", Rule::safety, "Section 5.4.2",
                                  "a leader counts replicas only for entries of its own term.",
                                  by::kWipe | by::kDeparture};
-inline const Rule kEarlyAck{"acknowledged_when_durable.early_ack", Rule::safety, "Figure 2",
-                            "a leader counts only durable replicas.", by::kWipe | by::kDeparture};
+inline const Rule kEarlyAck{"acknowledged_when_durable.early_ack",
+                            Rule::safety,
+                            "Figure 2",
+                            "a leader counts only durable replicas.",
+                            by::kWipe | by::kDeparture,
+                            on::kSurvivingPowerLoss};
 inline const Rule kNoCommitQuorum{"commit_safety.no_quorum", Rule::safety, "Section 5.3",
                                   "a leader commits only entries that a quorum has.",
                                   by::kWipe | by::kDeparture};
@@ -75,16 +79,25 @@ inline const Rule kMatchIndex{
     "monotonically)\"; only a positive acknowledgement advances it, and only a rejection moves "
     "nextIndex back (students' guide).",
     by::kForgetting | by::kDeparture};
-inline const Rule kEarlyReply{"commit_safety.early_reply", Rule::safety, "Section 5.3",
+inline const Rule kEarlyReply{"commit_safety.early_reply",
+                              Rule::safety,
+                              "Section 5.3",
                               "a write is acknowledged only when a quorum has stored its entry.",
-                              by::kWipe | by::kDeparture};
+                              by::kWipe | by::kDeparture,
+                              on::kSurvivingFailover};
 inline const Rule kUncommittedRead{
-    "commit_safety.uncommitted_read", Rule::safety, "Section 5.3",
+    "commit_safety.uncommitted_read",
+    Rule::safety,
+    "Section 5.3",
     "a node applies only committed entries, so a read shows no value that a quorum lacks.",
-    by::kWipe | by::kDeparture};
-inline const Rule kVoteNotDurable{"election_safety.vote_not_durable", Rule::safety, "Figure 2",
+    by::kWipe | by::kDeparture,
+    on::kSurvivingFailover};
+inline const Rule kVoteNotDurable{"election_safety.vote_not_durable",
+                                  Rule::safety,
+                                  "Figure 2",
                                   "a term and a vote are durable before they are used.",
-                                  by::kWipe | by::kDeparture};
+                                  by::kWipe | by::kDeparture,
+                                  on::kSurvivingPowerLoss};
 inline const Rule kNoVoteQuorum{"election_safety.no_quorum", Rule::safety, "Section 5.2",
                                 "a leader has a quorum of votes.", by::kWipe | by::kDeparture};
 inline const Rule kWinnerLeads{
@@ -101,8 +114,12 @@ inline const Rule kCommitFell{"commit_safety.commit_fell", Rule::safety, "Figure
 inline const Rule kBeyondLog{"commit_safety.beyond_log", Rule::safety, "Figure 2",
                              "in another tool's trace, a node commits only within its log."};
 
-inline const Rule kLeaderStays{"liveness.leader_stays", Rule::timing, "Dissertation, 6.2",
-                               "a leader that no quorum can answer steps down."};
+inline const Rule kLeaderStays{"liveness.leader_stays",
+                               Rule::timing,
+                               "Dissertation, 6.2",
+                               "a leader that no quorum can answer steps down.",
+                               by::kWipe,
+                               on::kResignation};
 inline const Rule kHung{"no_crash.hung", Rule::timing, "Robustness",
                         "a node stops when it is asked to.",
                         by::kWipe | by::kDiskFault | by::kSlowNode};

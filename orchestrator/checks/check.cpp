@@ -77,7 +77,7 @@ CheckResult Check::finish(std::string name, const Ending& ending) {
                              std::make_move_iterator(violations_.begin()),
                              std::make_move_iterator(violations_.end()));
   for (const Tally& tally : findings.tallies)
-    ledger_.count(*tally.metric.rule, tally.of);
+    if (is_owed(*tally.metric.rule)) ledger_.count(*tally.metric.rule, tally.of);
   for (const auto& [rule, what] : findings.allowed)
     ledger_.allow(*rule, what);
   for (const replay::Incidents::Extension& extension : run().incidents().extensions()) {
@@ -86,8 +86,7 @@ CheckResult Check::finish(std::string name, const Ending& ending) {
   }
   const bool is_judged_by_experiment =
       std::ranges::all_of(ledger_.entries(), [this](const LedgerEntry& entry) {
-        return std::ranges::count(run().incidents().promises().judged_by_experiment, entry.rule) >
-               0;
+        return status(*find_rule(entry.rule)).is_left_to_experiment();
       });
   if (findings.judged == 0 && ledger_.is_suspended_throughout() && !is_judged_by_experiment &&
       run().incidents().was_asked_for(name)) {

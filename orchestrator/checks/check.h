@@ -42,7 +42,14 @@ class Check : public evidence::Observer {
   // The state of the run after the current event.
   const replay::Replay& run() const { return *run_; }
 
-  Model model() const { return model_of(run().incidents().promises()); }
+  Model model() const { return model_of(run().incidents().terms()); }
+
+  // Returns whether the rule applies on the terms of the run. If not, the ledger says why.
+  bool is_owed(const Rule& rule) { return ledger_.admits(rule, run().incidents().terms()); }
+  template <class RuleOrBits>
+  RuleStatus status(const RuleOrBits& of) const {
+    return status_of(of, run().incidents().terms());
+  }
 
   void ask_for_whole_run() { needs_whole_run_ = true; }
 

@@ -92,7 +92,7 @@ std::vector<Amount> documented_amounts(const Findings& findings, const std::vect
   for (const Tally& tally : findings.tallies) {
     const bool is_unbroken = !std::ranges::contains(all, &tally, &Cases::tally);
     if (is_unbroken && tally.shows_zero && tally.of > 0 &&
-        may_be_documented(*tally.metric.rule, incidents.promises())) {
+        may_be_documented(*tally.metric.rule, incidents.terms())) {
       amounts.push_back({std::string(tally.metric.counted), 0, tally.of});
     }
     for (const Cases& cases : all) {

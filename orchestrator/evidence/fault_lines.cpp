@@ -84,7 +84,8 @@ proxy::Match read_match(Fields& f) {
 
 // ---- Events ----
 
-void list_fields(auto& line, MaybeConst<node::Promises> auto& e) {
+void list_fields(auto& line, MaybeConst<node::Terms> auto& terms) {
+  auto& [e, circumstances, experiments] = terms;
   line.required("fresh_reads", e.fresh_reads);
   line.required("fresh_set_reads", e.fresh_set_reads);
   line.required("survives_power_loss", e.survives_power_loss);
@@ -93,35 +94,35 @@ void list_fields(auto& line, MaybeConst<node::Promises> auto& e) {
   line.word("isolation", e.isolation, words_of(e.isolation), "the promise of isolation is unknown");
   line.word("events", e.events, words_of(e.events), "the promise of events is unknown");
   line.unless_default("departs_from", e.departs_from);
-  line.unless_default("judged_by_experiment", e.judged_by_experiment);
-  line.unless_default("undecided_by_experiment", e.undecided_by_experiment);
-  line.unless_default("leaves_syncs_to_other_runs", e.leaves_syncs_to_other_runs);
+  line.unless_default("judged_by_experiment", experiments.harmless);
+  line.unless_default("undecided_by_experiment", experiments.undecided);
+  line.unless_default("leaves_syncs_to_other_runs", experiments.leaves_syncs_to_other_runs);
   for (const auto& [key, flag] : node::kPromisedFlags)
     line.unless_default(key, e.*flag);
   line.unless_default("fresh_fetches", e.fresh_fetches, true);
-  line.unless_default("addresses_are_reused", e.addresses_are_reused);
-  line.unless_default("clients_are_pinned", e.clients_are_pinned);
-  line.unless_default("draws_own_timeouts", e.draws_own_timeouts);
-  line.unless_default("own_election_timeout_us", e.own_election_timeout);
-  line.unless_default("majority_serves", e.majority_serves);
-  line.unless_default("majority_may_serve", e.majority_may_serve);
-  line.unless_default("members_may_change", e.members_may_change);
-  line.unless_default("survives_recovery", e.survives_recovery, true);
+  line.unless_default("addresses_are_reused", circumstances.addresses_are_reused);
+  line.unless_default("clients_are_pinned", circumstances.clients_are_pinned);
+  line.unless_default("draws_own_timeouts", circumstances.draws_own_timeouts);
+  line.unless_default("own_election_timeout_us", circumstances.own_election_timeout);
+  line.unless_default("majority_serves", circumstances.majority_serves);
+  line.unless_default("majority_may_serve", circumstances.majority_may_serve);
+  line.unless_default("members_may_change", circumstances.members_may_change);
+  line.unless_default("survives_recovery", circumstances.survives_recovery, true);
   for (const auto& [key, time] : node::kPromisedTimes)
     line.unless_default(std::string(key) + "_us", e.*time, node::Promises{}.*time);
 }
 
-void list_promises(FieldWriter& line, const node::Promises& promises) {
-  if (promises == node::Promises{}) return;
+void list_promises(FieldWriter& line, const node::Terms& terms) {
+  if (terms == node::Terms{}) return;
   line.json.begin_object("promises");
-  list_fields(line, promises);
+  list_fields(line, terms);
   line.json.end_object();
 }
-void list_promises(FieldReader& line, node::Promises& promises) {
+void list_promises(FieldReader& line, node::Terms& terms) {
   if (!line.f.has("promises")) return;
   Fields nested = line.f.nested("promises");
   FieldReader reader{nested};
-  list_fields(reader, promises);
+  list_fields(reader, terms);
 }
 
 void list_fields(auto& line, MaybeConst<RunStarted> auto& e) {
@@ -137,7 +138,7 @@ void list_fields(auto& line, MaybeConst<RunStarted> auto& e) {
   line.unless_default("offers", e.offered);
   line.unless_default("checks", e.checks);
   line.unless_default("workload", e.workload);
-  list_promises(line, e.promises);
+  list_promises(line, e.terms);
   line.unless_default("takes_requests", e.takes_requests, true);
   line.unless_default("points", e.points);
   line.unless_default("clients_at", e.clients_at);

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "node/protocol/process_faults.h"
-#include "node/protocol/promises.h"
 #include "node/protocol/protocol.h"
+#include "node/protocol/terms.h"
 #include "orchestrator/evidence/where.h"
 #include "proxy/rule.h"
 #include "proxy/wire/outlined.h"
@@ -61,7 +61,7 @@ struct RunStarted {
   std::string kind{};                                 // of the nodes: "squall-node"; empty: unknown
   std::optional<std::vector<std::string>> offered{};  // nullopt: all for squall-node, else none
   std::string workload{};     // its type, if it has a check of its own; else empty
-  node::Promises promises{};  // by which the run is judged
+  node::Terms terms{};        // on which the run is judged
   std::string system{};       // for people: "etcd 3.4.23"; empty for squall-node
   bool takes_requests = true;
   std::vector<std::string> points{};       // that a pass must reach

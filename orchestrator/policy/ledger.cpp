@@ -31,6 +31,17 @@ void Ledger::allow(const Rule& rule, std::string_view what, std::uint64_t times)
   same->count += times;
 }
 
+bool Ledger::admits(const Rule& rule, const node::Terms& terms) {
+  const RuleStatus status = status_of(rule, terms);
+  if (status.applies()) return true;
+  LedgerEntry& entry = entry_of(rule);
+  if (!entry.why_inapplicable.empty()) return false;
+  entry.why_inapplicable = status.reason;
+  entry.evidence = status.evidence;
+  entry.is_optional = status.is_optional;
+  return false;
+}
+
 void Ledger::suspend(const Rule& rule, raft::Duration since, std::string_view reason) {
   RAFT_ASSERT(!reason.empty());
   LedgerEntry& entry = entry_of(rule);
@@ -62,8 +73,8 @@ std::vector<std::string> suspension_notes(const std::vector<LedgerEntry>& ledger
   };
   std::map<std::string_view, Group> by_reason;
   for (const LedgerEntry& entry : ledger) {
-    if (!entry.is_suspended()) continue;
-    Group& group = by_reason.try_emplace(entry.reason, Group{entry.since}).first->second;
+    if (entry.why_unchecked().empty()) continue;
+    Group& group = by_reason.try_emplace(entry.why_unchecked(), Group{entry.since}).first->second;
     group.since = std::min(group.since, entry.since);
     group.is_partial = group.is_partial || entry.judged > 0;
     group.rules.push_back(entry.rule);

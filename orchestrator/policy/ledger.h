@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "orchestrator/catalog/rule.h"
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/policy/verdict.h"
 
 namespace checks {
@@ -23,6 +23,8 @@ class Ledger {
     entry_of(rule).breaches += is_broken ? 1U : 0U;
   }
   void allow(const Rule& rule, std::string_view what, std::uint64_t times = 1);
+  // Returns whether the rule applies. If not, its entry says why.
+  bool admits(const Rule& rule, const node::Terms& terms);
   // `since` counts from the start of the run. The earliest reason stands.
   void suspend(const Rule& rule, raft::Duration since, std::string_view reason);
 
@@ -39,7 +41,8 @@ class Ledger {
 // The entries of all checks. Each check also has one under its own name.
 std::vector<LedgerEntry> ledger_of(const std::vector<CheckResult>& results);
 
-// One line for each reason: "not judged from 4.1 s, because ...: commit_safety.no_quorum".
+// One line for each reason: "not judged from 4.1 s, because ...: commit_safety.no_quorum". That
+// includes the rules that a weaker promise rules out, but not those that few kinds promise.
 std::vector<std::string> suspension_notes(const std::vector<LedgerEntry>& ledger);
 // One line for each rule: "liveness.unavailable allowed failed requests to ...".
 std::vector<std::string> allowance_notes(const std::vector<LedgerEntry>& ledger);

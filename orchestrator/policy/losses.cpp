@@ -63,7 +63,7 @@ class LossFinder {
       add_faults_that_hide_failovers();
       add_failovers();
     }
-    if (!incidents_.promises().survives_recovery) add_recoveries();
+    if (!incidents_.circumstances().survives_recovery) add_recoveries();
     std::ranges::stable_sort(losses_, {}, &PermittedLoss::from);
     return std::move(losses_);
   }
@@ -71,7 +71,7 @@ class LossFinder {
  private:
   bool is_of_calm_minority(const PermittedLoss& loss) const {
     const raft::Time began = loss.from - Incidents::kLogDelay;
-    const bool was_calm = settled_before(began) && !incidents_.promises().members_may_change;
+    const bool was_calm = settled_before(began) && !incidents_.circumstances().members_may_change;
     std::set<raft::NodeId> losers;
     for (const Incidents::Outage& outage : incidents_.outages()) {
       if (outage.has_lost_data && outage.from >= began && outage.from <= loss.until)
@@ -181,7 +181,7 @@ class LossFinder {
 }  // namespace
 
 std::vector<PermittedLoss> permitted_losses(const Incidents& incidents) {
-  if (incidents.promises().keeps_writes()) return {};
+  if (incidents.terms().keeps_writes()) return {};
   return LossFinder(incidents).find();
 }
 

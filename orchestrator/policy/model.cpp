@@ -5,12 +5,13 @@
 
 namespace checks {
 
-Model model_of(const node::Promises& promises) {
+Model model_of(const node::Terms& terms) {
+  const node::Promises& promises = terms.promises;
   return {.fresh_reads = promises.fresh_reads,
           .fresh_set_reads = promises.fresh_set_reads,
           .fresh_probe = !promises.may_lag(),
           .writes_once = promises.writes_once,
-          .keeps_writes = promises.keeps_writes(),
+          .keeps_writes = terms.keeps_writes(),
           .isolation = promises.isolation};
 }
 

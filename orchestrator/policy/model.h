@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "node/protocol/promises.h"
+#include "node/protocol/terms.h"
 #include "orchestrator/policy/losses.h"
 
 namespace checks {
@@ -18,7 +18,7 @@ struct Model {
   bool keeps_writes = true;     // false: only the operations of one Epoch must be consistent
   node::Isolation isolation = node::Isolation::strict_serializable;
 };
-Model model_of(const node::Promises& promises);
+Model model_of(const node::Terms& terms);
 
 // A time between permitted losses. Its operations must be consistent with each other.
 struct Epoch {

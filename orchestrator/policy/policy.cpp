@@ -9,42 +9,14 @@
 #include <fmt/format.h>
 
 #include "node/protocol/process_faults.h"
+#include "orchestrator/catalog/rule_status.h"
 #include "proxy/wire/strings.h"
 #include "raft/assert.h"
 
 namespace checks {
 namespace {
 
-using node::Promises;
 using replay::Incidents;
-
-// The weaknesses that need no fault.
-struct Relaxation {
-  std::string_view id;
-  bool (*is_declared)(const Promises&);
-  unsigned permission;
-};
-constexpr std::array<Relaxation, 5> kRelaxations{{
-    {"stale_reads", [](const Promises& p) { return !p.fresh_reads; }, by::kStaleReads},
-    {"stale_reads", [](const Promises& p) { return !p.fresh_set_reads; }, by::kStaleSetReads},
-    {"writes_at_least_once", [](const Promises& p) { return !p.writes_once; }, by::kRepeatedWrites},
-    {"events_at_least_once",
-     [](const Promises& p) { return p.events == node::Delivery::at_least_once; },
-     by::kRepeatedEvents},
-    {"events_at_most_once",
-     [](const Promises& p) { return p.events == node::Delivery::at_most_once; }, by::kMergedEvents},
-}};
-
-const Relaxation* relaxation_for(const Rule& rule, const Promises& promises) {
-  const auto* const found = std::ranges::find_if(kRelaxations, [&](const Relaxation& relaxation) {
-    return relaxation.is_declared(promises) && rule.permits(relaxation.permission);
-  });
-  return found == kRelaxations.end() ? nullptr : &*found;
-}
-
-bool is_departure(const Rule& rule, const Promises& promises) {
-  return rule.permits(by::kDeparture) && std::ranges::contains(promises.departs_from, rule.id);
-}
 
 // A server logs no stalls, so assume that it lost up to twice as much time as the most delayed of
 // squall's own processes.
@@ -170,14 +142,13 @@ std::optional<Excuse> hindrance_of(const Violation& violation, const Incidents& 
 
 }  // namespace
 
-bool may_be_documented(const Rule& rule, const Promises& promises) {
-  const bool may_lose = !promises.keeps_writes();
-  return relaxation_for(rule, promises) != nullptr || is_departure(rule, promises) ||
-         (may_lose && rule.permits(by::kLostWrite));
+bool may_be_documented(const Rule& rule, const node::Terms& terms) {
+  return status_of(rule, terms).is_waived_by(RuleStatus::kind) ||
+         (!terms.keeps_writes() && rule.permits(by::kLostWrite));
 }
 
 bool ends_the_run(const Violation& violation, const replay::Replay& run) {
-  return !may_be_documented(*violation.broken.rule, run.incidents().promises()) &&
+  return !may_be_documented(*violation.broken.rule, run.incidents().terms()) &&
          violation.explained_by.empty() && violation.stopped_by == node::DiskExcuse::none &&
          !stall_for(violation, run.lateness()) && !hindrance_of(violation, run.incidents());
 }
@@ -188,9 +159,8 @@ Weaknesses::Weaknesses(const Incidents& incidents, const replay::wire::Leadershi
     : incidents_(incidents), leaderships_(leaderships), losses_(permitted_losses(incidents)) {}
 
 std::optional<Excuse> Weaknesses::excuse_for(const Violation& violation) const {
-  if (const Relaxation* relaxation = relaxation_for(*violation.broken.rule, incidents_.promises()))
-    return Excuse{relaxation->id};
-  if (is_departure(*violation.broken.rule, incidents_.promises())) return Excuse{"departure"};
+  const RuleStatus status = status_of(*violation.broken.rule, incidents_.terms());
+  if (status.is_waived_by(RuleStatus::kind)) return Excuse{status.waiver};
   if (auto excuse = fast_clock(violation)) return excuse;
   if (auto excuse = explaining_fault(violation)) return excuse;
   return permitted_loss(violation);

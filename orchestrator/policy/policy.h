@@ -78,7 +78,7 @@ class Weaknesses {
 };
 
 // Whether the promises excuse some violations of the rule, given the right faults.
-bool may_be_documented(const Rule& rule, const node::Promises& promises);
+bool may_be_documented(const Rule& rule, const node::Terms& terms);
 
 // Whether the run may be stopped for the violation: no later evidence can let it pass, and no stall
 // has invalidated it so far.

@@ -67,12 +67,20 @@ struct LedgerEntry {
   std::string reason{};      // why it was first suspended; empty if it never was
   double since = 0;          // the time of that, in seconds
   std::vector<Allowance> allowed{};
+  // Why the terms of the run rule it out, and the field that says so (rule_status.h).
+  std::string why_inapplicable{};
+  std::string evidence{};
+  bool is_optional = false;
   // For the survey, and not stored: see Ledger::note_chance().
   std::uint64_t chances = 0;
   std::uint64_t breaches = 0;
 
   bool is_broken_routinely() const { return 2 * breaches > chances; }
   bool is_suspended() const { return !reason.empty(); }
+  // What a summary says about the rule; empty if it says nothing.
+  const std::string& why_unchecked() const {
+    return is_suspended() || is_optional ? reason : why_inapplicable;
+  }
   const char* state() const {
     if (is_suspended()) return "suspended";
     return judged > 0 ? "judged" : "not_applicable";

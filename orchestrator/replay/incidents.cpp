@@ -39,7 +39,7 @@ void Incidents::on_fault(const evidence::FaultEvent& event) {
   note_start_up(event);
   const auto& detail = event.detail;
   if (const auto* started = std::get_if<evidence::RunStarted>(&detail)) {
-    promises_ = started->promises;
+    terms_ = started->terms;
     start_ = event.at;
     nodes_ = started->nodes;
     if (started->checks) named_checks_ = *started->checks;

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "node/protocol/promises.h"
+#include "node/protocol/terms.h"
 #include "orchestrator/evidence/events.h"
 
 namespace replay {
@@ -73,7 +73,9 @@ class Incidents {
   void on_fault(const evidence::FaultEvent& event);
   void on_node(const evidence::NodeEvent& event);
 
-  const node::Promises& promises() const { return promises_; }
+  const node::Terms& terms() const { return terms_; }
+  const node::Promises& promises() const { return terms_.promises; }
+  const node::Circumstances& circumstances() const { return terms_.circumstances; }
   raft::Time start() const { return start_; }
   unsigned nodes() const { return nodes_; }
   // Whether the user has chosen the check by its name.
@@ -93,8 +95,8 @@ class Incidents {
   const std::vector<Report<node::Notice>>& notices() const { return notices_; }
 
   // The time that a healthy member may need to recover, and the cluster to serve again.
-  raft::Duration grace() const { return promises_.grace(election_timeout_); }
-  raft::Duration service_grace() const { return promises_.service_grace(election_timeout_); }
+  raft::Duration grace() const { return promises().grace(election_timeout_); }
+  raft::Duration service_grace() const { return terms_.service_grace(election_timeout_); }
   // A server that was slow to serve after its first start may be as slow after each other one.
   raft::Duration recovery_limit() const {
     return service_grace() + 2 * (started_up_.value_or(all_ready_) - all_ready_);
@@ -112,7 +114,7 @@ class Incidents {
   void begin_outage(Outage outage);
   void note_start_up(const evidence::FaultEvent& event);
 
-  node::Promises promises_;
+  node::Terms terms_;
   raft::Time start_{};
   unsigned nodes_ = 0;
   std::vector<std::string> named_checks_;

@@ -80,7 +80,12 @@ void add_ledger(proxy::JsonLine& line, const std::vector<checks::LedgerEntry>& l
   for (const checks::LedgerEntry& entry : ledger) {
     line.begin_object().field("rule", entry.rule).field("state", entry.state());
     line.field("judged", entry.judged);
-    if (entry.is_suspended()) line.field("since", entry.since).field("reason", entry.reason);
+    if (entry.is_suspended()) {
+      line.field("since", entry.since).field("reason", entry.reason);
+    } else if (!entry.why_inapplicable.empty()) {
+      line.field("reason", entry.why_inapplicable).field("evidence", entry.evidence);
+      if (entry.is_optional) line.field("optional", true);
+    }
     if (!entry.allowed.empty()) {
       line.begin_array("allowed");
       for (const checks::Allowance& one : entry.allowed)

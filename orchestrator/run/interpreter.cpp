@@ -9,6 +9,7 @@
 #include "node/output/crash.h"
 #include "node/output/crash_identity.h"
 #include "orchestrator/catalog/check_traits.h"
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/conditions/resource_limits.h"
 #include "orchestrator/run/conditions/thresholds.h"
@@ -80,7 +81,7 @@ Output Interpreter::start(raft::Time now) {
   if (!scenario_.checks.empty()) started.checks = scenario_.checks;
   if (scenario_.workload && !scenario_.workload->is_of_registers())
     started.workload = scenario::name_of(scenario_.workload->type);
-  started.promises = scenario::promises_of(scenario_);
+  started.terms = scenario::terms_of(scenario_);
   started.system = origin_.system;
   started.settings = origin_.settings;
   if (!std::ranges::any_of(origin_.settings,
@@ -318,7 +319,8 @@ void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& re
   if (context_.wire() != nullptr) context_.wire()->on_reply(node, reply);
   // A read that may be stale needs no quorum, so it shows none.
   const bool counts_reads =
-      context_.known_writes() == nullptr || scenario::promises_of(scenario_).fresh_reads;
+      context_.known_writes() == nullptr ||
+      checks::can_rely_on(checks::on::kFreshReads, scenario::terms_of(scenario_));
   if (error == nullptr && counts_reads) context_.view().on_acknowledged(node, context_.now());
 
   context_.with_clients([&](ClientOutput& out) {

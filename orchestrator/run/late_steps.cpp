@@ -45,8 +45,8 @@ std::string why_too_late(const Scenario& running, const std::vector<scenario::St
   Scenario late = running;
   late.steps = steps;
   const auto is_new = [&](const auto& has) { return has(late) && !has(running); };
-  const node::Promises needed = scenario::promises_of(late);
-  const node::Promises given = scenario::promises_of(running);
+  const node::Circumstances needed = scenario::terms_of(late).circumstances;
+  const node::Circumstances given = scenario::terms_of(running).circumstances;
   const std::pair<bool, const char*> needs[] = {
       {std::ranges::any_of(steps, scenario::runs_while_starting), "`while_starting`"},
       {watches_more(late, running) ||

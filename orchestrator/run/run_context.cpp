@@ -48,7 +48,7 @@ RunContext::RunContext(const scenario::Scenario& scenario)
     measurements_.set_needed();
     failed_operations_.set_needed();
   }
-  if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
+  if (scenario::terms_of(scenario).promises.may_lag()) known_writes_.emplace();
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
     if (kind->server().spec.has_client) unclear_replies_.emplace();
   const bool checks_agreement = checks::has_check_about(scenario.checks, checks::about::kReplicas);

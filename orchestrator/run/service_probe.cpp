@@ -34,7 +34,7 @@ bool limits_outages(const scenario::Scenario& scenario) {
 raft::Duration period_of_probes(const scenario::Scenario& scenario) {
   constexpr int kProbesPerLimit = 4;
   constexpr int kMaxSpeedUp = 8;
-  const raft::Duration usual = scenario::promises_of(scenario).service_grace(
+  const raft::Duration usual = scenario::terms_of(scenario).service_grace(
                                    scenario.cluster.settings.raft.election_timeout_max) /
                                kProbesPerGrace;
   raft::Duration period = usual;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/policy/ledger.h"
 #include "orchestrator/scenario/files.h"
@@ -49,7 +50,8 @@ scenario::Scenario without_faults(const scenario::NodeKind& kind, unsigned nodes
 // Nothing if the kind cannot run it.
 std::optional<scenario::Scenario> scenario_of(const Experiment& experiment,
                                               const scenario::NodeKind& kind) {
-  if (experiment.reads && !kind.server().promises.fresh_reads) return std::nullopt;
+  if (experiment.reads && !checks::can_rely_on(checks::on::kFreshReads, {kind.server().promises}))
+    return std::nullopt;
   const scenario::YamlNode source{
       .kind = scenario::YamlNode::Kind::scalar, .text = kind.source, .quoted = true};
   const std::filesystem::path file = scenario::shipped_scenarios() / experiment.scenario;

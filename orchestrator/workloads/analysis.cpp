@@ -33,7 +33,7 @@ Picture picture_of(const Record& record) {
   const Descriptor* workload = named(record.workload);
   if (workload == nullptr || !record.unreadable.empty()) return {};
   return picture_of(
-      implementation_of(*workload).check(record, checks::model_of(record.incidents.promises())),
+      implementation_of(*workload).check(record, checks::model_of(record.incidents.terms())),
       record.incidents);
 }
 

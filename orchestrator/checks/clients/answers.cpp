@@ -88,7 +88,7 @@ class AnswersCome final : public Check {
   raft::Time suspend_where_unsound() {
     const replay::ElectionSettings& settings = run().course().settings();
     const bool may_split_votes = settings.spread() < settings.heartbeat_interval &&
-                                 !run().incidents().promises().draws_own_timeouts;
+                                 !run().incidents().circumstances().draws_own_timeouts;
     const raft::Time since = may_split_votes ? run().incidents().start() : reconfigured_at_;
     for (const Rule* rule : {&kUnavailable, &kMostlyFails, &kEndlessElections}) {
       ledger().list(*rule);
@@ -169,7 +169,7 @@ class AnswersCome final : public Check {
     const Outages unexcused = outages_among(requests);
 
     // A follower may refuse its client for ever. The probes ask all nodes.
-    if (run().incidents().promises().clients_are_pinned) {
+    if (!status(on::kRoamingClients).applies()) {
       if (has_long_one(unexcused))
         ledger().allow(kUnavailable, "an outage of clients that may not change their node");
       return {};

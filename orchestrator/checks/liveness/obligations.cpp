@@ -22,8 +22,8 @@ class Health {
       : run_(run),
         incidents_(run.incidents()),
         changes_(run.course().changes()),
-        harmless_delay_(incidents_.promises().own_election_timeout.count() > 0
-                            ? incidents_.promises().own_election_timeout / 20
+        harmless_delay_(incidents_.circumstances().own_election_timeout.count() > 0
+                            ? incidents_.circumstances().own_election_timeout / 20
                             : std::min(run.course().settings().shortest_timeout,
                                        incidents_.election_timeout()) /
                                   10),
@@ -94,8 +94,8 @@ class Health {
       return !network_.runs(other) || std::ranges::all_of(healthy, is_apart) ||
              (is_steady(other) && std::ranges::all_of(healthy, is_linked));
     };
-    const node::Promises& promises = incidents_.promises();
-    const bool owes = (promises.majority_serves || promises.majority_may_serve) &&
+    const node::Circumstances& terms = incidents_.circumstances();
+    const bool owes = (terms.majority_serves || terms.majority_may_serve) &&
                       std::ranges::all_of(network_.nodes(), is_harmless) && is_majority(healthy);
     return owes ? healthy : NodeList{};
   }
@@ -104,7 +104,7 @@ class Health {
   std::optional<raft::Time> isolated_from(raft::NodeId node) const {
     if (!is_steady(node) || has_given_up(node) || !beyond_nodes_.empty()) return std::nullopt;
     NodeList voters = voters_.named_by(node);
-    if (voters.empty() && !incidents_.promises().members_may_change) voters = network_.nodes();
+    if (voters.empty() && !incidents_.circumstances().members_may_change) voters = network_.nodes();
     std::size_t heard = 0;
     raft::Time quiet = now_;
     for (const raft::NodeId voter : voters) {
@@ -211,7 +211,7 @@ class Health {
   std::set<std::string> beyond_nodes_;  // active faults of clients, or of one process of a node
   std::set<raft::NodeId> starting_;
   std::set<raft::NodeId> stuck_;
-  Voters voters_{all_nodes(incidents_.nodes()), incidents_.promises().members_may_change};
+  Voters voters_{all_nodes(incidents_.nodes()), incidents_.circumstances().members_may_change};
 };
 
 }  // namespace
@@ -226,7 +226,7 @@ std::vector<Obligation> obligations_in(const replay::Replay& run) {
     if (nodes == before && !was_reset) continue;
     if (!before.empty()) all.back().to = now;
     const bool is_of_all = nodes.size() >= run.incidents().nodes();
-    const bool is_promised = is_of_all || run.incidents().promises().majority_serves;
+    const bool is_promised = is_of_all || run.incidents().circumstances().majority_serves;
     if (!nodes.empty())
       all.push_back({{health.settled_at(nodes), run.now()}, nodes, is_of_all, is_promised});
     before = nodes;

@@ -64,12 +64,10 @@ class DeclaredEvidence final : public Check {
   }
 
   std::string lack_of_syncs() const {
-    const node::Promises& promises = run().incidents().promises();
-    const auto departs_from = [&promises](const Rule& rule) {
-      return std::ranges::contains(promises.departs_from, rule.id);
+    const auto needs_syncs = [this](const Rule& rule) {
+      return status(rule).applies() && !status(rule).is_waived_by(RuleStatus::kind);
     };
-    const bool owes_syncs = has_peers() && promises.survives_power_loss &&
-                            !(departs_from(kEarlyAck) && departs_from(kVoteNotDurable));
+    const bool owes_syncs = has_peers() && (needs_syncs(kEarlyAck) || needs_syncs(kVoteNotDurable));
     if (!owes_syncs || !why_no_syncs_) return {};
     return fmt::format(
         "the kind promises to survive a power loss, but no fsync could be checked{}{}",

@@ -69,8 +69,11 @@ std::vector<Violation> LaggingMembers::judge(const replay::Replay& run, Ledger& 
   const replay::Incidents& incidents = run.incidents();
   const bool shows_acks = std::ranges::any_of(
       members_, [](const auto& one) { return one.second.progress.has_acknowledged(); });
-  // Only the finish knows who the members are after a change.
-  if (!shows_acks || has_other_members_ || incidents.promises().members_may_change) return {};
+  if (!shows_acks) return {};
+  if (has_other_members_ || !can_rely_on(on::kFixedMembers, incidents.terms())) {
+    ledger.suspend(kMemberBehind, {}, "only the finish knows who the members are after a change");
+    return {};
+  }
   const std::vector<Obligation> obligations = obligations_in(run);
   std::vector<Violation> found;
   for (const auto& [node, member] : members_) {

@@ -379,7 +379,7 @@ std::string ReplicaRecord::gap_in_comparisons(const replay::Incidents& incidents
                        positions.size());
   for (const replay::Incidents::Outage& outage : incidents.outages())
     if (outage.from <= *converged_at_ && *converged_at_ < outage.to) due.erase(outage.node);
-  if (incidents.promises().members_may_change) {
+  if (incidents.circumstances().members_may_change) {
     // A node that any server no longer names has left.
     std::map<raft::NodeId, std::vector<raft::NodeId>> named;
     for (const auto& list : incidents.member_lists())

@@ -41,11 +41,11 @@ void Resignations::on_node(const evidence::NodeEvent& event) {
 
 Findings Resignations::judge(const replay::Replay& run, Ledger& ledger) const {
   const replay::Incidents& incidents = run.incidents();
-  if (!incidents.promises().leader_resigns) return {};
+  if (!ledger.admits(kLeaderStays, incidents.terms())) return {};
   ledger.list(kLeaderStays);
   // No message shows a resignation, so the rule does not apply to a kind without a status.
   if (!incidents.reports_leader()) return {};
-  if (incidents.promises().members_may_change && incidents.member_lists().empty())
+  if (incidents.circumstances().members_may_change && incidents.member_lists().empty())
     ledger.suspend(kLeaderStays, {}, "the voters were not known");
   // A leader resigns within two election timeouts, but its driver's status may be cached.
   const raft::Duration limit = incidents.service_grace() / 2;

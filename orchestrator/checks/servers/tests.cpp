@@ -153,7 +153,7 @@ class TestsPass final : public Check {
 
   bool precedes_faults(const Failure& failure) const {
     return failure.ended && *failure.ended < calm_until_ &&
-           !run().incidents().promises().members_may_change;
+           !run().incidents().circumstances().members_may_change;
   }
 
   bool are_all_skipped() const {
@@ -165,7 +165,7 @@ class TestsPass final : public Check {
 
   // A change of the members disturbs clients too, though it is no fault.
   bool is_calm() const {
-    return !has_faults_ && !(has_steps_ && run().incidents().promises().members_may_change);
+    return !has_faults_ && !(has_steps_ && run().incidents().circumstances().members_may_change);
   }
 
   void found(const Rule& rule, const std::string& detail, const evidence::FaultEvent& event,

@@ -102,7 +102,7 @@ class VotesAndReads final : public Matches {
     State& state = states_.of(step);
     // If its replies are mere receipts, they bind a server only until its process ends.
     const bool has_restarted = state.log.acknowledged.incarnation != step.event.incarnation;
-    if (has_restarted && state.log.last != Position{} && is_left_to_experiment(kEarlyAck))
+    if (has_restarted && state.log.last != Position{} && status(kEarlyAck).is_left_to_experiment())
       state.log = {};
     if (!step.wire.is_sent) return on_received(step, state);
     if (message.type == WireType::request_vote && !replay::wire::position_in(message)) {

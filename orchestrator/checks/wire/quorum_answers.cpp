@@ -140,9 +140,8 @@ void QuorumAnswers::judge_answers() {
 
 void QuorumAnswers::judge(const NamedWrite& write) {
   const replay::wire::WireState& wire = run().wire();
-  const node::Promises& promises = run().incidents().promises();
-  if (write.invocations != 1 || !write.sent || !promises.survives_failover) return;
-  const bool knows_voters = !has_other_voters_ && !promises.members_may_change;
+  if (write.invocations != 1 || !write.sent) return;
+  const bool knows_voters = !has_other_voters_ && status(on::kFixedMembers).applies();
   const bool sees_all = wire.totals().undecoded == 0;
   const std::string_view obstacle = !sees_all       ? kUndecoded
                                     : !knows_voters ? "the voters may have changed"
@@ -150,7 +149,7 @@ void QuorumAnswers::judge(const NamedWrite& write) {
   for (const bool is_read : {false, true}) {
     const std::optional<Answer>& answer = is_read ? write.read : write.acknowledged;
     const Rule& rule = is_read ? kUncommittedRead : kEarlyReply;
-    if (!answer || !judges(rule, answer->at, obstacle)) continue;
+    if (!answer || !is_owed(rule) || !judges(rule, answer->at, obstacle)) continue;
     NodeSet holders;
     for (const auto& [nodes, since] : write.copies) {
       if (since <= answer->at) holders.insert(nodes.first);
@@ -181,7 +180,7 @@ void QuorumAnswers::judge_own_copy(const NamedWrite& write, const NodeSet& holde
   others.erase(leader);
   const bool needs_own_copy =
       replay::wire::share_of(others, {run().wire().first_voters()}) != Share::majority;
-  const bool knows_syncs = run().incidents().promises().survives_power_loss && machine.sees_syncs &&
+  const bool knows_syncs = status(on::kSurvivingPowerLoss).applies() && machine.sees_syncs &&
                            machine.heard_at > answer.at && !machine.syncs.empty();
   const auto may_cover_it = [&](const auto& period) {
     return period.first <= answer.at && period.second >= write.invoked_at;

@@ -97,27 +97,18 @@ void WireCheck::report_found() {
 
 // See survey/experiments.h.
 void WireCheck::report_if_decided(Violation violation) {
-  const node::Promises& promises = run().incidents().promises();
   const Rule& rule = *violation.broken.rule;
-  const bool is_on_syncs = is_about_syncs(rule.id, violation.broken.detail);
-  if (is_on_syncs && promises.leaves_syncs_to_other_runs)
-    return suspend(rule, violation.seen,
-                   "the server breaks it routinely, which the runs with a power loss report");
-  if (is_left_to_experiment(rule))
-    return suspend(rule, violation.seen, "an experiment before the runs decides it");
-  if (is_on_syncs || !is_undecided(rule)) return report(std::move(violation));
+  const RuleStatus its = status_of(rule, run().incidents().terms(), violation.broken.detail);
+  if (its.is_waived_by(RuleStatus::experiment)) return suspend(rule, violation.seen, its.reason);
+  if (is_about_syncs(rule.id, violation.broken.detail) || !its.may_be_misread())
+    return report(std::move(violation));
   if (!question_.empty()) return;
   question_ = fmt::format(
       "{} The server seems to do that in every run, yet no experiment has shown any harm, so "
       "squall may have misread its messages. Do they mean that? If not, correct the `mapping` or "
       "the `decoder`. If they do and it is safe, say {}.",
-      violation.account, scenario::advice::departure(promises.departs_from, rule.id).text());
-}
-
-bool WireCheck::is_undecided(const Rule& rule) const {
-  const node::Promises& promises = run().incidents().promises();
-  return std::ranges::contains(promises.undecided_by_experiment, rule.id) &&
-         !std::ranges::contains(promises.departs_from, rule.id);
+      violation.account,
+      scenario::advice::departure(run().incidents().promises().departs_from, rule.id).text());
 }
 
 // A node that may lose data in a power loss can help elect a second leader in a term, or one that
@@ -164,7 +155,7 @@ Findings WireCheck::conclude(const Ending& /*ending*/) {
   for (auto& [key, violation] : with_half_) {
     const replay::wire::Membership& members = key.first->membership;
     if (members.waits_for_commits() ||
-        (!run().incidents().promises().members_may_change && !members.has_changed_since_formed())) {
+        (status(on::kFixedMembers).applies() && !members.has_changed_since_formed())) {
       report_if_decided(std::move(violation));
     } else if (!run().wire().is_forming(violation.seen)) {
       suspend(*violation.broken.rule, violation.seen, kHalfMaySuffice);
@@ -219,7 +210,7 @@ void WireCheck::contradicted(const Rule& rule, const Cited& message, const std::
 void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,
                                   const Arrival& learned, bool may_sync_soon) {
   const bool has_restarted = learned.incarnation != step.event.incarnation;
-  if ((learned.is_synced_by(step) || may_sync_soon) && is_undecided(rule)) {
+  if ((learned.is_synced_by(step) || may_sync_soon) && status(rule).may_be_misread()) {
     if (!question_.empty()) return;
     question_ = fmt::format(
         "{} {} at {}, when nothing that it had written since the request seemed durable. No power "
@@ -296,14 +287,10 @@ bool WireCheck::judges_quorum(const Rule& rule, const Step& step, Share share) {
   return judges(rule, step.event.at, knows_voters ? kFieldMissing : "the voters were not known");
 }
 
-bool WireCheck::is_left_to_experiment(const Rule& rule) const {
-  return std::ranges::contains(run().incidents().promises().judged_by_experiment, rule.id);
-}
-
 bool WireCheck::judges_syncs(const Rule& rule, const Step& step) {
-  if (!run().incidents().promises().survives_power_loss) return false;  // the kind has no such rule
+  if (!is_owed(rule)) return false;
   if (step.server.is_blind) return judges(rule, step.event.at, kUndecoded);
-  if (is_left_to_experiment(rule))
+  if (status(rule).is_left_to_experiment())
     return judges(rule, step.event.at, "a power loss just after such a reply did no harm");
   return judges(rule, step.event.at, step.server.sees_syncs ? "" : "no fsyncs could be seen");
 }

@@ -136,7 +136,6 @@ class WireCheck : public Check {
   // As judges(), for a rule that needs this share of the voters, or the server's fsyncs.
   bool judges_quorum(const Rule& rule, const Step& step, Share share);
   bool judges_syncs(const Rule& rule, const Step& step);
-  bool is_left_to_experiment(const Rule& rule) const;
   std::string clock(raft::Time at) const { return run().incidents().clock(at, 4); }
   // As broke(), without a report. Nothing if this process has broken the rule before.
   std::optional<Violation> first_violation(Offence offence, const Cited& message,
@@ -153,7 +152,6 @@ class WireCheck : public Check {
     const Cluster* with_half_of = nullptr;
   };
 
-  bool is_undecided(const Rule& rule) const;
   void decide_provisional();
   void note_unseen_traffic();
   void date_forgetting(Violation& violation) const;

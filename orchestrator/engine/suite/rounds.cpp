@@ -126,7 +126,7 @@ void name_cause(const FinishedRun& run, const KnownFailures& known, RunRecord& r
 }
 
 // To reach a point shows that its rule held only if a violation would have failed the run.
-void sort_points(const checks::Result& result, const node::Promises& promises,
+void sort_points(const checks::Result& result, const node::Terms& terms,
                  RunRecord::Figures& figures) {
   const std::vector<checks::LedgerEntry> ledger = checks::ledger_of(result.checks);
   const auto is_waived = [&ledger](const checks::Rule* rule) {
@@ -136,7 +136,7 @@ void sort_points(const checks::Result& result, const node::Promises& promises,
   };
   for (const checks::RaftRule& rule : checks::raft_rules()) {
     for (const checks::Situation& one : rule.situations) {
-      const bool is_judged = scenario::is_promised(one.point, promises) &&
+      const bool is_judged = scenario::is_promised(one.point, terms) &&
                              std::ranges::none_of(rule.violated_by, is_waived);
       (is_judged ? figures.reached : figures.unjudged)[one.point] = result.points[one.point];
     }
@@ -295,7 +295,7 @@ class Rounds {
     record.system = run.result.system;
     record.figures.shows_commits =
         run.result.numbers.committed > 0 || scenario::offers(scenario, scenario::can::kCommits);
-    sort_points(run.result, scenario::promises_of(scenario), record.figures);
+    sort_points(run.result, scenario::terms_of(scenario), record.figures);
     for (const std::string& id : scenario.points)
       record.figures.named[checks::find_point(id).value()] = 1;
     std::error_code none;

@@ -7,6 +7,7 @@
 
 #include "node/client/reply_shapes.h"
 #include "orchestrator/catalog/check_traits.h"
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/report/why/why.h"
 #include "orchestrator/scenario/kinds/advice.h"
 
@@ -113,9 +114,11 @@ std::string advice_for(const VerifyStep& verify_step, const scenario::Scenario& 
     return "The same requests succeeded in an earlier step, so look at the messages above first.";
   const std::string on_client =
       kind.server().spec.has_client ? client_advice_for(verify_step, kind, survey, run) : "";
-  const bool may_be_stale = has_wrong_answer && kind.server().spec.has_client &&
-                            kind.server().promises.fresh_reads && verify_step.shows != kServes &&
-                            !verify_step.wipes_all && verify_step.steps.contains("- get: ");
+  const bool may_be_stale =
+      has_wrong_answer && kind.server().spec.has_client &&
+      checks::can_rely_on(checks::on::kFreshReads, {kind.server().promises}) &&
+      verify_step.shows != kServes && !verify_step.wipes_all &&
+      verify_step.steps.contains("- get: ");
   return (on_client.empty() ? std::string(verify_step.advice) : on_client) +
          (may_be_stale ? " If a node answers reads from its own copy, they can be stale: say " +
                              scenario::advice::stale_reads(kind).text() + '.'

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/catalog/check_traits.h"
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/reader.h"
@@ -41,7 +42,9 @@ std::string steps_with_values_of_soak(const scenario::NodeKind& kind) {
 std::string steps_of_failover(const scenario::NodeKind& kind) {
   const bool shows_leader = kind.has_wire() || has(kind, scenario::can::kLeader);
   // A node that is cut off may accept a write, and lose it.
-  const char* at = kind.server().promises.survives_failover ? "" : ", at: {of: all, except: cut}";
+  const char* at = checks::can_rely_on(checks::on::kSurvivingFailover, {kind.server().promises})
+                       ? ""
+                       : ", at: {of: all, except: cut}";
   return fmt::format(R"(
 - put: {{key: k1, value: one, timeout: 1m}}
 - for_each: {}
@@ -183,14 +186,14 @@ scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
 // A read that may be stale owes its value only in the end, and only while all nodes are connected.
 // A leader without an entry of its own term commits nothing before its next write. A write that a
 // failover may lose gets the time to reach the other nodes and their disks.
-std::string within_promises(const std::string& steps, const node::Promises& promises) {
+std::string within_promises(const std::string& steps, const node::Terms& terms) {
   std::string patient;
   std::istringstream lines(steps);
   for (std::string line; std::getline(lines, line); patient += line + '\n') {
     const std::size_t indent = line.find_first_not_of(' ');
-    if (!promises.survives_failover && line.contains("- put: "))
+    if (!checks::can_rely_on(checks::on::kSurvivingFailover, terms) && line.contains("- put: "))
       line += fmt::format("\n{:{}}- sleep: 2s", "", indent);
-    if (!promises.fresh_reads && line.starts_with("- get: "))
+    if (!checks::can_rely_on(checks::on::kFreshReads, terms) && line.starts_with("- get: "))
       line = fmt::format(
           "- {{attempts: 20, steps: [heal: all, put: {{key: k9, value: nine, timeout: 1m}}, "
           "sleep: 500ms, {}]}}",
@@ -266,7 +269,7 @@ scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::N
   const std::string text = fmt::format(
       "version: 1\nname: verify\ntime_limit: 10m\nchecks: [no_crash]\nfinish: {{converge: false}}\n"
       "steps:\n{}\n",
-      within_promises(verify_step.steps, kind.server().promises));
+      within_promises(verify_step.steps, {kind.server().promises}));
   auto scenario = verify_step.runs_action
                       ? read_for(kind, text)
                       : std::get<scenario::Scenario>(scenario::read_without_kind(text, "verify"));

@@ -61,7 +61,7 @@ void WireState::on_node(const evidence::NodeEvent& event) {
   if (wire->is_sent || !message.answers_leader() || message.success == false) return;
   const std::uint64_t may_commit = may_commit_after(*step_);
   member.may_be_committed = std::max(member.may_be_committed, may_commit);
-  if (!incidents_.promises().members_may_change) group.note_commit(message.term, may_commit);
+  if (!incidents_.circumstances().members_may_change) group.note_commit(message.term, may_commit);
 }
 
 Cluster& WireState::group_of(raft::Time founded, const node::WireMessage& message) {
@@ -211,9 +211,9 @@ Configurations WireState::configurations(const Step& step) const {
   RAFT_ASSERT(step.leading != nullptr);
   const Membership& membership = step.cluster.membership;
   const bool may_miss_changes =
-      !is_built_in_ && incidents_.promises().members_may_change && !membership.has_changes();
+      !is_built_in_ && incidents_.circumstances().members_may_change && !membership.has_changes();
   const bool may_mistake_members =
-      incidents_.promises().addresses_are_reused && membership.has_changed_since_formed();
+      incidents_.circumstances().addresses_are_reused && membership.has_changed_since_formed();
   if (step.server.is_blind || may_miss_changes || may_mistake_members) return {NodeSet{}};
   return membership.possible(step.message.term,
                              std::max(step.leading->committed_before, step.commit_before));
@@ -221,7 +221,7 @@ Configurations WireState::configurations(const Step& step) const {
 
 bool WireState::has_first_voters(const Step& step) const {
   return step.message.group.empty() && !is_forming(step.event.at) &&
-         !incidents_.promises().members_may_change &&
+         !incidents_.circumstances().members_may_change &&
          !step.cluster.membership.has_changed_since_formed();
 }
 

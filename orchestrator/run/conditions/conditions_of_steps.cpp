@@ -2,6 +2,7 @@
 // Conditions on what the orchestrator knows by itself: clerks, times, processes, earlier steps.
 #include <algorithm>
 
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/run/conditions/condition_rules.h"
 #include "orchestrator/run/conditions/latency_limit.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -52,7 +53,8 @@ ConditionResult judge(const scenario::OperationCondition& c, const Facts& facts)
                             : clerk->end && clerk->succeeded() == (c.is == State::ok);
   const bool is_other_read =
       clerk->has_read() && (!in_state || (c.value && c.value != clerk->end->value));
-  if (is_other_read && !scenario::promises_of(facts.bound.run->scenario()).fresh_reads)
+  if (is_other_read && !checks::can_rely_on(checks::on::kFreshReads,
+                                            scenario::terms_of(facts.bound.run->scenario())))
     return {false, clerk->state() + ", and its reads may be stale", Expectation::About::scenario};
   if (!in_state) return {false, clerk->state()};
   const bool at_index = c.is == State::ok

@@ -47,7 +47,7 @@ Measurements::Measurements(const scenario::Scenario& scenario)
                  has_condition<scenario::LatencyCondition, scenario::GapCondition,
                                scenario::ErrorsCondition>(scenario)),
       has_remote_clients_(scenario::has_remote_clients(scenario)),
-      grace_(scenario::promises_of(scenario).service_grace(
+      grace_(scenario::terms_of(scenario).service_grace(
           scenario.cluster.settings.raft.election_timeout_max)) {}
 
 void Measurements::on_history(const evidence::Operation& event) {

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/run/steps/log_levels.h"
 #include "orchestrator/run/steps/member_timeout.h"
 #include "orchestrator/run/steps/running_step.h"
@@ -20,8 +21,9 @@ constexpr int kElectionsToLevel = 5;
 // A leader may rely on what a node had acknowledged before a power loss, and never send it again.
 bool judges_logs(RunContext& context) {
   const scenario::Scenario& scenario = context.scenario();
-  const bool may_forget = !scenario::promises_of(scenario).survives_power_loss &&
-                          scenario::disk_needs_of(scenario).changes;
+  const bool may_forget =
+      !checks::can_rely_on(checks::on::kSurvivingPowerLoss, scenario::terms_of(scenario)) &&
+      scenario::disk_needs_of(scenario).changes;
   return context.sampler() == nullptr && !may_forget &&
          scenario::offers(scenario, scenario::can::kWire) &&
          scenario::offers(scenario, scenario::can::kRequests);
@@ -33,7 +35,8 @@ class FinalInspection final : public RunningStep {
       : command_(scenario::kind_of(context.scenario().cluster.settings).server().final_check),
         began_(context.now()),
         interval_(context.scenario().cluster.settings.raft.election_timeout_max),
-        grace_(context.with_start_up(scenario::promises_of(context.scenario()).grace(interval_))),
+        grace_(context.with_start_up(
+            scenario::terms_of(context.scenario()).promises.grace(interval_))),
         poll_at_(began_),
         progress_at_(began_) {
     if (!judges_logs(context)) return;

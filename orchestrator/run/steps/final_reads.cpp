@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -66,11 +67,12 @@ bool may_lag(const node::Operation& read, const node::Promises& promises) {
 
 // A node has ended or a leader has changed, and the kind does not promise to survive that.
 bool may_have_lost_writes(const RunContext& context) {
-  const node::Promises promises = scenario::promises_of(context.scenario());
+  const node::Terms terms = scenario::terms_of(context.scenario());
   const ClusterView& view = context.view();
   const bool has_restarted = std::ranges::any_of(
       view.all(), [&view](raft::NodeId node) { return view.at(node).incarnation > 1; });
-  if (promises.survives_failover) return has_restarted && !promises.keeps_writes();
+  if (checks::can_rely_on(checks::on::kSurvivingFailover, terms))
+    return has_restarted && !terms.keeps_writes();
   return has_restarted || view.leaders().size() > 1;
 }
 
@@ -87,7 +89,7 @@ std::string state_in(const evidence::Operation& answer) {
 FinalReads::FinalReads(Caller& reader, RunContext& context)
     : reader_(reader),
       sees_store_(scenario::offers(context.scenario(), scenario::can::kStore)),
-      may_be_stale_(!sees_store_ && scenario::promises_of(context.scenario()).may_lag()),
+      may_be_stale_(!sees_store_ && scenario::terms_of(context.scenario()).promises.may_lag()),
       reads_(final_reads(context, sees_store_, may_be_stale_)),
       nodes_(sees_store_ || scenario::has_clerks(context.scenario()) ? 1 : context.view().size()) {
   leaders_at_start_ = context.view().leaders().size();
@@ -166,7 +168,8 @@ bool FinalReads::waits_for_the_probe(RunContext& context) {
 // entry of its own term commits nothing before its next write.
 bool FinalReads::renews_the_probe(RunContext& context) {
   const bool has_new_leader = context.view().leaders().size() > leaders_at_start_;
-  const bool may_be_lost = !scenario::promises_of(context.scenario()).survives_failover;
+  const bool may_be_lost =
+      !checks::can_rely_on(checks::on::kSurvivingFailover, scenario::terms_of(context.scenario()));
   if (repeating_since_ || !(may_be_lost || has_new_leader)) return false;
   if (!stale_since_ || ++stale_reads_ % kStaleReadsPerProbe != 0) return false;
   reader_.invoke({node::OpKind::put, reads_.front().key, reader_.next_id(), {}}, context);
@@ -174,7 +177,8 @@ bool FinalReads::renews_the_probe(RunContext& context) {
 }
 
 void FinalReads::note_answer(const RunContext& context) {
-  if (!may_be_stale_ || !may_lag(reads_[key_], scenario::promises_of(context.scenario()))) return;
+  if (!may_be_stale_ || !may_lag(reads_[key_], scenario::terms_of(context.scenario()).promises))
+    return;
   Answers& answers = answers_[key_];
   answers.states.insert(state_in(*reader_.ok()));
   answers.lag = std::max(answers.lag, context.known_writes()->lag_of(*reader_.ok()));

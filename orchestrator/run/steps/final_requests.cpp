@@ -15,7 +15,7 @@ raft::Duration time_for_final_requests(RunContext& context) {
   const std::optional<raft::Duration> timer = context.workload()->usage()->final_timer();
   const raft::Duration recovery =
       context.workload()->usage()->awaits_recovery()
-          ? scenario::promises_of(context.scenario()).grace(elections / 10)
+          ? scenario::terms_of(context.scenario()).promises.grace(elections / 10)
           : raft::Duration{};
   return 3 * timer.value_or(context.scaled(std::chrono::seconds(1))) + elections + recovery;
 }

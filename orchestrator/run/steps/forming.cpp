@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/advice.h"
@@ -126,7 +127,7 @@ class RunningFormation final : public RunningStep {
   static bool has_not_joined(const node::ClientReply& reply, const RunContext& context) {
     const scenario::Scenario& scenario = context.scenario();
     const bool may_read_locally =
-        !scenario::promises_of(scenario).fresh_reads ||
+        !checks::can_rely_on(checks::on::kFreshReads, scenario::terms_of(scenario)) ||
         scenario::kind_of(scenario.cluster.settings).server().spec.starts == node::Starts::joining;
     return may_read_locally && scenario::offers(scenario, scenario::can::kRead) &&
            std::get<node::OpResult>(reply.outcome).value.empty();

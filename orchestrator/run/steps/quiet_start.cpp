@@ -77,7 +77,7 @@ Running begin_quiet_finish(RunContext& context) {
   raft::Duration quiet = std::max(kTimeToElect, 2 * election);
   // An exit by design fails the run only after the grace period.
   if (!scenario::kind_of(scenario.cluster.settings).server().spec.restart_on.empty())
-    quiet += scenario::promises_of(scenario).grace(election);
+    quiet += scenario::terms_of(scenario).promises.grace(election);
   return std::make_unique<QuietStart>(context.finish_timeout(), quiet, context.now());
 }
 

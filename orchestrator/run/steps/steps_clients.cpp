@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/faults/partitions.h"
 #include "orchestrator/run/steps/describe.h"
@@ -140,7 +141,7 @@ class RunningOperation final : public RunningStep {
   bool may_read_again(const RunContext& context) const {
     return step_.kind == node::OpKind::get && step_.retry && clerk_.has_read() &&
            !is_as_expected() && context.now() < deadline_ &&
-           !scenario::promises_of(context.scenario()).fresh_reads;
+           !checks::can_rely_on(checks::on::kFreshReads, scenario::terms_of(context.scenario()));
   }
 
   void invoke(RunContext& context) {
@@ -178,7 +179,8 @@ class RunningOperation final : public RunningStep {
     const std::string state = state_of(clerk_, context);
     if (!clerk_.succeeded() && asks_in_vain(context.view()))
       return "`at` names no connected leader; " + state;
-    if (clerk_.has_read() && !scenario::promises_of(context.scenario()).fresh_reads)
+    if (clerk_.has_read() &&
+        !checks::can_rely_on(checks::on::kFreshReads, scenario::terms_of(context.scenario())))
       return clerk_.state() + ", and its reads may be stale";
     if (context.clerks().have_sessions()) return {};
     if (step_.kind == node::OpKind::cas && clerk_.end->phase == evidence::Operation::Phase::info)

@@ -5,6 +5,7 @@
 
 #include <filesystem>
 
+#include "node/protocol/terms.h"
 #include "orchestrator/scenario/form.h"
 #include "orchestrator/scenario/kinds/capabilities.h"
 
@@ -70,7 +71,7 @@ std::optional<unsigned> other_size_for(const YamlNode& file, const Scenario& sce
 bool stands_by_for_kills(const Scenario& scenario);
 
 // The promises by which a run of the scenario is judged.
-node::Promises promises_of(const Scenario& scenario);
+node::Terms terms_of(const Scenario& scenario);
 // Whether a step moves a node, or is a fault of names.
 bool has_dynamic_addresses(const Scenario& scenario);
 bool has_scheduled_kind(const Scenario& scenario);

@@ -41,14 +41,15 @@ bool has_dynamic_addresses(const Scenario& scenario) {
   });
 }
 
-node::Promises promises_of(const Scenario& scenario) {
-  node::Promises weakest;
-  weakest.clients_are_pinned = scenario.workload && !scenario.workload->at.empty();
+node::Terms terms_of(const Scenario& scenario) {
+  node::Terms terms;
+  auto& [weakest, circumstances, experiments] = terms;
+  circumstances.clients_are_pinned = scenario.workload && !scenario.workload->at.empty();
   for (const Step* step : all_steps(scenario.steps)) {
     if (change_of_address(*step) == KillFault::Address::swapped)
-      weakest.addresses_are_reused = true;
+      circumstances.addresses_are_reused = true;
     const auto* recovery = std::get_if<RecoverStep>(&step->action);
-    if (recovery != nullptr && recovery->may_lose) weakest.survives_recovery = false;
+    if (recovery != nullptr && recovery->may_lose) circumstances.survives_recovery = false;
   }
   const std::vector<const NodeKind*> kinds = kinds_of(scenario);
   for (const auto& [key, time] : node::kPromisedTimes) {
@@ -58,21 +59,21 @@ node::Promises promises_of(const Scenario& scenario) {
   }
   // A kind that logs every step has a check of liveness that needs neither.
   if (!offers(scenario, can::kCauses)) {
-    weakest.majority_serves = std::ranges::all_of(kinds, [&](const NodeKind* kind) {
+    circumstances.majority_serves = std::ranges::all_of(kinds, [&](const NodeKind* kind) {
       return kind->process().available.empty() ? reports_roles(*kind) || scenario.fails_over
                                                : kind->process().available == "majority";
     });
-    weakest.majority_may_serve =
-        !weakest.majority_serves && std::ranges::none_of(kinds, [](const NodeKind* kind) {
+    circumstances.majority_may_serve =
+        !circumstances.majority_serves && std::ranges::none_of(kinds, [](const NodeKind* kind) {
           return kind->process().available == "all";
         });
     for (const auto& [key, flag] : node::kPromisedFlags) {
       weakest.*flag = std::ranges::all_of(
           kinds, [of = flag](const NodeKind* kind) { return kind->server().promises.*of; });
     }
-    weakest.draws_own_timeouts = std::ranges::all_of(kinds, draws_own_timeouts);
-    weakest.own_election_timeout = own_election_timeout_of(kinds) * scenario.time_scale;
-    weakest.members_may_change =
+    circumstances.draws_own_timeouts = std::ranges::all_of(kinds, draws_own_timeouts);
+    circumstances.own_election_timeout = own_election_timeout_of(kinds) * scenario.time_scale;
+    circumstances.members_may_change =
         first_configuration(scenario.cluster).voters.size() != scenario.cluster.nodes ||
         (is_led_by_tests(scenario) && offers(scenario, can::kMembers)) ||
         std::ranges::any_of(all_steps(scenario.steps), [](const Step* step) {
@@ -82,11 +83,11 @@ node::Promises promises_of(const Scenario& scenario) {
   }
   for (const NodeKind* kind : kinds) {
     const ExperimentResults& found = kind->server().experiments;
-    std::ranges::copy(found.harmless, std::back_inserter(weakest.judged_by_experiment));
-    std::ranges::copy(found.undecided, std::back_inserter(weakest.undecided_by_experiment));
-    weakest.leaves_syncs_to_other_runs = kinds.size() == 1 && found.leaves_syncs_to_other_runs;
+    std::ranges::copy(found.harmless, std::back_inserter(experiments.harmless));
+    std::ranges::copy(found.undecided, std::back_inserter(experiments.undecided));
+    experiments.leaves_syncs_to_other_runs = kinds.size() == 1 && found.leaves_syncs_to_other_runs;
   }
-  if (scenario.promises == Scenario::HeldTo::all) return weakest;
+  if (scenario.promises == Scenario::HeldTo::all) return terms;
   const bool has_registers = !scenario.workload || scenario.workload->is_of_registers();
   for (const NodeKind* kind : kinds) {
     std::ranges::copy(kind->server().departs_from, std::back_inserter(weakest.departs_from));
@@ -102,7 +103,7 @@ node::Promises promises_of(const Scenario& scenario) {
     weakest.isolation = std::max(weakest.isolation, own.isolation);
     weakest.events = std::max(weakest.events, own.events);
   }
-  return weakest;
+  return terms;
 }
 
 }  // namespace scenario

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
 
@@ -101,19 +102,19 @@ const Step* step_that_withholds_a_read(const Scenario& scenario) {
 
 }  // namespace
 
-bool is_promised(checks::Point point, const node::Promises& promises) {
+bool is_promised(checks::Point point, const node::Terms& terms) {
   using enum checks::Point;
-  if (needs_fresh_reads(point)) return promises.fresh_reads;
+  if (needs_fresh_reads(point)) return checks::can_rely_on(checks::on::kFreshReads, terms);
   const bool needs_disk =
       point == sync_before_ack || point == restart_log || point == snapshot_restart;
-  return !needs_disk || promises.survives_power_loss;
+  return !needs_disk || checks::can_rely_on(checks::on::kSurvivingPowerLoss, terms);
 }
 
 void refuse_unpromised(const YamlNode& file, const Scenario& scenario, Reading& reading) {
   constexpr std::string_view kLack = "may serve stale reads";
   const NodeKind& kind = kind_of(scenario.cluster.settings);
   // Without `wire`, no point is demanded and no step is steered.
-  if (!kind.has_wire() || promises_of(scenario).fresh_reads) return;
+  if (!kind.has_wire() || checks::can_rely_on(checks::on::kFreshReads, terms_of(scenario))) return;
   if (const Step* step = step_that_withholds_a_read(scenario))
     reading.fail_for_kind({step->line, 1}, "a read that must get no answer", kind, kLack);
   const YamlNode* points = file.find("points");
@@ -125,9 +126,10 @@ void refuse_unpromised(const YamlNode& file, const Scenario& scenario, Reading& 
 }
 
 std::string_view why_unpromised(const Scenario& scenario, const Step& step, UnmetStep unmet) {
-  const node::Promises promises = promises_of(scenario);
+  const node::Terms terms = terms_of(scenario);
+  const bool survives_failover = checks::can_rely_on(checks::on::kSurvivingFailover, terms);
   const std::vector<const Condition*> conditions = demanded_by(step);
-  if (!promises.survives_failover && std::ranges::any_of(conditions, limits_answers))
+  if (!survives_failover && std::ranges::any_of(conditions, limits_answers))
     return "it may answer a write before that is committed";
 
   const auto* operation = std::get_if<OperationStep>(&step.action);
@@ -139,11 +141,12 @@ std::string_view why_unpromised(const Scenario& scenario, const Step& step, Unme
   const bool is_about_nodes = std::ranges::any_of(conditions, depends_on_logs);
   const bool has_written = scenario.workload || may_follow(scenario, step, writes);
   if (!has_written || (!is_about_clients && !is_about_nodes)) return {};
-  if (!promises.survives_failover && may_follow(scenario, step, may_separate)) {
+  if (!survives_failover && may_follow(scenario, step, may_separate)) {
     if (unmet.may_have_failed_over) return "a failover may lose its writes";
     if (is_about_nodes) return "it may answer a write before the other nodes have it";
   }
-  if (!promises.survives_power_loss && may_follow(scenario, step, cuts_power))
+  if (!checks::can_rely_on(checks::on::kSurvivingPowerLoss, terms) &&
+      may_follow(scenario, step, cuts_power))
     return "a power loss may lose its writes";
   return {};
 }

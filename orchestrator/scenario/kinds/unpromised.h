@@ -5,14 +5,14 @@
 
 #include <string_view>
 
-#include "node/protocol/promises.h"
+#include "node/protocol/terms.h"
 #include "orchestrator/catalog/points.h"
 #include "orchestrator/scenario/form.h"
 
 namespace scenario {
 
-// Whether a system with these promises must keep the rule whose situation this is.
-bool is_promised(checks::Point point, const node::Promises& promises);
+// Whether a system on these terms must keep the rule whose situation this is.
+bool is_promised(checks::Point point, const node::Terms& terms);
 
 // Reports each point and step of the scenario that its kind, by what it declares, never gets to.
 void refuse_unpromised(const YamlNode& file, const Scenario& scenario, Reading& reading);

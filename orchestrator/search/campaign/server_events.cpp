@@ -86,7 +86,7 @@ void ServerEvents::on_members(Server& server, const evidence::NamedMembers& memb
 
 void ServerEvents::on_fault(const evidence::FaultEvent& event) {
   if (const auto* run = std::get_if<evidence::RunStarted>(&event.detail))
-    has_member_steps_ = run->promises.members_may_change;
+    has_member_steps_ = run->terms.circumstances.members_may_change;
   const auto* started = std::get_if<evidence::FaultStarted>(&event.detail);
   if (started && started->fault == evidence::FaultStarted::kMaintenance)
     running_actions_.insert(started->id);

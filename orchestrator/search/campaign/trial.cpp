@@ -123,8 +123,10 @@ Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& list
   trial.folder = run.folder.string();
   trial.seconds = run.result.numbers.seconds;
   trial.recoveries = Recoveries::of_run(run.result.operations, run.result.seed);
-  for (const checks::LedgerEntry& entry : checks::ledger_of(run.result.checks))
-    if (entry.is_suspended()) trial.recoveries.suspended[entry.reason][entry.rule] = 1;
+  for (const checks::LedgerEntry& entry : checks::ledger_of(run.result.checks)) {
+    if (!entry.why_unchecked().empty())
+      trial.recoveries.suspended[entry.why_unchecked()][entry.rule] = 1;
+  }
   for (const checks::Growth& growth : run.result.growth)
     trial.growth[growth.resource] = growth.text;
   trial.documented = documented_sums(run.result);

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
@@ -26,8 +27,9 @@ KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
                         .tolerated_network = read->server().tolerated_network,
                         .needs_accurate_clock = scenario::is_scheduled(*read) &&
                                                 read->server().tolerated_clocks.empty(),
-                        .needs_fault_free_start = !read->server().promises.survives_power_loss ||
-                                                  !read->server().promises.survives_failover,
+                        .needs_fault_free_start = !checks::can_rely_on(
+                            checks::on::kSurvivingPowerLoss | checks::on::kSurvivingFailover,
+                            {read->server().promises}),
                         .changes_members = has(*read, scenario::can::kMembers),
                         .has_learners = has(*read, scenario::can::kLearners),
                         .survives_posix = read->server().survives_posix,

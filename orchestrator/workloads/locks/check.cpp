@@ -19,6 +19,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/workloads/analysis.h"
 #include "orchestrator/workloads/locks/grants.h"
@@ -40,8 +41,13 @@ const Rule kLeaseEndsEarly{"locks.lease_ends_early", Rule::safety, "Leases",
 const Rule kLeaseNeverEnds{"locks.lease_never_ends", Rule::timing, "Leases",
                            "a lock that nobody renews becomes free when its time is over.",
                            by::kWipe | by::kUnseenWrite};
-const Rule kReleaseIgnored{"locks.release_ignored", Rule::timing, "Leases",
-                           "a lock is free once its holder has released it.", by::kAnyLoss};
+// If a refused acquire may take effect, it may hold the lock.
+const Rule kReleaseIgnored{"locks.release_ignored",
+                           Rule::timing,
+                           "Leases",
+                           "a lock is free once its holder has released it.",
+                           by::kAnyLoss,
+                           checks::on::kWritesOnce};
 
 constexpr Metric kOldTokens{&kTokenGoesBack, "Token goes back",
                             "grants with an old or repeated token"};
@@ -315,7 +321,7 @@ class LockDecision {
   // A recipe may block a lock for a moment while it refuses it. So a release counts as ignored only
   // if the lock is still refused half a lease later, and nobody else can have taken it.
   void judge_releases(const OneLock& lock) {
-    if (!model_.writes_once) return;  // a refused acquire may hold the lock
+    if (!status_of(kReleaseIgnored, record_.incidents.terms()).applies()) return;
     const std::vector<raft::Time> pauses = ends_of_pauses(lock);
     auto granted = lock.by_answer.begin();
     const Grant* holder = nullptr;

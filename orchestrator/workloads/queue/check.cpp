@@ -16,6 +16,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/workloads/queue/drain.h"
 #include "orchestrator/workloads/queue/ending.h"
@@ -46,12 +47,16 @@ const Rule kForgottenAck{"queue.forgotten_ack", Rule::safety, "Queues",
 const Rule kResurrected{"queue.resurrected", Rule::safety, "Queues",
                         "a message that was trimmed, purged or deleted never returns.",
                         by::kAnyLoss};
-const Rule kOutOfOrder{"queue.out_of_order", Rule::safety, "The kind",
-                       "positions and first deliveries follow the order of the publishes.",
-                       by::kAnyLoss};
-const Rule kEarlyRedelivery{"queue.early_redelivery", Rule::safety, "The kind",
+const Rule kOutOfOrder{
+    "queue.out_of_order", Rule::safety,
+    "The kind",           "positions and first deliveries follow the order of the publishes.",
+    by::kAnyLoss,         checks::on::kQueueOrder};
+const Rule kEarlyRedelivery{"queue.early_redelivery",
+                            Rule::safety,
+                            "The kind",
                             "a message is delivered again only after its ack has timed out.",
-                            by::kAnyLoss | by::kFastClock | by::kRepeatedWrites};
+                            by::kAnyLoss | by::kFastClock | by::kRepeatedWrites,
+                            checks::on::kRedeliveryTimeout};
 
 // The most severe first.
 constexpr auto kMetrics = std::to_array<Metric>({
@@ -76,7 +81,7 @@ const Metric& metric_of(const Rule& rule) {
 class QueueDecision {
  public:
   explicit QueueDecision(const Record& record)
-      : record_(record), promises_(record.incidents.promises()) {}
+      : record_(record), terms_(record.incidents.terms()) {}
 
   Analysis decide() {
     const std::map<std::string, QueueHistory> queues = queues_in(record_);
@@ -113,7 +118,7 @@ class QueueDecision {
     }
     for (auto& [generation, messages] : generations) {
       judge_positions(messages);
-      if (promises_.queues_keep_order) judge_order(messages);
+      if (status_of(kOutOfOrder, terms_).applies()) judge_order(messages);
     }
     changes_ += static_cast<std::uint64_t>(std::ranges::count_if(queue.changes, &Call::ok));
   }
@@ -228,7 +233,7 @@ class QueueDecision {
       const bool may_lag = delivery.call->is_final()
                                ? at - calm < record_.incidents.election_timeout()
                                : at - calm < record_.incidents.grace();
-      if (!promises_.fresh_fetches && may_lag) {
+      if (!checks::can_rely_on(checks::on::kFreshFetches, terms_) && may_lag) {
         ++stale_deliveries_;
         continue;
       }
@@ -245,7 +250,7 @@ class QueueDecision {
     deliveries_ += message.deliveries.size();
     for (std::size_t i = 1; i < message.deliveries.size(); ++i) {
       ++redeliveries_;
-      if (!promises_.redelivers_only_after_timeout) continue;
+      if (!status_of(kEarlyRedelivery, terms_).applies()) continue;
       ++judged_[&kEarlyRedelivery];
       const Call& before = *message.deliveries[i - 1].call;
       const Call& again = *message.deliveries[i].call;
@@ -355,7 +360,7 @@ class QueueDecision {
   }
 
   const Record& record_;
-  const node::Promises& promises_;
+  const node::Terms& terms_;
   const QueueHistory* queue_ = nullptr;
   const Call* empty_since_ = nullptr;  // of that queue
   std::map<const Message*, Violations> violations_;

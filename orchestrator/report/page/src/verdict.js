@@ -38,10 +38,10 @@ function violationCard(panel) {
 }
 
 function suspensionNotes(ledger) {
-  const suspended = ledger.filter(({state}) => state === "suspended");
+  const suspended = ledger.filter(({reason, optional}) => reason !== undefined && !optional);
   return [...new Set(suspended.map(({reason}) => reason))].map((reason) => {
     const rules = suspended.filter((entry) => entry.reason === reason);
-    return `Not judged from ${Math.min(...rules.map(({since}) => since)).toFixed(1)} s, because ${reason}: ${rules.map(({rule}) => rule).join(", ")}`;
+    return `Not judged from ${Math.min(...rules.map(({since}) => since ?? 0)).toFixed(1)} s, because ${reason}: ${rules.map(({rule}) => rule).join(", ")}`;
   });
 }
 

@@ -19,7 +19,7 @@ class PromisedRun {
     started.nodes = 3;
     started.kind = "toy";
     started.offered = std::move(offered);
-    started.promises = promises;
+    started.terms.promises = promises;
     fault(started);
     checks_ =
         *make_checks({"linearizable", "no_stale_read", "acknowledged_writes_survive"}, replay_);

@@ -44,7 +44,7 @@ class Story {
       : voters_(voters) {
     evidence::RunStarted started;
     started.offered = {"wire"};
-    started.promises = std::move(promises);
+    started.terms.promises = std::move(promises);
     started.takes_requests = has_driver;
     fault(started);
     checks_ = *checks::make_checks(

@@ -36,7 +36,7 @@ class WrittenRun {
     started.nodes = 3;
     started.workload = workload;
     started.offered = {"leader"};
-    started.promises = promises;
+    started.terms.promises = promises;
     happen(started);
     evidence::Started process;
     process.first_configuration.voters = {{1}, {2}, {3}};
