@@ -150,7 +150,6 @@ struct FailingDisk {
     if (nth == 0 || percent == 100) return std::nullopt;
     return squall::Contradiction{"percent", "give either 'nth' or 'percent'"};
   }
-  bool claims_no_room() const { return error == DiskErrno::enospc || error == DiskErrno::edquot; }
   friend bool operator==(const FailingDisk&, const FailingDisk&) = default;
 };
 

@@ -31,8 +31,7 @@ class Expectations final : public Check {
                     .account = fmt::format("Expected: {}. Observed: {}", expectation->text,
                                            expectation->observed),
                     .lines = {event.where},
-                    .seen = event.at,
-                    .server_said = expectation->observed};
+                    .seen = event.at};
     for (const std::uint32_t line : expectation->history_lines)
       unmet.lines.insert(unmet.lines.end() - 1, {evidence::Where::kHistory, line});
     switch (expectation->about) {

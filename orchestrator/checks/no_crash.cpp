@@ -142,7 +142,6 @@ class NoCrash final : public Check {
                         .seen = event.at,
                         .nodes = {{exited.node, event.at}},
                         .stopped_by = exited.disk,
-                        .server_said = exited.reason,
                         .is_memory_fault = is_memory_fault(exited)};
     if (exited.hung) {
       violation.broken = {kHung};

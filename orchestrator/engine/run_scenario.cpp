@@ -225,10 +225,10 @@ void run_and_judge(const ResolvedScenario& resolved, const ScenarioRunOptions& o
   const bool has_real_files = !options.simulate || resolved.has_scheduled_kind;
   if (signal == 0 && has_real_files && run.result.verdict != checks::Verdict::pass &&
       !breaks_safety(run.result)) {
-    const bool is_supervised =
-        options.simulate || options.player || scenario::disk_needs_of(resolved.written).changes;
+    const auto& effects = run.result.operations.effects;
     throw_if_disk_was_full({run.folder}, resolved.written.cluster.nodes,
-                           is_supervised || run.result.verdict == checks::Verdict::fail);
+                           effects.contains(std::string(node::FullDisk::kName)) ||
+                               effects.contains(std::string(node::FailingDisk::kName)));
   }
   report::write_result(run.folder, run.result);
   run.exit_code = signal != 0 ? kSignalled + signal : exit_code_of(run.result.verdict);

@@ -10,7 +10,6 @@
 
 #include "node/protocol/process_faults.h"
 #include "orchestrator/catalog/rule_status.h"
-#include "proxy/wire/strings.h"
 #include "raft/assert.h"
 
 namespace checks {
@@ -392,18 +391,7 @@ std::optional<Excuse> Policy::harness_problem(const Violation& violation) const 
     if (can_cause && difference.at <= logged_by)
       return Excuse{"supervisor", {}, difference.where, difference.sentence};
   }
-  if ((is_of_time || is_of_process) && mentions_full_disk(violation.server_said) &&
-      !disks.was_filled_by(logged_by))
-    return Excuse{.id = "host_disk_full", .doubt = "The machine's own disk was full"};
   return std::nullopt;
-}
-
-bool mentions_full_disk(std::string_view text) {
-  const std::string lower = squall::lower_case(text);
-  return std::ranges::any_of(
-      std::array{"no space left on device", "disk quota exceeded", "enospc", "edquot", "errno 28",
-                 "errno=28", "os error 28", "disk is full", "disk full"},
-      [&lower](const char* words) { return lower.contains(words); });
 }
 
 }  // namespace checks

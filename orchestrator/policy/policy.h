@@ -105,7 +105,4 @@ class Policy {
   std::optional<replay::Wipe> wipe_;
 };
 
-// Whether a program's output mentions ENOSPC or a similar error.
-bool mentions_full_disk(std::string_view text);
-
 }  // namespace checks

@@ -60,7 +60,6 @@ struct Violation {
   std::optional<Timing> late{};
   std::optional<Timing> early{};
   node::DiskExcuse stopped_by = node::DiskExcuse::none;  // of a process that ended
-  std::string server_said{};
   std::vector<std::string> explained_by{};  // the faults after which its kind allows it
   bool needs_whole_evidence = false;        // a line that is missing could refute it
   bool misses_only_that = false;  // the loss of later writes than `missing` would not explain it

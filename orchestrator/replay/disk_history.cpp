@@ -15,11 +15,6 @@ void DiskHistory::on_fault(const evidence::FaultEvent& event) {
   note_difference(event);
   if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
     on_report(*disk, event);
-  } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
-    const auto* failing =
-        fault->machine ? std::get_if<node::FailingDisk>(&*fault->machine) : nullptr;
-    if (failing != nullptr && failing->claims_no_room())
-      filled_at_ = std::min(filled_at_, event.at);
   } else if (const auto* exited = std::get_if<evidence::NodeExited>(&event.detail)) {
     if (excuses(*exited, event.at)) disks_[exited->node].stopped = true;
     disks_[exited->node].refuses_files =
@@ -87,7 +82,6 @@ void DiskHistory::on_report(const evidence::DiskEvent& report, const evidence::F
     disk.first_failed_sync = event.at;
     has_failed_sync_ = true;
   }
-  if (effect == DiskEffect::full) filled_at_ = std::min(filled_at_, event.at);
   if (lost && report.report.call == node::DiskCall::rename && disk.harmed_in == disk.round) {
     const auto is_own = [&report](const Harm& one) { return one.node == report.node; };
     Harm& first = *std::find_if(harms_.rbegin(), harms_.rend(), is_own);

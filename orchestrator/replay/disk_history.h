@@ -65,8 +65,6 @@ class DiskHistory {
   // The first reason why the same seed may give another run; empty if there is none.
   const std::string& why_not_deterministic() const { return why_not_deterministic_; }
   bool was_wiped(raft::NodeId node, raft::Time after, raft::Time by) const;
-  // Whether a fault explains why a node finds its disk full.
-  bool was_filled_by(raft::Time time) const { return filled_at_ <= time; }
   const std::vector<Harm>& harms() const { return harms_; }  // in the order of their lines
 
  private:
@@ -109,7 +107,6 @@ class DiskHistory {
   std::vector<std::pair<raft::NodeId, raft::Time>> wipes_;
   std::vector<Difference> differences_;
   std::string why_not_deterministic_;
-  raft::Time filled_at_ = raft::Time::max();
 };
 
 }  // namespace replay

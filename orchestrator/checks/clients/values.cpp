@@ -575,8 +575,7 @@ class SameEverywhere final : public ByValues {
             .account = message,
             .lines = {end.where()},
             .seen = end.at(),
-            .late = Timing{end.at()},
-            .server_said = outcome.observed});
+            .late = Timing{end.at()}});
     return {};
   }
 

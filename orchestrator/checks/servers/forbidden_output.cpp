@@ -36,7 +36,6 @@ class NoForbiddenOutput final : public Check {
             .nodes = {{event.node, event.at}},
             .counted = kNoForbiddenText.counted,
             .subject_at = event.at,
-            .server_said = found->text,
             .explained_by = found->explained_by});
   }
 

@@ -6,9 +6,9 @@
 
 namespace engine {
 
-// Throws HarnessError if the disk of the run has no space left, or if a node has said so: a failed
-// allocation leaves the space free. Their output may come from disk_full under a supervisor, and
-// never overrules a failure.
-void throw_if_disk_was_full(const evidence::RunFolder& folder, unsigned nodes, bool ignores_output);
+// Throws HarnessError if the disk of the run has no space left. A failed allocation leaves its
+// space free, so it also throws if little is left and a node has reported a full disk, unless a
+// disk fault explains that report. With much space left, a node's words count for nothing.
+void throw_if_disk_was_full(const evidence::RunFolder& folder, unsigned nodes, bool has_fault);
 
 }  // namespace engine

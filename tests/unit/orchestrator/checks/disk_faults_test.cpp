@@ -84,8 +84,8 @@ TEST_F(DiskFaults, a_refusal_that_the_node_has_outlived_excuses_nothing) {
   EXPECT_EQ(after_crash("oops"), Verdict::fail);
 }
 
-TEST_F(DiskFaults, a_crash_on_the_full_disk_of_the_machine_is_unknown) {
-  EXPECT_EQ(after_crash("write wal: no space left on device"), Verdict::unknown);
+TEST_F(DiskFaults, the_words_of_a_node_alone_do_not_blame_the_disk_of_the_machine) {
+  EXPECT_EQ(after_crash("write wal: no space left on device"), Verdict::fail);
 }
 
 TEST_F(DiskFaults, an_injected_lack_of_room_is_not_blamed_on_the_machine) {

@@ -75,8 +75,7 @@ std::vector<Claim> claims() {
 }
 
 // The violation has every fact that any excuse looks for.
-std::string excuse_at(const WrittenRun& run, const Rule& rule, unsigned node, raft::Time seen,
-                      const std::string& said = "") {
+std::string excuse_at(const WrittenRun& run, const Rule& rule, unsigned node, raft::Time seen) {
   replay::Replay replay;
   run.tell(replay);
   const raft::Time since = seen - std::chrono::milliseconds(200);
@@ -86,7 +85,6 @@ std::string excuse_at(const WrittenRun& run, const Rule& rule, unsigned node, ra
   violation.late = violation.early = Timing{since, std::chrono::milliseconds(1)};
   violation.stopped_by = node::DiskExcuse::damage;
   violation.explained_by = {"slow"};
-  violation.server_said = said;
   return std::string(Policy(replay, {}).excuse_for(violation).value_or(Excuse{}).id);
 }
 
@@ -118,20 +116,19 @@ TEST(Excuses, hold_only_for_their_rules_nodes_and_time) {
   }
 }
 
-TEST(Excuses, an_unmodelled_call_and_a_full_host_disk_explain_no_lost_write) {
+TEST(Excuses, an_unmodelled_call_explains_no_lost_write) {
   WrittenRun run("set");
   run.happen(evidence::DiskEvent{raft::NodeId{2}, {DiskEffect::differed, {}, "", "rdtsc"}});
   for (const Rule* rule : all_rules()) {
     if (rule->rule_class != Rule::safety || !rule->permits(by::kLostWrite) ||
         rule->permits(by::kFastClock | by::kListedFault))
       continue;
-    EXPECT_EQ(excuse_at(run, *rule, 2, run.now(), "disk full"), "") << rule->id;
+    EXPECT_EQ(excuse_at(run, *rule, 2, run.now()), "") << rule->id;
   }
   EXPECT_EQ(excuse_at(run, kCrashed, 2, run.now()), "supervisor");
   EXPECT_EQ(excuse_at(run, kCrashed, 1, run.now()), "");
   EXPECT_EQ(excuse_at(run, kMemberBehind, 2, run.now()), "supervisor");
   EXPECT_EQ(excuse_at(run, kMemberBehind, 1, run.now()), "");
-  EXPECT_EQ(excuse_at(run, kCrashed, 1, run.now(), "disk full"), "host_disk_full");
 }
 
 TEST(Excuses, a_kind_says_how_long_a_deposed_leader_may_lose_writes) {
