@@ -14,6 +14,7 @@
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/advice.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "raft/assert.h"
 
 namespace run {
 namespace {
@@ -182,6 +183,12 @@ class RunningFormation final : public RunningStep {
            context.now() >= *written_at_ + 3 * kInitialRequestTimeout;
   }
 
+  static bool follows_one_of(const std::vector<raft::NodeId>& leaders, raft::NodeId node,
+                             const RunContext& context) {
+    const std::optional<node::Status>& status = context.view().at(node).status;
+    return status && contains(leaders, status->leader);
+  }
+
   // In some systems only the leader serves. A node that refuses clients belongs to the cluster if
   // it names a leader that serves. If drivers name no leader, such a node looks like one that is
   // late, so it gets some time, and the finish looks at it again.
@@ -193,13 +200,12 @@ class RunningFormation final : public RunningStep {
         !scenario::kind_of(context.scenario().cluster.settings).server().spec.setup_to_join.empty();
     return std::ranges::all_of(members_, [&](const auto& entry) {
       const auto& [node, member] = entry;
-      const std::optional<node::Status>& status = context.view().at(node).status;
-      const bool follows = status && contains(nodes, status->leader);
       // Servers that join by themselves serve a moment before the leader's status lists them.
       if (joins_by_itself && !context.view().configuration().contains(node)) return false;
       const bool leaves_it_to_leader =
           member.refusals >= kConsecutiveRefusals || keeps_clients_waiting(member, context);
-      return member.serves || (leaves_it_to_leader && (follows || is_alone));
+      return member.serves ||
+             (leaves_it_to_leader && (follows_one_of(nodes, node, context) || is_alone));
     });
   }
 
@@ -245,11 +251,13 @@ class RunningFormation final : public RunningStep {
       return;
     }
     const std::vector<raft::NodeId> nodes = serving();
-    const bool is_presumed =
-        nodes.size() < members_.size() && !scenario::knows_leader(context.scenario());
+    const bool is_presumed = std::ranges::any_of(members_, [&](const auto& entry) {
+      return !entry.second.serves && !follows_one_of(nodes, entry.first, context);
+    });
     // squall's own wait for the followers is no slowness of the server, and extends no limit.
     const raft::Duration own_wait = is_presumed ? time_for_followers_ : raft::Duration{};
     context.formed = {context.now() - started_ - own_wait, nodes, is_presumed};
+    RAFT_ASSERT(context.formed.took >= raft::Duration{});
     // Two leaders that have served in turn do not show that followers serve.
     const bool has_changed_leader =
         context.view().leaders().size() > std::max<std::size_t>(leaders_when_written_, 1);
