@@ -90,7 +90,9 @@ class LossFinder {
   // A fault that hits one process of a node may hit the one that names the leader.
   void add_faults_that_hide_failovers() {
     for (const Incidents::Fault& fault : incidents_.faults()) {
-      if (!fault.lasts || (incidents_.reports_leader() && !fault.hits_one_process)) continue;
+      if (!fault.lasts || fault.is_negligible ||
+          (incidents_.reports_leader() && !fault.hits_one_process))
+        continue;
       add(Cause::failover, "the fault `" + fault.name + "`", fault.where, fault.from, fault.from);
     }
   }

@@ -18,6 +18,8 @@ bool only_delays(const evidence::FaultStarted& fault) {
                         std::holds_alternative<proxy::Reorder>(fault.rule->fault));
 }
 
+}  // namespace
+
 // The election timeout may not be known yet, so the limit is a tenth of the usual one.
 bool is_negligible(const evidence::FaultStarted& fault) {
   constexpr std::chrono::milliseconds kMaxDelay{15};
@@ -28,8 +30,6 @@ bool is_negligible(const evidence::FaultStarted& fault) {
     return reorder->latency < kMaxDelay;
   return std::holds_alternative<proxy::Duplicate>(fault.rule->fault);
 }
-
-}  // namespace
 
 void Incidents::on_fault(const evidence::FaultEvent& event) {
   if (const auto* extended = std::get_if<evidence::LimitExtended>(&event.detail)) {

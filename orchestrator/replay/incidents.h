@@ -18,6 +18,9 @@ struct Interval {
   raft::Time to = raft::Time::max();  // max: it never ended
 };
 
+// Whether the fault delays nothing by a time that a timing rule could notice.
+bool is_negligible(const evidence::FaultStarted& fault);
+
 class Incidents {
  public:
   // A fault or an effect of one is logged when it is confirmed, which is up to this much later.
@@ -37,7 +40,7 @@ class Incidents {
     bool is_maintenance = false;
     std::string error{};  // of a maintenance
     bool is_misaimed = false;
-    bool is_negligible = false;  // it delays nothing by a time that a timing rule could notice
+    bool is_negligible = false;
   };
   // From a process exit or a disk error until the next process is ready. A server may refuse writes
   // after such an error.

@@ -87,6 +87,7 @@ void RunContext::record(RunEvent event) {
   if (const auto* outcome = tests_ ? get_event<Expectation>(event) : nullptr)
     tests_->steps().on_observed(outcome->number, outcome->observed);
   measurements_.on_event(event, now_);
+  disturbances_.on_event(event, now_);
   out_.actions.push_back(Record{std::move(event)});
 }
 

@@ -20,6 +20,7 @@
 #include "orchestrator/run/conditions/failed_operations.h"
 #include "orchestrator/run/conditions/look_back.h"
 #include "orchestrator/run/conditions/measurements.h"
+#include "orchestrator/run/disturbances.h"
 #include "orchestrator/run/faults/addresses.h"
 #include "orchestrator/run/faults/faults.h"
 #include "orchestrator/run/interpreter_output.h"
@@ -71,10 +72,11 @@ class RunContext {
   std::vector<evidence::Arrivals> unsent_operations() const {
     return workload_ ? workload_->unsent(now_) : std::vector<evidence::Arrivals>{};
   }
-  // Null unless the reads of the kinds may be stale.
   // Null unless a kind describes its client.
   UnclearReplies* unclear_replies() { return unclear_replies_ ? &*unclear_replies_ : nullptr; }
+  // Null unless the reads of the kinds may be stale.
   const KnownWrites* known_writes() const { return known_writes_ ? &*known_writes_ : nullptr; }
+  const Disturbances& disturbances() const { return disturbances_; }
   Maintenance& maintenance() { return maintenance_; }
   // Null if the nodes log every step, so that their answers are not the only evidence.
   ServiceProbe* probe() { return probe_ ? &*probe_ : nullptr; }
@@ -247,6 +249,7 @@ class RunContext {
   std::optional<KnownWrites> known_writes_;
   std::optional<UnclearReplies> unclear_replies_;
   Remembered remembered_;
+  Disturbances disturbances_;
   Clerks clerks_{scenario_};
   Measurements measurements_{scenario_};
   FailedOperations failed_operations_{scenario_};

@@ -159,10 +159,14 @@ class Turn final : public Chain {
 
   // No other seed would help, so a suite skips the scenario.
   void excuse_by_promises(StepResult& unmet, const RunContext& context) const {
-    const std::string_view why =
-        scenario::why_unpromised(context.scenario(), step_,
-                                 {.is_answered = !unmet.needs_quorum,
-                                  .may_have_failed_over = may_have_failed_over(context)});
+    const Disturbances& past = context.disturbances();
+    const raft::Time settling_since = context.now() - time_to_elect(context.scenario().cluster);
+    const std::string_view why = scenario::why_unpromised(
+        context.scenario(), step_,
+        {.is_answered = !unmet.needs_quorum,
+         .may_have_failed_over = past.has_any() && may_have_failed_over(context),
+         .is_unsettled = past.has_any_since(settling_since),
+         .has_lost_power = past.has_power_loss()});
     if (why.empty() || unmet.is_undecided) return;
     unmet.observed += fmt::format("; but the kind says that {}", why);
     unmet.about = Expectation::About::scenario;

@@ -32,19 +32,6 @@ bool may_follow(const Scenario& scenario, const Step& step, bool (*is_such)(cons
   return false;
 }
 
-bool may_separate(const Step* step) {
-  const auto& action = step->action;
-  return std::holds_alternative<FaultStep>(action) || std::holds_alternative<ElectStep>(action) ||
-         std::holds_alternative<DisconnectStep>(action) ||
-         std::holds_alternative<TransferStep>(action) ||
-         std::holds_alternative<MembersStep>(action) || std::holds_alternative<RunStep>(action);
-}
-
-bool cuts_power(const Step* step) {
-  const auto* kill = fault_in<KillFault>(*step);
-  return kill != nullptr && kill->how.end == node::ProcessEnd::power_lost;
-}
-
 bool writes(const Step* step) {
   const auto* operation = std::get_if<OperationStep>(&step->action);
   return (operation != nullptr && operation->kind != node::OpKind::get) ||
@@ -56,6 +43,7 @@ bool writes(const Step* step) {
 bool depends_on_logs(const Condition* condition) {
   if (const auto* leader = std::get_if<LeaderCondition>(condition))
     return leader->kind == LeaderCondition::Kind::none || leader->is.has_value();
+  if (std::holds_alternative<MessagesCondition>(*condition)) return false;
   return asks_about_raft(condition) || std::holds_alternative<ValueCondition>(*condition) ||
          std::holds_alternative<SnapshotCondition>(*condition) ||
          std::holds_alternative<MessageCondition>(*condition);
@@ -141,12 +129,12 @@ std::string_view why_unpromised(const Scenario& scenario, const Step& step, Unme
   const bool is_about_nodes = std::ranges::any_of(conditions, depends_on_logs);
   const bool has_written = scenario.workload || may_follow(scenario, step, writes);
   if (!has_written || (!is_about_clients && !is_about_nodes)) return {};
-  if (!survives_failover && may_follow(scenario, step, may_separate)) {
+  if (!survives_failover) {
     if (unmet.may_have_failed_over) return "a failover may lose its writes";
-    if (is_about_nodes) return "it may answer a write before the other nodes have it";
+    if (is_about_nodes && unmet.is_unsettled)
+      return "it may answer a write before the other nodes have it";
   }
-  if (!checks::can_rely_on(checks::on::kSurvivingPowerLoss, terms) &&
-      may_follow(scenario, step, cuts_power))
+  if (!checks::can_rely_on(checks::on::kSurvivingPowerLoss, terms) && unmet.has_lost_power)
     return "a power loss may lose its writes";
   return {};
 }

@@ -17,9 +17,12 @@ bool is_promised(checks::Point point, const node::Terms& terms);
 // Reports each point and step of the scenario that its kind, by what it declares, never gets to.
 void refuse_unpromised(const YamlNode& file, const Scenario& scenario, Reading& reading);
 
+// What has happened in the run, whatever the scenario's other steps might have done.
 struct UnmetStep {
   bool is_answered = false;           // its own request got a reply
   bool may_have_failed_over = false;  // since the first step
+  bool is_unsettled = false;          // a node is cut off from the writes, or was so a moment ago
+  bool has_lost_power = false;
 };
 
 // Why the kind need not meet the step's expectation; empty if it must. The checks still judge what
@@ -27,7 +30,8 @@ struct UnmetStep {
 //
 // Example: n1 acknowledges a write and is cut off. The scenario expects n2 to deny its vote to n3,
 // which has missed that write. With `survives: []`, n2 may have missed it too. But as long as n1
-// leads, a client must still read that write.
+// leads, a client must still read that write. And no lost write explains a missed limit on
+// messages.
 std::string_view why_unpromised(const Scenario& scenario, const Step& step, UnmetStep unmet);
 
 }  // namespace scenario
