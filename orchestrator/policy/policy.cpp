@@ -139,6 +139,30 @@ std::optional<Excuse> hindrance_of(const Violation& violation, const Incidents& 
   return std::nullopt;
 }
 
+// A removed server that is wiped starts as a member of the first cluster, and may give up when the
+// others turn it away. That explains nothing once it is a member again.
+std::optional<Excuse> start_without_membership(const Violation& violation,
+                                               const Incidents& incidents) {
+  const bool is_of_process = violation.broken.rule->permits(by::kDiskFault | by::kListedFault);
+  if (!is_of_process || violation.nodes.empty() || incidents.member_lists().empty())
+    return std::nullopt;
+  const raft::NodeId node = violation.nodes.front().node;
+  for (const Incidents::Outage& wipe : incidents.outages()) {
+    if (wipe.node != node || wipe.how != node::ProcessEnd::wiped || wipe.from > violation.seen)
+      continue;
+    const auto rejoins = [&](const auto& notice) {
+      return notice.node == node && notice.detail == node::Notice::emptied_disk &&
+             wipe.from < notice.at && notice.at <= violation.seen;
+    };
+    if (std::ranges::any_of(incidents.notices(), rejoins)) continue;
+    const std::string name = node::node_name(node);
+    return Excuse{
+        "wipe", "the wipe of " + name, wipe.where,
+        fmt::format("The scenario wiped {}, which has not joined the cluster since", name)};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 bool may_be_documented(const Rule& rule, const node::Terms& terms) {
@@ -257,7 +281,8 @@ Policy::Policy(const replay::Replay& run, Ending ending)
     : run_(run),
       ending_(std::move(ending)),
       weaknesses_(run.incidents(), &run.wire().leaderships()),
-      wipe_(replay::first_amnesiac(run.course())) {}
+      wipe_(run.incidents().member_lists().empty() ? replay::first_amnesiac(run.course())
+                                                   : replay::first_amnesiac(run.incidents())) {}
 
 std::optional<Excuse> Policy::excuse_for(const Violation& violation) const {
   if (auto excuse = weaknesses_.excuse_for(violation)) return excuse;
@@ -354,6 +379,7 @@ std::optional<Excuse> Policy::lost_storage(const Violation& violation) const {
                               "Raft guarantees nothing then",
                               name)};
   }
+  if (auto excuse = start_without_membership(violation, run_.incidents())) return excuse;
   if (violation.broken.rule->permits(by::kOwnDamage) && !violation.nodes.empty()) {
     if (const auto own = run_.disks().reason_to_stop(violation.nodes.front().node,
                                                      node::DiskExcuse::damage, violation.seen))

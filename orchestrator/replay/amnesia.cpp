@@ -2,6 +2,7 @@
 #include "orchestrator/replay/amnesia.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <vector>
@@ -53,7 +54,62 @@ std::optional<Wipe> reviver_of(const Uses& leader,
   return std::nullopt;
 }
 
+using MemberList = Incidents::Report<evidence::NamedMembers>;
+
+// The latest list of each server.
+std::map<raft::NodeId, const MemberList*> lists_at(raft::Time time, const Incidents& incidents) {
+  std::map<raft::NodeId, const MemberList*> latest;
+  for (const MemberList& list : incidents.member_lists())
+    if (list.at <= time && !list.detail.voters.empty()) latest[list.node] = &list;
+  return latest;
+}
+
+// How many of the new voters may lack the change, because they still name the node as a voter.
+std::size_t unaware_among(const std::vector<raft::NodeId>& voters, raft::NodeId node,
+                          const std::map<raft::NodeId, const MemberList*>& lists) {
+  return static_cast<std::size_t>(std::ranges::count_if(voters, [&](raft::NodeId voter) {
+    return !lists.contains(voter) || std::ranges::contains(lists.at(voter)->detail.voters, node);
+  }));
+}
+
+bool was_removed_for_good(const Wipe& wipe, const Incidents& incidents) {
+  const auto& elections = incidents.elections();
+  const auto next = std::ranges::upper_bound(elections, wipe.at, {}, &Incidents::Election::at);
+  const auto lists = lists_at(wipe.at, incidents);
+  if (next == elections.begin() || !lists.contains(std::prev(next)->winner)) return false;
+  const auto& [voters, learners] = lists.at(std::prev(next)->winner)->detail;
+  if (std::ranges::contains(voters, wipe.node) || std::ranges::contains(learners, wipe.node))
+    return false;
+  // Without a later election, nobody has asked for the votes that the node has forgotten.
+  if (next == elections.end()) return true;
+
+  std::size_t unaware = voters.size();
+  for (const MemberList& list : incidents.member_lists()) {
+    if (list.at <= next->at && list.at >= lists.at(std::prev(next)->winner)->at)
+      unaware = std::min(unaware, unaware_among(voters, wipe.node, lists_at(list.at, incidents)));
+  }
+  const bool is_committed = 2 * unaware < voters.size();
+  // The nodes that have left, and those that lack the change, must be no old quorum together.
+  const auto can_elect = [&](const MemberList& old) {
+    const std::vector<raft::NodeId>& earlier = old.detail.voters;
+    const auto gone = static_cast<std::size_t>(std::ranges::count_if(
+        earlier, [&](raft::NodeId one) { return !std::ranges::contains(voters, one); }));
+    return old.at <= wipe.at && std::ranges::contains(earlier, wipe.node) &&
+           2 * (gone + unaware) > earlier.size();
+  };
+  return is_committed && std::ranges::none_of(incidents.member_lists(), can_elect);
+}
+
 }  // namespace
+
+std::optional<Wipe> first_amnesiac(const Incidents& incidents) {
+  for (const Incidents::Outage& outage : incidents.outages()) {
+    const Wipe wipe{outage.node, outage.from, outage.where};
+    if (outage.how == node::ProcessEnd::wiped && !was_removed_for_good(wipe, incidents))
+      return wipe;
+  }
+  return std::nullopt;
+}
 
 std::optional<Wipe> first_amnesiac(const Course& course) {
   std::vector<raft::NodeId> wiped;

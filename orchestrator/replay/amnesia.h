@@ -11,6 +11,7 @@
 #include <optional>
 
 #include "orchestrator/replay/course.h"
+#include "orchestrator/replay/incidents.h"
 
 namespace replay {
 
@@ -22,5 +23,12 @@ struct Wipe {
 
 // The first wipe that was not harmless.
 std::optional<Wipe> first_amnesiac(const Course& course);
+// The same for servers, by the members that their statuses name. A status may be late, and may name
+// a change before it is committed.
+//
+//   n1 leads, and names n1 n2. n3 is wiped. n2 names n1 n2 too, and then wins an election  harmless
+//   the same, but n2 wins before it has named them                                         harmful
+//   n1 still names n3                                                                      harmful
+std::optional<Wipe> first_amnesiac(const Incidents& incidents);
 
 }  // namespace replay
