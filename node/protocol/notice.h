@@ -19,12 +19,13 @@ enum class Notice : std::uint8_t {
   exited_by_design,
   has_no_port,
   met_broken_resolver,
-  met_wrong_record
+  met_wrong_record,
+  waits_to_join
 };
-constexpr std::array<std::string_view, 10> words_of(Notice) {
+constexpr std::array<std::string_view, 11> words_of(Notice) {
   return {"stuck_starting",      "ready_at_last",        "emptied_disk",     "awaits_assertions",
           "first_assertion",     "unreadable_assertion", "exited_by_design", "has_no_port",
-          "met_broken_resolver", "met_wrong_record"};
+          "met_broken_resolver", "met_wrong_record",     "waits_to_join"};
 }
 constexpr const char* sentence_of(Notice notice) {
   constexpr std::array kSentences{"is not ready in time after a restart",
@@ -36,7 +37,8 @@ constexpr const char* sentence_of(Notice notice) {
                                   "exits as its kind allows, and starts again",
                                   "listens on no TCP port",
                                   "looks up a name through its broken resolver",
-                                  "looks up a name whose record is stale or missing"};
+                                  "looks up a name whose record is stale or missing",
+                                  "has no server until it is added to the cluster"};
   return kSentences.at(static_cast<std::size_t>(notice));
 }
 

@@ -208,7 +208,8 @@ struct ResetConnections {
 // its earlier removal, so the node joins when that server has left.
 struct Join {
   std::vector<raft::NodeId> members;  // including the node; empty withdraws the request
-  raft::NodeId if_called_by{};        // if set, it starts only when this node tries to reach it
+  // Unless it is empty, the server starts only when one of these nodes tries to reach it.
+  std::vector<raft::NodeId> if_called_by{};
 };
 
 // Of one process of a server. If faults overlap, the later state in this list counts.

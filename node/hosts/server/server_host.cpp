@@ -221,7 +221,8 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
                        now_);
     if (!join_if_called_) return;
     const auto packet = parse_packet({message.bytes.data, message.bytes.size});
-    if (packet && packet->src == join_if_called_->if_called_by && packet->is_from_a_program())
+    if (packet && std::ranges::contains(join_if_called_->if_called_by, packet->src) &&
+        packet->is_from_a_program())
       on_join({join_if_called_->members});
   }
 
@@ -238,7 +239,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   void on_join(const Join& join) override {
     join_if_called_.reset();
-    if (join.if_called_by != raft::NodeId{}) {
+    if (!join.if_called_by.empty()) {
       join_if_called_ = join;
     } else {
       guarded([&] { lifecycle_.join(join.members); });

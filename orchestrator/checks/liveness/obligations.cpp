@@ -69,6 +69,8 @@ class Health {
       const auto& notice = notices[next_notice_];
       if (notice.detail == node::Notice::stuck_starting) stuck_.insert(notice.node);
       if (notice.detail == node::Notice::ready_at_last) stuck_.erase(notice.node);
+      if (notice.detail == node::Notice::waits_to_join) without_server_.insert(notice.node);
+      if (notice.detail == node::Notice::emptied_disk) without_server_.erase(notice.node);
     }
     return was_reset_;
   }
@@ -82,6 +84,7 @@ class Health {
     // Delayed messages may still be in flight between these. settled_at() allows for them.
     keep_connected(healthy, network_, replay::Connectivity::kNever - raft::Duration(1));
     if (healthy.size() == network_.nodes().size()) return healthy;
+    std::erase_if(healthy, [this](raft::NodeId node) { return without_server_.contains(node); });
     // A node outside the majority is harmless if it is down or paused, or cut off from it in both
     // directions. So is one that has given up, if its links work both ways. A one-way cut is not.
     const auto is_harmless = [&](raft::NodeId other) {
@@ -210,6 +213,7 @@ class Health {
   bool was_reset_ = false;
   std::set<std::string> beyond_nodes_;  // active faults of clients, or of one process of a node
   std::set<raft::NodeId> starting_;
+  std::set<raft::NodeId> without_server_;  // until they are added to the cluster
   std::set<raft::NodeId> stuck_;
   Voters voters_{all_nodes(incidents_.nodes()), incidents_.circumstances().members_may_change};
 };

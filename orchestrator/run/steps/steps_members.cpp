@@ -49,12 +49,16 @@ class LeaderRequest : public RunningStep {
                      "squall cannot see it take effect"));
     }
     if (!over_ && late) fail(observed(context.view()));
+    if (!over_ && unanswered_at_ && context.now() >= *unanswered_at_) {
+      unanswered_at_.reset();
+      on_unanswered(asked_, context);
+    }
     if (!over_ && resolved_ && context.now() >= next_ask_) ask(context);
     return over_;
   }
 
   std::optional<raft::Time> wake_at() const override {
-    return resolved_ ? std::min(deadline_, next_ask_) : deadline_;
+    return earlier(unanswered_at_, resolved_ ? std::min(deadline_, next_ask_) : deadline_);
   }
 
   void on_answer(raft::NodeId from, const node::Answer& answer, RunContext& context) override {
@@ -64,6 +68,7 @@ class LeaderRequest : public RunningStep {
                              answer.refusal == Refusal::none && !accepted_ &&
                              context.wire() != nullptr;
     if ((answer.id != request_ && !is_late_yes) || !resolved_) return;
+    unanswered_at_.reset();
     constexpr std::size_t kMaxQuotedBytes = 200;
     std::string words = answer.refusal == Refusal::none ? "accepted" : name_of(answer.refusal);
     if (!answer.text.empty())
@@ -108,6 +113,9 @@ class LeaderRequest : public RunningStep {
   virtual void resolve(RunContext& context) = 0;
   virtual void on_accepted(RunContext& /*context*/) {}
   virtual void on_asked(raft::NodeId /*leader*/, bool /*is_repeated*/, RunContext& /*context*/) {}
+  // A leader that needs no other node for its answer would have given it by now.
+  virtual void on_unanswered(raft::NodeId /*leader*/, RunContext& /*context*/) {}
+  virtual void on_leaderless(RunContext& /*context*/) {}
   virtual bool is_under_way(RunContext& /*context*/) const { return false; }
   virtual bool is_view_behind(const RunContext& /*context*/) const { return false; }
   virtual void on_done(RunContext& /*context*/) {}
@@ -128,8 +136,13 @@ class LeaderRequest : public RunningStep {
   void ask(RunContext& context) {
     next_ask_ = context.now() + kAskPause;
     const std::optional<raft::NodeId> leader = context.view().leader();
+    if (!leader && request_ != 0) on_leaderless(context);
     if (!leader) return;
     next_ask_ = context.now() + answer_timeout_;
+    // With CheckQuorum, a leader that waits for the new node resigns after an election timeout.
+    const raft::Duration election = context.scenario().cluster.settings.raft.election_timeout_min;
+    if (election / 2 < answer_timeout_) unanswered_at_ = context.now() + election / 2;
+    asked_ = *leader;
     if (!accepted_) on_asked(*leader, request_ != 0, context);
     request_ = context.new_id();
     configuration_when_asked_[request_] = context.view().configuration_index();
@@ -143,6 +156,8 @@ class LeaderRequest : public RunningStep {
   bool resolved_ = false;
   bool over_ = false;
   raft::Time next_ask_;
+  std::optional<raft::Time> unanswered_at_;
+  raft::NodeId asked_;
   std::uint64_t request_ = 0;
   std::map<std::uint64_t, raft::Index> configuration_when_asked_;  // by request
   raft::Index configuration_before_;
@@ -202,9 +217,20 @@ class RunningMembers final : public LeaderRequest {
   // start.
   void on_asked(raft::NodeId leader, bool is_repeated, RunContext& context) override {
     const scenario::NodeKind& kind = scenario::kind_of(context.scenario().cluster.settings);
-    if (kind.speaks.starts_once_added && (is_repeated || kind.server().spec.has_client) &&
-        std::exchange(awaited_caller_, leader) != leader)
-      start_added(context, leader);
+    if (is_repeated || kind.server().spec.has_client) await_call_from({leader}, context);
+  }
+  void on_unanswered(raft::NodeId leader, RunContext& context) override {
+    await_call_from({leader}, context);
+  }
+  // Any node may have the change in its log, and then needs the vote of the new one.
+  void on_leaderless(RunContext& context) override {
+    await_call_from(context.view().configuration().voters, context);
+  }
+
+  void await_call_from(const Nodes& callers, RunContext& context) {
+    if (scenario::kind_of(context.scenario().cluster.settings).speaks.starts_once_added &&
+        std::exchange(awaited_callers_, callers) != callers)
+      start_added(context, callers);
   }
 
   // A server that adds a voter as a learner first may call it a member from then on.
@@ -227,9 +253,9 @@ class RunningMembers final : public LeaderRequest {
     }
   }
 
-  void start_added(RunContext& context, raft::NodeId if_called_by = {}) {
+  void start_added(RunContext& context, const Nodes& if_called_by = {}) {
     if (has_started_added_) return;
-    has_started_added_ = if_called_by == raft::NodeId{};
+    has_started_added_ = if_called_by.empty();
     Nodes added = voters_;
     added.insert(added.end(), learners_.begin(), learners_.end());
     std::set<raft::NodeId> members(added.begin(), added.end());
@@ -299,7 +325,7 @@ class RunningMembers final : public LeaderRequest {
   Nodes learners_;
   Nodes removed_;
   bool has_started_added_ = false;
-  raft::NodeId awaited_caller_;
+  Nodes awaited_callers_;
 };
 
 class RunningTransfer final : public LeaderRequest {

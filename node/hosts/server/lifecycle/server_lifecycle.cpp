@@ -179,6 +179,7 @@ void ServerLifecycle::enter(Phase phase) {
 // A server that still waits for its cluster stays in its phase, and its time goes on.
 void ServerLifecycle::become_ready(Phase phase) {
   if (phase != phase_) enter(phase);
+  if (phase == Phase::idle) owner_.on_notice(Notice::waits_to_join);
   if (!std::exchange(is_ready_, true)) owner_.on_node_ready();
 }
 
