@@ -213,6 +213,12 @@ void Service::on_operation(const evidence::Operation& event) {
   using Phase = evidence::Operation::Phase;
   if (event.phase == Phase::ok) note_service(event.at);
   if (!is_precise_ && !is_of_workload(event.client)) return on_other_client(event);
+  // A limit is not about the requests of the finish, which wait for nodes that have just started.
+  if (is_precise_ && event.at >= finishing_at_) {
+    const auto earlier = open_.find(event.client);
+    if (event.phase == Phase::invoke || earlier == open_.end() || !earlier->second)
+      return on_other_client(event);
+  }
   if (event.phase == Phase::invoke) return on_invoke(event);
   if (waiting_ == 1) idle_since_ = event.at;
   if (waiting_ > 0) --waiting_;
@@ -437,7 +443,8 @@ OutageBounds Service::bounds(const RequestClass& of, Interval within, raft::Dura
   bounds.possible = united(
       bounds.seen, unobserved_outages(clear_times(of, within, grace), waits_among(all), asking));
   bounds.is_unended = is_unended(of, bounds.seen, within);
-  bounds.is_unbounded = bounds.is_unended || !first_service() ||
+  const bool has_served_in_steps = first_service() && *first_service() <= finishing_at_;
+  bounds.is_unbounded = bounds.is_unended || !has_served_in_steps ||
                         is_unended(of_all, outages(of_all, within, grace), within);
   return bounds;
 }

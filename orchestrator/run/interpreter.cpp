@@ -582,6 +582,10 @@ bool Interpreter::advance_step() {
   if (context_.tests()) context_.tests()->steps().advance();
   if (running_ && !running_->advance(context_)) return false;
   const Running over = std::move(running_);
+  if (phase_ == Phase::finishing) {
+    for (const StepResult& threshold : thresholds_.judge_after_finish(context_))
+      record_outcome(threshold, context_);
+  }
   if (over && over->outcome) conclude(*over->outcome);
   if (phase_ == Phase::stepping && context_.tests() && !finishes_at_once_ &&
       context_.tests()->awaits_steps())
@@ -597,7 +601,7 @@ bool Interpreter::advance_step() {
     context_.latest_step = nullptr;
     // The finish runs even after a missed threshold: it may show a violation of safety.
     if (!has_missed_premise_) {
-      for (const StepResult& threshold : judge_thresholds(context_))
+      for (const StepResult& threshold : thresholds_.judge_after_steps(context_))
         record_outcome(threshold, context_);
       for (const StepResult& threshold :
            judge_resources(scenario_.thresholds, resources_.samples()))

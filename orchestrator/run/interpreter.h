@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "orchestrator/cluster/cluster.h"
+#include "orchestrator/run/conditions/thresholds.h"
 #include "orchestrator/run/faults/frozen_voters.h"
 #include "orchestrator/run/interpreter_output.h"
 #include "orchestrator/run/polled_roles.h"
@@ -127,6 +128,7 @@ class Interpreter {
   bool open_ = false;
   bool finishes_at_once_ = false;  // even while a fault with a duration lasts
   bool has_missed_premise_ = false;
+  TimeThresholds thresholds_;
   std::optional<raft::Time> idle_since_;
   std::map<raft::NodeId, raft::Time> starting_;  // start times of the nodes that are not ready yet
   raft::Time next_steps_at_{};                   // no step begins or ends before

@@ -121,11 +121,12 @@ class Limits(Case):
             with self.subTest(before=before, limit=limit):
                 self.play(exit_code, f"{before}, expect: {{errors: {{{limit}}}}}")
 
-    def test_start_up_is_no_outage_and_an_unended_one_meets_no_limit(self):
+    def test_start_up_is_no_outage_and_the_last_one_is_followed_to_its_end(self):
         limit = 'thresholds: {availability_gap: ["max < 2s"]}\n'
         self.play(PASS, "sleep: 7s", limit + "cluster: {election_timeout: {min: 3s, max: 4s}}")
         self.play(UNKNOWN, "{fault: kill, target: all}, sleep: 1s", limit)
-        self.play(UNKNOWN, "sleep: 1s, {fault: kill, target: all}, sleep: 1s", limit)
+        self.play(PASS, "sleep: 1s, {fault: kill, target: all}, sleep: 1s", limit)
+        self.play(FAIL, "sleep: 1s, {fault: kill, target: all}, sleep: 1900ms", limit)
         self.play(FAIL, "sleep: 1s, {fault: kill, target: all}, sleep: 3s", limit)
 
     def test_a_fault_right_after_the_election_is_no_start_up(self):

@@ -68,6 +68,7 @@ void Measurements::on_event(const RunEvent& event, raft::Time now) {
   pass_on(get_event<RunStarted>(event));
   if (get_event<LeaderSeen>(event) != nullptr) service_.on_leader(now);
   pass_on(get_event<FaultStarted>(event));
+  pass_on(get_event<evidence::Finishing>(event));
   pass_on(get_event<evidence::Expectation>(event));
   if (has_remote_clients_) return;
   pass_on(get_event<evidence::ServiceProbed>(event));

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -35,8 +36,10 @@ StepResult judge_times(std::string_view name, const scenario::Threshold& thresho
   return {is_met(threshold, *value), text, observed};
 }
 
-StepResult judge_elections(const scenario::Threshold& threshold, const RunContext& context) {
-  const std::vector<replay::Interval> elections = context.measurements().elections(context.now());
+StepResult judge_elections(const scenario::Threshold& threshold, raft::Time begun_by,
+                           const RunContext& context) {
+  std::vector<replay::Interval> elections = context.measurements().elections(context.now());
+  std::erase_if(elections, [begun_by](const replay::Interval& one) { return one.from > begun_by; });
   const auto length_of = [](const replay::Interval& one) { return one.to - one.from; };
   Durations times(elections.size());
   std::ranges::transform(elections, times.begin(), length_of);
@@ -69,7 +72,8 @@ StepResult judge_outages(std::string_view name, const scenario::Threshold& thres
   std::string doubt = doubt_text(gaps);
   if (judged(gaps.possible).met == result.met && !gaps.unbounded_of.empty()) {
     *std::ranges::max_element(gaps.possible) = kForEver;
-    doubt = fmt::format("an outage of {} had not ended when the steps did", gaps.unbounded_of);
+    doubt =
+        fmt::format("an outage of {} had not ended when the clients stopped", gaps.unbounded_of);
   }
   if (judged(gaps.possible).met != result.met) {
     result = impossible(result.text, fmt::format("{}, but {}", result.observed, doubt));
@@ -81,24 +85,52 @@ StepResult judge_outages(std::string_view name, const scenario::Threshold& thres
   return result;
 }
 
+std::vector<StepResult> with_spans(std::vector<StepResult> outcomes, const RunContext& context) {
+  for (StepResult& outcome : outcomes) {
+    if (outcome.about == Expectation::About::time)
+      outcome.span = context.now() - context.moment("")->at;
+  }
+  return outcomes;
+}
+
 }  // namespace
 
-std::vector<StepResult> judge_thresholds(const RunContext& context) {
+std::vector<StepResult> TimeThresholds::judge_after_steps(const RunContext& context) {
   const scenario::Thresholds& all = context.scenario().thresholds;
-  const raft::Time began = context.moment("")->at;
+  // The exit of a node that the last step has killed is reported a moment later.
+  const raft::Time begun_by =
+      context.now() +
+      (context.view().has_quorum() ? replay::Incidents::kLogDelay : raft::Duration{});
+  for (const scenario::Threshold& threshold : all.election_duration) {
+    open_.emplace_back([&threshold, begun_by](const RunContext& then) {
+      return judge_elections(threshold, begun_by, then);
+    });
+  }
+  for (const auto& [name, limits] :
+       {std::pair("outage", &all.outage), {"availability_gap", &all.availability_gap}}) {
+    for (const scenario::Threshold& threshold : *limits) {
+      open_.emplace_back([&threshold, name](const RunContext& then) {
+        return judge_outages(name, threshold, then.moment("")->at, then);
+      });
+    }
+  }
   std::vector<StepResult> outcomes;
-  outcomes.reserve(all.election_duration.size());
-  for (const scenario::Threshold& threshold : all.election_duration)
-    outcomes.push_back(judge_elections(threshold, context));
   for (const scenario::Threshold& threshold : all.throughput)
-    outcomes.push_back(judge_throughput(threshold, began, context));
-  for (const scenario::Threshold& threshold : all.outage)
-    outcomes.push_back(judge_outages("outage", threshold, began, context));
-  for (const scenario::Threshold& threshold : all.availability_gap)
-    outcomes.push_back(judge_outages("availability_gap", threshold, began, context));
-  for (StepResult& outcome : outcomes)
-    if (outcome.about == Expectation::About::time) outcome.span = context.now() - began;
-  return outcomes;
+    outcomes.push_back(judge_throughput(threshold, context.moment("")->at, context));
+  std::erase_if(open_, [&](const Judge& judge) {
+    StepResult so_far = judge(context);
+    const bool is_missed = !so_far.met && so_far.about == Expectation::About::time;
+    if (is_missed) outcomes.push_back(std::move(so_far));
+    return is_missed;
+  });
+  return with_spans(std::move(outcomes), context);
+}
+
+std::vector<StepResult> TimeThresholds::judge_after_finish(const RunContext& context) {
+  std::vector<StepResult> outcomes;
+  for (const Judge& judge : std::exchange(open_, {}))
+    outcomes.push_back(judge(context));
+  return with_spans(std::move(outcomes), context);
 }
 
 Running await_due_operations(RunContext& context) {
