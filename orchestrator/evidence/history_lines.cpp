@@ -119,6 +119,9 @@ squall::Result<void> read_operation(Fields& f, Operation& event) {
   event.due = f.has("due_us") ? std::optional(f.time("due_us")) : std::nullopt;
   if (event.due && (*event.due < raft::Time{} || *event.due > event.at))
     f.fail("due_us is not before the invocation");
+  event.stuck_until =
+      f.has("stuck_until_us") ? std::optional(f.time("stuck_until_us")) : std::nullopt;
+  if (event.stuck_until > event.at) f.fail("stuck_until_us is after the outcome");
   event.unsent.clear();
   if (f.has("unsent")) read_unsent(f, event);
   return {};
@@ -158,6 +161,7 @@ void append_line(std::string& out, const Operation& event, raft::Duration wall_o
   if (event.error) line.field("error", node::name_of(*event.error));
   if (event.attempts > 1) line.field("attempts", event.attempts);
   if (event.due) line.field("due_us", event.due->count());
+  if (event.stuck_until) line.field("stuck_until_us", event.stuck_until->count());
   if (!event.unsent.empty()) write_unsent(line, event.unsent);
   line.end_line();
 }

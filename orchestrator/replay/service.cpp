@@ -233,6 +233,7 @@ void Service::on_operation(const evidence::Operation& event) {
   request.where = event.where;
   request.attempts = open->has_clerk ? 0 : event.attempts;
   request.node = is_mismatch(event) ? raft::NodeId{} : event.node;
+  request.stuck_until = event.stuck_until.value_or(raft::Time{});
   request.is_of_queue = !open->of.queue.empty();
   const bool has_waited = !request.has_succeeded || request.to - request.from >= kQuick;
   if (has_waited && !is_refusal(event)) last_wait_ended_ = event.at;
@@ -347,6 +348,8 @@ std::vector<Service::Sent> Service::requests(const RequestClass& of, Interval wi
     if (of != at_node(kOperations, at) && of != at_node(open->of, at)) continue;
     found.push_back(Sent{failed_request({.from = open->since, .to = within.to}, open->where)});
     found.back().is_open = true;
+    if (stuck_until_)
+      found.back().stuck_until = stuck_until_(client, within.to).value_or(raft::Time{});
   }
   return found;
 }
@@ -384,7 +387,12 @@ std::vector<Outage> Service::outages_by_probes(const RequestClass& of, Interval 
 std::vector<Outage> Service::outages(const RequestClass& of, Interval within,
                                      raft::Duration grace) const {
   std::vector<TimedRequest> timed;
-  for (const Sent& one : requests(of, within)) {
+  for (Sent& one : requests(of, within)) {
+    // A client that is tied to a node has no other service than that node's.
+    if (one.stuck_until > one.from && of.at == raft::NodeId{}) {
+      if (!one.has_succeeded && one.to - one.stuck_until < kQuick) continue;
+      one.from = one.stuck_until;
+    }
     if (has_failed_first(one))
       timed.push_back(failed_request({.from = one.from, .to = one.from}, one.where));
     timed.push_back(one);

@@ -7,9 +7,11 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "orchestrator/evidence/run_events.h"
@@ -29,6 +31,7 @@ class Service {
     raft::NodeId node{};         // of the latest attempt; 0: the outcome holds for all nodes
     bool is_of_queue = false;
     bool is_open = false;
+    raft::Time stuck_until{};  // as in evidence::Operation
   };
   struct Series {
     std::vector<Sent> requests;      // in the order of their ends
@@ -42,6 +45,9 @@ class Service {
 
   void on_operation(const evidence::Operation& event);
   void on_fault(const evidence::FaultEvent& event);
+  // An open request has no outcome that says so, but a running scenario knows where it waits.
+  using StuckUntil = std::function<std::optional<raft::Time>(const std::string&, raft::Time)>;
+  void ask_about_open_requests(StuckUntil stuck_until) { stuck_until_ = std::move(stuck_until); }
   void on_leader(raft::Time at) { first_leader_ = std::min(first_leader_, at); }
 
   bool has_clients() const { return !open_.empty(); }
@@ -104,6 +110,7 @@ class Service {
 
   Classifier classifier_;
   bool is_precise_;
+  StuckUntil stuck_until_;
   std::map<std::string, std::optional<Open>> open_;  // by client
   std::map<RequestClass, Series> series_;
   Latencies latencies_;

@@ -37,6 +37,9 @@ RunContext::RunContext(const scenario::Scenario& scenario)
         scenario::offers(scenario, scenario::can::kSessions), scenario::numbers_attempts(scenario),
         scenario::has_clerks(scenario), scenario::offers(scenario, scenario::can::kDeduplicates),
         limits_latency(scenario));
+    measurements_.ask_about_open_requests([this](const std::string& client, raft::Time now) {
+      return stuck_requests_.stuck_until(client, now);
+    });
   }
   if (!scenario::offers(scenario, scenario::can::kCauses)) probe_.emplace(*this);
   if (watch_ && watch_->wire) wire_.emplace(scenario::offers(scenario, scenario::can::kTerms));
@@ -88,7 +91,15 @@ void RunContext::record(RunEvent event) {
     tests_->steps().on_observed(outcome->number, outcome->observed);
   measurements_.on_event(event, now_);
   disturbances_.on_event(event, now_);
+  if (get_event<FaultStarted>(event) || get_event<FaultEnded>(event) ||
+      get_event<NodeKilled>(event) || get_event<NodeExited>(event) || get_event<LeaderSeen>(event))
+    on_cluster_changed();
   out_.actions.push_back(Record{std::move(event)});
+}
+
+void RunContext::on_cluster_changed() {
+  if (!workload_) return;
+  stuck_requests_.look(*this);
 }
 
 void RunContext::record_overdue(const checks::Rule& rule, raft::NodeId node, raft::Duration waited,
@@ -108,7 +119,8 @@ void RunContext::send(raft::NodeId node, node::ToNode message) {
 }
 
 void RunContext::append(ClientOutput out) {
-  for (const evidence::Operation& event : out.history) {
+  for (evidence::Operation& event : out.history) {
+    if (workload_) stuck_requests_.on_history(event);
     clerks_.on_history(event);
     if (known_writes_) known_writes_->on_history(event);
     measurements_.on_history(event);
@@ -118,6 +130,7 @@ void RunContext::append(ClientOutput out) {
   }
   std::move(out.history.begin(), out.history.end(), std::back_inserter(out_.history));
   for (Request& request : out.requests) {
+    stuck_requests_.on_attempt(request.request.client, request.to, now_);
     failed_operations_.on_request(request, view_, now_);
     if (probe_) probe_->on_request(request.to, request.request);
     if (unclear_replies_) unclear_replies_->on_request(request.request);

@@ -14,6 +14,7 @@
 #include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/run/clients/clerks.h"
 #include "orchestrator/run/clients/known_writes.h"
+#include "orchestrator/run/clients/stuck_requests.h"
 #include "orchestrator/run/clients/submissions.h"
 #include "orchestrator/run/clients/unclear_replies.h"
 #include "orchestrator/run/clients/workload.h"
@@ -223,6 +224,7 @@ class RunContext {
 
  private:
   void append(ClientOutput out);
+  void on_cluster_changed();
   static std::unique_ptr<Addresses> addresses_for(const scenario::Scenario& scenario);
   bool refuse_for_absent_node(const Request& request);
   void note_write(const Request& request);
@@ -250,6 +252,7 @@ class RunContext {
   std::optional<UnclearReplies> unclear_replies_;
   Remembered remembered_;
   Disturbances disturbances_;
+  StuckRequests stuck_requests_;
   Clerks clerks_{scenario_};
   Measurements measurements_{scenario_};
   FailedOperations failed_operations_{scenario_};

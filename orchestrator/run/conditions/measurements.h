@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -37,6 +38,9 @@ class Measurements {
   // Keeps nothing if the scenario judges none of the times, so that a long run does not grow.
   explicit Measurements(const scenario::Scenario& scenario);
 
+  void ask_about_open_requests(replay::Service::StuckUntil stuck_until) {
+    service_.ask_about_open_requests(std::move(stuck_until));
+  }
   void set_needed() { is_needed_ = true; }
   void on_history(const evidence::Operation& event);
   void on_event(const RunEvent& event, raft::Time now);
