@@ -36,6 +36,7 @@
 #include "orchestrator/run/expected_size.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
+#include "orchestrator/scenario/kinds/unpromised.h"
 #include "orchestrator/scenario/writer.h"
 #include "proxy/wire/json.h"
 
@@ -268,6 +269,8 @@ FinishedRun run_once(const ResolvedScenario& resolved, const ScenarioRunOptions&
     if (const auto ignored = scenario::ignored_settings(scenario); !ignored.empty()) {
       console.prose(fmt::format("The kind ignores {}.\n", fmt::join(ignored, ", ")));
     }
+    if (scenario::keeps_some_puts(scenario))
+      console.prose("Reads may be stale, so every second put goes to a key that keeps it.\n");
     if (logs == Logs::in_files) {
       run_and_judge(resolved, options, console, run);
     } else {

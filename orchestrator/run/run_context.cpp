@@ -10,6 +10,7 @@
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
+#include "orchestrator/scenario/kinds/unpromised.h"
 #include "raft/assert.h"
 
 namespace run {
@@ -37,6 +38,7 @@ RunContext::RunContext(const scenario::Scenario& scenario)
         scenario::offers(scenario, scenario::can::kSessions), scenario::numbers_attempts(scenario),
         scenario::has_clerks(scenario), scenario::offers(scenario, scenario::can::kDeduplicates),
         limits_latency(scenario));
+    if (scenario::keeps_some_puts(scenario)) workload_->keep_some_puts();
     measurements_.ask_about_open_requests([this](const std::string& client, raft::Time now) {
       return stuck_requests_.stuck_until(client, now);
     });
@@ -100,6 +102,7 @@ void RunContext::record(RunEvent event) {
 void RunContext::on_cluster_changed() {
   if (!workload_) return;
   stuck_requests_.look(*this);
+  workload_->on_cluster_changed();
 }
 
 void RunContext::record_overdue(const checks::Rule& rule, raft::NodeId node, raft::Duration waited,

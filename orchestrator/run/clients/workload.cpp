@@ -272,13 +272,17 @@ Conduct Workload::draw_conduct(ClientState& state, node::OpKind kind) {
 }
 
 node::Operation Workload::draw_operation(ClientState& state, const std::string& id) {
-  state.key = spec_.private_keys ? position_of(state) : random_.below(keys_.size());
+  state.key = spec_.private_keys ? position_of(state) : random_.below(appended_.size());
   node::Operation operation{
       .kind = draw_kind(), .key = keys_[state.key], .value = {}, .expected = {}};
   if (operation.kind == node::OpKind::cas && state.unknown_keys.contains(state.key))
     operation.kind = node::OpKind::put;
-  if (operation.kind == node::OpKind::put && unread_.contains(state.key))
+  if (operation.kind == node::OpKind::put && keeps_puts_ && ++state.puts % 2 == 0) {
+    state.key = next_kept_key(state);
+    operation.key = keys_[state.key];
+  } else if (operation.kind == node::OpKind::put && unread_.contains(state.key)) {
     operation.kind = node::OpKind::get;
+  }
   if (operation.kind == node::OpKind::append) {
     operation.value = padded(id, spec_.value_bytes > 0 ? spec_.value_bytes - 1 : 0) + ' ';
     std::size_t& appended = appended_[state.key];
@@ -298,6 +302,16 @@ node::Operation Workload::draw_operation(ClientState& state, const std::string& 
     operation.value = padded(id, spec_.value_bytes);
   }
   return operation;
+}
+
+std::size_t Workload::next_kept_key(ClientState& state) {
+  if (std::exchange(state.era, era_) != era_) state.kept_keys = {};
+  std::optional<std::size_t>& key = state.kept_keys.at(state.puts / 2 % state.kept_keys.size());
+  if (!key) {
+    key = keys_.size();
+    keys_.push_back(fmt::format("kept{}", keys_.size() - appended_.size() + 1));
+  }
+  return *key;
 }
 
 void Workload::on_operation_end(ClientState& state, const evidence::Operation& end) {

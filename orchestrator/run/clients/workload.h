@@ -11,6 +11,7 @@
 // in long runs. workloads/ chooses the operations of the workloads beyond registers.
 #pragma once
 
+#include <array>
 #include <deque>
 #include <queue>
 #include <set>
@@ -55,6 +56,11 @@ class Workload {
   void end_start_up(raft::Time now);
   // The next put of each key that was written so far becomes a read, until one is answered.
   void read_before_next_puts() { unread_ = written_; }
+  // From now on, every second put goes to a key of its client alone, and is never overwritten after
+  // the next change in the cluster. A stale read cannot show that a write is lost, so without these
+  // puts the next write to the key would hide the loss from the final reads.
+  void keep_some_puts() { keeps_puts_ = true; }
+  void on_cluster_changed() { ++era_; }
   // Ends every open operation, as Client::give_up() does.
   void give_up(raft::Time now, ClientOutput& out);
 
@@ -101,6 +107,10 @@ class Workload {
     // lin-kv refuses a cas without telling the value, and always if the key is absent. The next cas
     // on such a key would fail too, so the client sends a put instead.
     std::set<std::size_t> unknown_keys;
+    std::uint64_t puts = 0;
+    std::uint64_t era = 0;  // of `kept_keys`
+    // The client writes them in turn, so that a put in flight leaves the one before it alone.
+    std::array<std::optional<std::size_t>, 2> kept_keys{};
   };
   // Clients that share their operations.
   struct Pool {
@@ -119,6 +129,7 @@ class Workload {
   void begin(ClientState& state, raft::Time now, ClientOutput& out);
   Conduct draw_conduct(ClientState& state, node::OpKind kind);
   node::Operation draw_operation(ClientState& state, const std::string& id);
+  std::size_t next_kept_key(ClientState& state);
   void on_operation_end(ClientState& state, const evidence::Operation& end);
   template <class Step>
   void step(std::size_t index, ClientOutput& out, Step&& act);
@@ -144,13 +155,15 @@ class Workload {
   WorkloadModel model_{spec_.type};
   std::unique_ptr<workloads::OperationGenerator> usage_;
   bool catches_up_;
+  bool keeps_puts_ = false;
+  std::uint64_t era_ = 0;
   bool running_ = false;
   bool is_closed_ = false;
   bool finishing_ = false;
   unsigned holds_ = 0;
   std::vector<ClientState> clients_;
   std::vector<Pool> pools_;
-  std::vector<std::string> keys_;
+  std::vector<std::string> keys_;  // those that the clients share come first
   // By key: the bytes appended since the last put of this kind, whether the appends succeeded or
   // not.
   std::vector<std::size_t> appended_;

@@ -113,6 +113,16 @@ void refuse_unpromised(const YamlNode& file, const Scenario& scenario, Reading& 
   }
 }
 
+bool keeps_some_puts(const Scenario& scenario) {
+  if (!scenario.workload || !scenario.workload->is_of_registers() ||
+      scenario.workload->mix.put == 0)
+    return false;
+  const node::Terms terms = terms_of(scenario);
+  return !checks::can_rely_on(checks::on::kFreshReads, terms) &&
+         checks::can_rely_on(checks::on::kSurvivingFailover, terms) &&
+         !offers(scenario, can::kApplied) && !offers(scenario, can::kWire);
+}
+
 std::string_view why_unpromised(const Scenario& scenario, const Step& step, UnmetStep unmet) {
   const node::Terms terms = terms_of(scenario);
   const bool survives_failover = checks::can_rely_on(checks::on::kSurvivingFailover, terms);

@@ -17,6 +17,10 @@ bool is_promised(checks::Point point, const node::Terms& terms);
 // Reports each point and step of the scenario that its kind, by what it declares, never gets to.
 void refuse_unpromised(const YamlNode& file, const Scenario& scenario, Reading& reading);
 
+// Whether the workload must write to keys that it never overwrites: the kind's reads may be stale,
+// it promises to survive a failover, and nothing but the final reads can show that it does not.
+bool keeps_some_puts(const Scenario& scenario);
+
 // What has happened in the run, whatever the scenario's other steps might have done.
 struct UnmetStep {
   bool is_answered = false;           // its own request got a reply
