@@ -73,6 +73,19 @@ void ClusterView::on_configuration(const node::Status& status) {
   }
 }
 
+void ClusterView::on_held_answer(raft::Time since, raft::Time now) {
+  for (; !held_answers_.empty() && held_answers_.back().second >= since; held_answers_.pop_back())
+    since = std::min(since, held_answers_.back().first);
+  held_answers_.emplace_back(since, now);
+}
+
+raft::Duration ClusterView::held_since(raft::Time from) const {
+  raft::Duration held{};
+  for (auto one = held_answers_.rbegin(); one != held_answers_.rend() && one->second > from; ++one)
+    held += one->second - std::max(one->first, from);
+  return held;
+}
+
 void ClusterView::on_acknowledged(raft::NodeId node, raft::Time now) {
   std::deque<raft::Time>& times = of(node).acknowledgements;
   times.push_back(now);

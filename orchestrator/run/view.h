@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "node/protocol/protocol.h"
@@ -61,6 +62,10 @@ class ClusterView {
   void on_disk_error(raft::NodeId node) { of(node).met_disk_error = true; }
   void on_snapshot_chunk(raft::NodeId node, raft::Time now) { of(node).snapshot_chunk_at = now; }
   void on_slow_answer(raft::NodeId node, raft::Time now) { of(node).slow_answer_at = now; }
+  // A follower whose timers are frozen has owed its leader an answer since then.
+  void on_held_answer(raft::Time since, raft::Time now);
+  // For how long any follower has done so. squall's slow clocks may have caused all of that time.
+  raft::Duration held_since(raft::Time from) const;
   // Returns true if the status reports the first leader of a term.
   bool on_status(const node::Status& status);
   // The part of on_status() that concerns the members.
@@ -154,6 +159,7 @@ class ClusterView {
   std::map<raft::Term, raft::NodeId> candidates_;
   std::optional<std::string> two_leaders_;
   std::set<std::uint64_t> seen_;
+  std::vector<std::pair<raft::Time, raft::Time>> held_answers_;  // sorted, and without overlaps
   std::optional<proxy::Sums> network_totals_;
 };
 

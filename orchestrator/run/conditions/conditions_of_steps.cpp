@@ -4,6 +4,7 @@
 
 #include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/run/conditions/condition_rules.h"
+#include "orchestrator/run/conditions/frozen_timers.h"
 #include "orchestrator/run/conditions/latency_limit.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
@@ -71,7 +72,12 @@ std::string clause(const scenario::ElapsedCondition& c, const BoundCondition&) {
 
 ConditionResult judge(const scenario::ElapsedCondition& c, const Facts& facts) {
   const RunContext& run = *facts.bound.run;
-  return judge_period(run.now() - run.moment(c.since)->at, c);
+  const raft::Time since = run.moment(c.since)->at;
+  const raft::Duration held = run.view().held_since(since);
+  const ConditionResult result = judge_period(run.now() - since, c);
+  const bool needs_frozen_timers =
+      c.at_most && run.now() - since > *c.at_most && run.now() - since - held <= *c.at_most;
+  return needs_frozen_timers ? undecided(with_frozen_timers(result.observed, held)) : result;
 }
 
 std::string clause(const scenario::LatencyCondition& c, const BoundCondition&) {
@@ -103,6 +109,9 @@ ConditionResult judge(const scenario::GapCondition& c, const Facts& facts) {
   const raft::Duration possible = percentile_of(gaps.possible, 100);
   ConditionResult result = judge_period(seen, c);
   if (c.at_most && seen > *c.at_most) {
+    if (const raft::Duration held = run.view().held_since(run.moment(c.since)->at);
+        seen - held <= *c.at_most)
+      return undecided(with_frozen_timers(result.observed, held));
     result.observed += gaps.longest_text(run.started_at());
     result.history_lines = gaps.longest_lines();
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "orchestrator/run/conditions/condition_rules.h"
+#include "orchestrator/run/conditions/frozen_timers.h"
+#include "proxy/wire/seconds.h"
 
 namespace run {
 
@@ -18,8 +20,17 @@ ConditionResult judge(const scenario::AcknowledgedCondition& c, const Facts& fac
   std::size_t number = 0;
   for (const raft::NodeId node : nodes)
     number += facts.view.acknowledged_since(node, facts.bound.since + c.after);
-  return {is_within(number, c), fmt::format("{} acknowledged {} {}", describe(nodes), number,
-                                            evidence::plural(number, "operation"))};
+  const std::string observed = fmt::format("{} acknowledged {} {}", describe(nodes), number,
+                                           evidence::plural(number, "operation"));
+  const raft::Time since = facts.bound.since + c.after;
+  const raft::Duration held = facts.view.held_since(since);
+  const raft::Duration time = facts.bound.run->now() - since;
+  const bool needs_frozen_timers =
+      number > 0 && number < c.at_least &&
+      static_cast<double>(number) * squall::in_seconds(time) >=
+          static_cast<double>(c.at_least) * squall::in_seconds(time - held);
+  if (needs_frozen_timers) return undecided(with_frozen_timers(observed, held));
+  return {is_within(number, c), observed};
 }
 
 std::string clause(const scenario::MessagesCondition& c, const BoundCondition&) {

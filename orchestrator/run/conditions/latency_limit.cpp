@@ -9,6 +9,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/replay/latency.h"
+#include "orchestrator/run/conditions/frozen_timers.h"
 #include "orchestrator/run/conditions/measurements.h"
 #include "orchestrator/run/run_context.h"
 #include "proxy/wire/seconds.h"
@@ -103,6 +104,9 @@ ConditionResult judge_latency(const scenario::Threshold& limit, replay::Interval
                     "repeat a write");
   }
   if (result.met || !is_upper_limit(limit)) return result;
+  if (const raft::Duration held = run.view().held_since(due.from);
+      is_time_within(limit, bounds.lower - held))
+    return undecided(with_frozen_timers(result.observed, held));
   // The queue is squall's own. With more clients the cluster might have met the limit.
   // An earlier request may have held the clients up.
   const raft::Duration longest_request =

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/run/conditions/frozen_timers.h"
 #include "orchestrator/run/conditions/latency_limit.h"
 #include "orchestrator/run/conditions/measurements.h"
 #include "proxy/wire/seconds.h"
@@ -20,6 +21,12 @@ namespace {
 
 std::string expectation_text(std::string_view name, const scenario::Threshold& threshold) {
   return fmt::format("{}: {}", name, scenario::threshold_text(threshold));
+}
+
+StepResult left_open(const StepResult& judged, std::string observed) {
+  StepResult result = impossible(judged.text, std::move(observed));
+  result.is_undecided = true;
+  return result;
 }
 
 StepResult judge_times(std::string_view name, const scenario::Threshold& threshold,
@@ -57,8 +64,15 @@ StepResult judge_throughput(const scenario::Threshold& threshold, raft::Time beg
   auto value = static_cast<double>(context.measurements().successes(began));
   if (threshold.statistic == scenario::Threshold::Statistic::rate && value > 0)
     value /= squall::in_seconds(context.now() - began);
-  return {is_met(threshold, value), expectation_text("throughput", threshold),
-          fmt::format("it is {:.6g}", value)};
+  const StepResult result{is_met(threshold, value), expectation_text("throughput", threshold),
+                          fmt::format("it is {:.6g}", value)};
+  const raft::Duration time = context.now() - began;
+  const raft::Duration held = std::min(context.view().held_since(began), time - raft::Duration(1));
+  if (result.met || held <= raft::Duration{}) return result;
+  const double without_them = value * squall::in_seconds(time) / squall::in_seconds(time - held);
+  return is_met(threshold, without_them)
+             ? left_open(result, with_frozen_timers(result.observed, held))
+             : result;
 }
 
 // A limit fails only on both bounds of the outages, and passes only on both.
@@ -76,9 +90,13 @@ StepResult judge_outages(std::string_view name, const scenario::Threshold& thres
         fmt::format("an outage of {} had not ended when the clients stopped", gaps.unbounded_of);
   }
   if (judged(gaps.possible).met != result.met) {
-    result = impossible(result.text, fmt::format("{}, but {}", result.observed, doubt));
-    result.is_undecided = true;
-  } else if (!result.met) {
+    return left_open(result, fmt::format("{}, but {}", result.observed, doubt));
+  }
+  if (!result.met) {
+    const raft::Duration held = context.view().held_since(began);
+    for (raft::Duration& length : gaps.seen)
+      length -= std::min(length, held);
+    if (judged(gaps.seen).met) return left_open(result, with_frozen_timers(result.observed, held));
     result.observed += gaps.longest_text(context.started_at());
     result.history_lines = gaps.longest_lines();
   }

@@ -8,6 +8,7 @@ namespace run {
 namespace {
 
 constexpr std::chrono::milliseconds kSlowAnswer{100};
+constexpr std::chrono::milliseconds kShortestTimer{1};
 
 // A scenario cannot give an id with a dot.
 std::string thaw_of(raft::NodeId node) {
@@ -54,13 +55,25 @@ void FrozenVoters::on_message(raft::NodeId node, const node::WireSeen& seen, Run
       context.faults().heal(thaw_of(node));
       context.faults().heal(mute_of(node));
     }
-    voter = {.heard_at = context.now()};
+    voter = {.heard_at = context.now(),
+             .owes_since = voter.owes_since.value_or(context.now()),
+             .offered = seen.last_index};
   } else if (seen.is_sent &&
              (message.type == append_entries_reply || message.type == heartbeat_reply)) {
     const bool is_slow = seen.term == status.term && voter.heard_at != raft::Time{} &&
                          context.now() - voter.heard_at >= kSlowAnswer;
-    if (is_slow && context.faults().freezes(node) && !context.faults().slow_disk_of(node).active)
-      context.view().on_slow_answer(node, context.now());
+    // Without a new request, this answers one that has waited since the last answer.
+    const bool is_in_series = context.now() - voter.answered_at < kSlowAnswer;
+    const raft::Time since = std::exchange(voter.owes_since, {})
+                                 .value_or(is_in_series ? voter.answered_at : context.now());
+    voter.answered_at = context.now();
+    // It may also answer at once, and acknowledge the entries only when a timer has synced them.
+    if (seen.success && seen.last_index != raft::Index{} && seen.last_index < voter.offered)
+      voter.owes_since = context.now();
+    if (!context.faults().freezes(node) || context.faults().slow_disk_of(node).active) return;
+    if (is_slow) context.view().on_slow_answer(node, context.now());
+    if (context.now() - since >= kShortestTimer)
+      context.view().on_held_answer(since, context.now());
   } else if (seen.is_sent && (is_request || (is_answer && seen.success))) {
     voter.may_hold_lease = false;
     voter.requests = 0;
@@ -82,6 +95,7 @@ void FrozenVoters::update(RunContext& context) {
   for (auto& [node, voter] : voters_) {
     const NodeView& view = context.view().at(node);
     if (!view.up) voter.may_hold_lease = true;  // a server may begin with one
+    if (!view.up) voter.owes_since.reset();
     const bool is_frozen = context.faults().freezes(node);
     const bool follows = view.status && view.status->role == raft::Role::follower;
     const bool hears_leader = follows && view.status->leader != raft::NodeId{} &&

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 
 #include "node/protocol/protocol.h"
 
@@ -23,7 +24,10 @@ class FrozenVoters {
 
  private:
   struct Voter {
-    raft::Time heard_at{};  // its leader
+    raft::Time heard_at{};                   // its leader
+    std::optional<raft::Time> owes_since{};  // an answer to it
+    raft::Index offered{};                   // the last entry of its latest request
+    raft::Time answered_at{};
     bool may_hold_lease = true;
     unsigned requests = 0;  // since it last heard a leader or took one up
     bool is_muted = false;
