@@ -109,6 +109,11 @@ inline const Rule kLogsDiffer{
     "log_matching.logs_differ", Rule::safety, "Figure 3",
     "logs that share an index and its term are identical up to that entry.",
     by::kForgetting | by::kDeparture};
+inline const Rule kLostRegisterWrite{
+    "acknowledged_writes_survive.lost_write", Rule::safety, "Section 5.3",
+    "every acknowledged write can be read after the faults have ended.", by::kAnyLoss};
+inline const Rule kUnwrittenValue{"only_written_values.never_written", Rule::safety, "Registers",
+                                  "a read returns only what clients have written.", by::kNothing};
 inline const Rule kCommitFell{"commit_safety.commit_fell", Rule::safety, "Figure 2",
                               "in another tool's trace, a commit index never decreases."};
 inline const Rule kBeyondLog{"commit_safety.beyond_log", Rule::safety, "Figure 2",

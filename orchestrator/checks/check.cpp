@@ -94,6 +94,11 @@ CheckResult Check::finish(std::string name, const Ending& ending) {
     findings.unknown =
         "The scenario asks for this check, but it was " + suspension_notes(ledger_.entries()).at(0);
   }
+  for (const auto& omission : run().incidents().omissions()) {
+    const Rule* rule = find_rule(omission.detail.rule);
+    if (rule != nullptr && rule->check() == name && !omission.detail.reason.empty())
+      suspend(*rule, omission.at, omission.detail.reason);
+  }
   CheckResult result = rule_on(std::move(name), findings, run(), ending);
   note_ruling(result, ledger_);
   result.ledger = ledger_.entries();

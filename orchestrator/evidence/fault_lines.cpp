@@ -324,6 +324,11 @@ void list_fields(auto& line, MaybeConst<LimitExtended> auto& e) {
   line.required("rule", e.rule);
 }
 
+void list_fields(auto& line, MaybeConst<LeftUnchecked> auto& e) {
+  line.required("rule", e.rule);
+  line.required("reason", e.reason);
+}
+
 void list_fields(auto& line, MaybeConst<TestEvent> auto& e) {
   line.required("command", e.command);
   line.required("number", e.report.id);

@@ -255,6 +255,13 @@ struct LimitExtended {
   std::string rule;  // that the node would have broken by now
 };
 
+// The run has left out something that the rule needs.
+struct LeftUnchecked {
+  static constexpr std::string_view kName = "left_unchecked";
+  std::string rule;
+  std::string reason;  // completes "because ..."
+};
+
 // News of one run of a user's test command. `report.id` numbers these runs from 1.
 struct TestEvent {
   static constexpr std::string_view kName = "test";
@@ -285,7 +292,7 @@ struct FaultEvent {
       std::variant<RunStarted, NodeStarted, NodeReady, NodeKilled, NodeExited, StepFired, Decided,
                    TargetResolved, FaultStarted, FaultEnded, Expectation, Finishing, ProbeCommitted,
                    Converged, NotConverged, Stalled, AnsweredLate, RunEnded, LogsClosed, DiskEvent,
-                   TestEvent, ServiceProbed, LimitExtended, RepliedUnclearly>>;
+                   TestEvent, ServiceProbed, LimitExtended, RepliedUnclearly, LeftUnchecked>>;
   Where where;
   raft::Time at{};
   std::string name;

@@ -36,6 +36,8 @@ void Incidents::on_fault(const evidence::FaultEvent& event) {
     extensions_.push_back({extended->rule, "more time for " + node::node_name(extended->node) +
                                                ", which was receiving a snapshot"});
   }
+  if (const auto* omission = std::get_if<evidence::LeftUnchecked>(&event.detail))
+    omissions_.push_back({event.at, event.where, {}, *omission});
   note_start_up(event);
   const auto& detail = event.detail;
   if (const auto* started = std::get_if<evidence::RunStarted>(&detail)) {

@@ -95,6 +95,7 @@ class Incidents {
 
   const std::vector<Report<evidence::NamedMembers>>& member_lists() const { return member_lists_; }
   const std::vector<Extension>& extensions() const { return extensions_; }  // of limits
+  const std::vector<Report<evidence::LeftUnchecked>>& omissions() const { return omissions_; }
   const std::vector<Report<node::Notice>>& notices() const { return notices_; }
 
   // The time that a healthy member may need to recover, and the cluster to serve again.
@@ -132,6 +133,7 @@ class Incidents {
   std::vector<Report<evidence::NamedMembers>> member_lists_;
   std::vector<Report<node::Notice>> notices_;
   std::vector<Extension> extensions_;
+  std::vector<Report<evidence::LeftUnchecked>> omissions_;
   std::map<std::string, std::size_t> open_faults_;  // by id
   std::map<raft::NodeId, std::vector<std::size_t>> open_outages_;
 };

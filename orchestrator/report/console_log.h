@@ -112,6 +112,7 @@ class ConsoleLog {
   Line line_for(const evidence::RepliedUnclearly&) { return {}; }
   Line line_for(const evidence::ServiceProbed&) { return {}; }
   Line line_for(const evidence::LimitExtended&) { return {}; }
+  Line line_for(const evidence::LeftUnchecked&) { return {}; }
   Line line_for(const evidence::TestEvent& test);
   Line line_for(const run::RunEnded& ended);
   Line line_for(const evidence::LogsClosed&) { return {}; }

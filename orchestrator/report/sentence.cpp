@@ -337,6 +337,9 @@ struct FaultSentence {
   std::string operator()(const evidence::LimitExtended& e) const {
     return node::node_name(e.node) + " gets more time, since it is receiving a snapshot";
   }
+  std::string operator()(const evidence::LeftUnchecked& e) const {
+    return fmt::format("{} is not checked in full, because {}", e.rule, e.reason);
+  }
   std::string operator()(const evidence::TestEvent& e) const { return evidence::sentence_of(e); }
   std::string operator()(const evidence::RunEnded& e) const {
     return fmt::format("end of the run: {}", evidence::words(name_of(e.reason)));

@@ -17,17 +17,12 @@
 namespace checks::from_clients {
 namespace {
 
-const Rule kLostRegisterWrite{"acknowledged_writes_survive.lost_write", Rule::safety, "Section 5.3",
-                              "every acknowledged write can be read after the faults have ended.",
-                              by::kAnyLoss};
 const Rule kStaleRead{"no_stale_read.stale_read", Rule::safety, "Section 8",
                       "a read sees every write that was acknowledged before it began.",
                       by::kAnyLoss | by::kStaleReads};
 const Rule kExtraEffect{"exactly_once.extra_effect", Rule::safety, "Section 8",
                         "with sessions, no value reflects a duplicated or failed write.",
                         by::kWipe | by::kRepeatedWrites};
-const Rule kUnwrittenValue{"only_written_values.never_written", Rule::safety, "Registers",
-                           "a read returns only what clients have written.", by::kNothing};
 const Rule kRepeatedWrite{"only_written_values.repeated_write", Rule::safety, "Registers",
                           "no value reflects a duplicated or failed write.",
                           by::kWipe | by::kRepeatedWrites};

@@ -32,6 +32,18 @@ std::vector<std::string> final_keys(RunContext& context, bool sees_store) {
     const bool needs_values =
         context.unclear_replies() != nullptr && context.unclear_replies()->has_doubtful_read();
     keys = has_many || needs_values ? workload->written_keys() : workload->keys();
+    if (!sees_store && keys.size() < workload->keys().size()) {
+      context.record(evidence::LeftUnchecked{
+          std::string(checks::kUnwrittenValue.id),
+          needs_values ? "the final reads left out the keys that nobody wrote, for which the "
+                         "server has no clear reply"
+                       : "the final reads left out the many keys that nobody wrote"});
+    }
+    if (!sees_store && keys.size() > kMaxFinalReads) {
+      context.record(evidence::LeftUnchecked{
+          std::string(checks::kLostRegisterWrite.id),
+          fmt::format("the final reads cover only {} of the written keys", kMaxFinalReads)});
+    }
     keys.resize(std::min(keys.size(), kMaxFinalReads));
   }
   if (sees_store) return keys;
