@@ -9,7 +9,10 @@
 //     committed entry.
 //   - It answers a read from a state that is at least as new as the read index.
 //   - Servers that have applied the same log have the same state.
+#include <deque>
+#include <functional>
 #include <map>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -59,7 +62,22 @@ class StateMachineSafety final : public Check {
     std::visit([&](const auto& detail) { on_event(server, event, detail); }, event.detail);
   }
 
+  // The digest of a program's entry need not depend on the entries before it, so only a
+  // fingerprint of each can still show that a restarted node applies another one.
+  void settle(const replay::Horizon& horizon) override {
+    if (run().offers(evidence::offer::kStore)) return;
+    const replay::CommittedSequence& entries = run().committed();
+    for (raft::Index index = entries.first_index();
+         index < horizon.index && index <= entries.last_index(); ++index) {
+      const replay::CommittedSequence::Entry& entry = entries.at(index);
+      if (index.value > forgotten_.size())
+        forgotten_.push_back({entry.digest, fingerprint_of(entry, entry.term)});
+    }
+  }
+
   Conclusion conclude(const Ending&) override {
+    for (auto& [node, server] : servers_)
+      note_unchecked(server);
     const bool has_states = !states_.empty() && run().offers(evidence::offer::kStore);
     ledger().count({&kEntriesDiffer, &kOutOfTurn, &kCommitUndone}, run().committed().size());
     ledger().count(kStatesDiffer, compared_);
@@ -77,7 +95,27 @@ class StateMachineSafety final : public Check {
     std::optional<evidence::LogEntry> installed;  // a snapshot whose state is not restored yet
     evidence::Where applied_at;
     evidence::Where commit_at;
+    // It has applied a forgotten entry then, and no later one, whose chained digest would cover it.
+    std::optional<raft::Time> unchecked_at;
   };
+  struct Forgotten {
+    std::uint64_t digest = 0;
+    std::size_t fingerprint = 0;  // of its other fields
+  };
+
+  template <class Entry>
+  static std::size_t fingerprint_of(const Entry& entry, raft::Term term) {
+    return std::hash<std::string>{}(fmt::format("{} {} {} {} {}", term.value, entry.request,
+                                                std::to_underlying(entry.effect), entry.kind,
+                                                entry.client));
+  }
+  const Forgotten* forgotten_at(raft::Index index) const {
+    return index.value - 1 < forgotten_.size() ? &forgotten_[index.value - 1] : nullptr;
+  }
+  void note_unchecked(Server& server) {
+    if (const auto at = std::exchange(server.unchecked_at, {}))
+      suspend(kEntriesDiffer, *at, "a node has applied only entries that the checks had discarded");
+  }
   struct State {
     std::uint64_t digest = 0;
     raft::NodeId node;
@@ -86,6 +124,7 @@ class StateMachineSafety final : public Check {
   };
 
   void on_event(Server& server, const evidence::NodeEvent&, const evidence::Started&) {
+    note_unchecked(server);
     server = {};
   }
   void on_event(Server& server, const evidence::NodeEvent& event,
@@ -169,6 +208,7 @@ class StateMachineSafety final : public Check {
                        : "it had installed no snapshot"),
                {event.where, server.commit_at});
     }
+    note_unchecked(server);
     server.installed.reset();
     server.applied = restored.log_index;
     server.digest = restored.digest;
@@ -209,7 +249,7 @@ class StateMachineSafety final : public Check {
     }
     for (const evidence::AppliedEntry& entry : applied.entries) {
       check_order(server, event, entry);
-      check_same_entry(event, entry);
+      check_same_entry(server, event, entry);
     }
     if (server.applied > server.commit || server.commit != applied.commit_index) {
       violated(
@@ -252,9 +292,28 @@ class StateMachineSafety final : public Check {
     server.digest = entry.entry.digest;
   }
 
-  void check_same_entry(const evidence::NodeEvent& event, const evidence::AppliedEntry& entry) {
+  void check_forgotten_entry(Server& server, const evidence::NodeEvent& event,
+                             const evidence::AppliedEntry& entry) {
+    const Forgotten* first = forgotten_at(entry.entry.index);
+    if (first == nullptr) {
+      server.unchecked_at = server.unchecked_at.value_or(event.at);
+    } else if (first->digest != entry.entry.digest ||
+               first->fingerprint != fingerprint_of(entry, entry.entry.term)) {
+      violated({kEntriesDiffer},
+               fmt::format("{} The first entry that differs is {}: {} (incarnation {}) applied {}, "
+                           "but another entry had been applied there, with digest {}.",
+                           kStateMachineRule, entry.entry.index.value, node::node_name(event.node),
+                           event.incarnation, text_of(entry), node::digest_text(first->digest)),
+               {event.where});
+    }
+  }
+
+  void check_same_entry(Server& server, const evidence::NodeEvent& event,
+                        const evidence::AppliedEntry& entry) {
     const replay::CommittedSequence::Entry* first = run().committed().find(entry.entry.index);
-    if (!first || first->where == event.where) return;
+    if (!first) return check_forgotten_entry(server, event, entry);
+    server.unchecked_at.reset();
+    if (first->where == event.where) return;
     const bool same = first->term == entry.entry.term && first->digest == entry.entry.digest &&
                       first->client == entry.client && first->request == entry.request &&
                       first->effect == entry.effect && first->kind == entry.kind;
@@ -275,6 +334,14 @@ class StateMachineSafety final : public Check {
 
   void check_same_digest(const evidence::NodeEvent& event, const evidence::Restored& restored) {
     const replay::CommittedSequence::Entry* first = run().committed().find(restored.log_index);
+    const Forgotten* old = forgotten_at(restored.log_index);
+    if (!first && old && old->digest != restored.digest) {
+      violated(
+          {kEntriesDiffer},
+          fmt::format("{} {} restored a snapshot up to {} of other entries than were applied.",
+                      kStateMachineRule, node::node_name(event.node), restored.log_index.value),
+          {event.where});
+    }
     if (!first || first->digest == restored.digest) return;
     violated({kEntriesDiffer},
              fmt::format("{} {} restored a snapshot up to {} of other entries than {} had applied.",
@@ -315,6 +382,7 @@ class StateMachineSafety final : public Check {
 
   replay::ByNode<Server> servers_;
   std::map<raft::Index, State> states_;
+  std::deque<Forgotten> forgotten_;  // from index 1 on
   std::uint64_t compared_ = 0;
 };
 
