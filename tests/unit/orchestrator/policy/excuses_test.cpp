@@ -3,6 +3,7 @@
 // any of the three must fail.
 #include <functional>
 
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/policy/policy.h"
 #include "tests/unit/orchestrator/workloads/written_run.h"
 
@@ -114,6 +115,78 @@ TEST(Excuses, hold_only_for_their_rules_nodes_and_time) {
     }
     EXPECT_GT(excused, 0) << claim.id;
   }
+}
+
+// These faults can have caused nothing that happens later.
+std::vector<std::function<void(WrittenRun&)>> unrelated_faults() {
+  const auto of_links = [](proxy::Fault effect) {
+    return [effect](WrittenRun& run) {
+      const proxy::Rule rule{"harmless", {}, effect};
+      run.happen(evidence::FaultStarted{rule.id, "delay", {}, rule});
+      run.wait(100);
+      run.heal(rule.id);
+    };
+  };
+  const auto long_ago = [](const std::function<void(WrittenRun&)>& fault) {
+    return [fault](WrittenRun& run) {
+      fault(run);
+      run.wait(120'000);
+    };
+  };
+  proxy::Delay short_delay;
+  short_delay.latency = std::chrono::milliseconds(1);
+  return {of_links(short_delay),
+          of_links(proxy::Duplicate{}),
+          long_ago(&WrittenRun::power_loss),
+          long_ago([](WrittenRun& run) { run.end_process(2, node::ProcessEnd::killed); }),
+          long_ago([](WrittenRun& run) { run.happen(evidence::Stalled{3'000'000}); }),
+          long_ago([](WrittenRun& run) {
+            run.begin_fault(std::string(evidence::FaultStarted::kRecovery));
+            run.heal(std::string(evidence::FaultStarted::kRecovery));
+          })};
+}
+
+TEST(Excuses, none_takes_an_unrelated_fault_for_the_cause_of_a_bug) {
+  std::vector<node::Promises> kinds{{.fresh_reads = false, .fresh_set_reads = false},
+                                    {.writes_once = false},
+                                    {.events = node::Delivery::at_least_once},
+                                    {.events = node::Delivery::at_most_once},
+                                    {.departs_from = {std::string(kReadQuorum.id)}}};
+  for (const Claim& claim : claims())
+    if (!std::ranges::contains(kinds, claim.promises)) kinds.push_back(claim.promises);
+  for (const node::Promises& promises : kinds) {
+    for (const auto& fault : unrelated_faults()) {
+      WrittenRun run("set", promises);
+      run.wait(60'000);
+      fault(run);
+      run.wait(300);
+      for (const Rule* rule : all_rules()) {
+        const bool is_waived = status_of(*rule, {promises}).is_waived_by(RuleStatus::kind) ||
+                               (!promises.writes_once && rule->permits(by::kUnseenWrite));
+        if (is_waived) continue;
+        EXPECT_EQ(excuse_at(run, *rule, 2, run.now()), "") << rule->id;
+      }
+    }
+  }
+}
+
+TEST(Excuses, a_wipe_explains_nothing_once_the_servers_have_removed_the_node) {
+  const auto excuse_after = [](bool is_removed, bool has_follower_heard) {
+    const std::vector<raft::NodeId> all{{1}, {2}, {3}};
+    const evidence::NamedMembers fewer{{{1}, {3}}, {}};
+    WrittenRun run("set");
+    run.elect(1);
+    for (const unsigned node : {1U, 2U, 3U})
+      run.name_members(node, evidence::NamedMembers{all, {}});
+    if (is_removed) run.name_members(1, fewer);
+    wipe(run);
+    if (has_follower_heard) run.name_members(3, fewer);
+    run.elect(3);
+    return excuse_at(run, kUnmet, 1, run.now());
+  };
+  EXPECT_EQ(excuse_after(true, true), "");
+  EXPECT_EQ(excuse_after(true, false), "wipe");
+  EXPECT_EQ(excuse_after(false, false), "wipe");
 }
 
 TEST(Excuses, an_unmodelled_call_explains_no_lost_write) {

@@ -74,6 +74,9 @@ class WrittenRun {
   void report_disk(unsigned node, node::DiskEffect effect, const std::string& text) {
     happen(evidence::DiskEvent{raft::NodeId{node}, {effect, node::DiskCall::write, "wal", text}});
   }
+  void name_members(unsigned node, const evidence::NamedMembers& members) {
+    of_node(node, members);
+  }
   void elect(unsigned node) { of_node(node, evidence::RoleChanged{}); }
 
   void invoke(const std::string& client, OpKind op, const std::string& key,
