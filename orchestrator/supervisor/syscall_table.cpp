@@ -2,6 +2,7 @@
 #include "orchestrator/supervisor/syscall_table.h"
 
 #include <cerrno>
+#include <csignal>
 #include <cstring>
 #include <map>
 #include <set>
@@ -207,7 +208,9 @@ constexpr SyscallRule kRules[] = {
     {"execveat", 1, kVirtual, Handler::processes, Syscall::execve},
     {"exit", 1, kVirtual, Handler::processes, Syscall::exit},
     {"exit_group", 1, kVirtual, Handler::processes, Syscall::exit_group},
-    {"kill", 2, kVirtual, Handler::processes, Syscall::kill, kWithClock},
+    {"kill", 2, kVirtual, Handler::processes, Syscall::kill},
+    // A trapped call fails once squall is gone, and a keeper must then still kill its program.
+    {"kill", 2, kVirtual, Handler::processes, Syscall::kill, kClockFaults, differs(1, SIGKILL)},
     {"rt_sigqueueinfo", 3, kVirtual, Handler::processes, Syscall::kill, kWithClock},
     {"tgkill", 3, kVirtual, Handler::processes, Syscall::tgkill, kWithClock},
     {"rt_tgsigqueueinfo", 4, kVirtual, Handler::processes, Syscall::tgkill, kWithClock},

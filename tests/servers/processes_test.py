@@ -1,7 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """The processes of a server or program: their children, ends, output, environment and paths."""
+import contextlib
 import os
+import pathlib
+import select
 import shutil
+import signal
 import subprocess
 import unittest.mock
 
@@ -187,3 +191,41 @@ class KindFiles(ToyCase):
 
     def test_a_command_on_one_line_gets_its_remedy(self):
         self.squall(USAGE, "validate", self.server(command="db --fast"), says="db, --fast")
+
+
+@needs_namespaces
+class KilledSquall(ToyCase):
+    def processes_of_nodes(self):
+        for process in pathlib.Path("/proc").glob("[0-9]*"):
+            try:
+                if (process / "cwd").readlink().is_relative_to(self.folder / "runs"):
+                    yield os.pidfd_open(int(process.name))
+            except OSError:
+                pass
+
+    def test_no_process_of_a_supervised_node_stays(self):
+        script = f"setsid {' '.join(PYTHON)} '{{here}}/server.py'; true"
+        kind = self.server(command=["sh", "-c", script], promises={"clocks": ["rate"]})
+        steps = ("{fault: clock, target: all, rate: 1.1}, {fault: pause, target: n1}, "
+                 "run: {command: [touch, '{here}/paused'], target: n2}, sleep: 50s, "
+                 "{fault: disk_error, target: all, calls: read}")
+        squall = subprocess.Popen([SQUALL, "run", self.scenario(kind, steps, ONLY_CRASHES,
+                                                                "nodes: 2")],
+                                  cwd=self.folder, env={**os.environ, "TMPDIR": str(self.folder)},
+                                  stdout=subprocess.DEVNULL)
+        while not (self.folder / "paused").exists():
+            with self.assertRaises(subprocess.TimeoutExpired):
+                squall.wait(0.02)
+        processes = list(self.processes_of_nodes())
+        squall.kill()
+        squall.wait()
+        left = []
+        for process in processes:
+            self.addCleanup(os.close, process)
+            if not select.select([process], [], [], 0 if left else 10)[0]:
+                left.append(process)
+        for process in left:
+            with contextlib.suppress(ProcessLookupError):
+                signal.pidfd_send_signal(process, signal.SIGKILL)
+        self.assertGreaterEqual(len(processes), 6)
+        self.assertEqual(left, [])

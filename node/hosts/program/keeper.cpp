@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <csignal>
 #include <system_error>
 
@@ -62,6 +63,8 @@ enum class Order : std::uint8_t { keep, terminate, quit, kill };
 Order next_order(const sigset_t& signals, unsigned grace_seconds, pid_t program = 0) {
   siginfo_t info{};
   const int signal = ::sigwaitinfo(&signals, &info);
+  // A call that the supervisor traps fails with ENOSYS once squall is gone.
+  if (signal < 0 && errno != EINTR) return Order::kill;
   if (signal == SIGRTMIN && program != 0) ::kill(program, info.si_value.sival_int);
   switch (signal) {
     case SIGTERM:
@@ -91,7 +94,8 @@ ProgramEnd await_program(pid_t program, const sigset_t& signals, unsigned grace_
     if (order == Order::quit) ::kill(program, SIGQUIT);
     if (order == Order::kill) ::kill(program, SIGKILL);
     end.last_order = std::max(end.last_order, order);
-    for (pid_t ended = 0; (ended = ::waitpid(-1, &end.status, WNOHANG)) > 0;) {
+    const int options = order == Order::kill ? 0 : WNOHANG;
+    for (pid_t ended = 0; (ended = ::waitpid(-1, &end.status, options)) > 0;) {
       if (ended == program) return end;
     }
   }
@@ -104,6 +108,25 @@ bool has_children() {
     ended = ::waitpid(-1, nullptr, WNOHANG);
   } while (ended > 0);
   return ended == 0;
+}
+
+// Without its supervisor, a keeper may be unable to read /proc. It then asks the kernel about one
+// PID after the other, beginning with the likeliest, until it has found a child.
+void kill_children() {
+  bool has_found_any = false;
+  for_each_child([&has_found_any](pid_t child) {
+    ::kill(child, SIGKILL);
+    has_found_any = true;
+  });
+  constexpr pid_t kPids = 1 << 22;  // PID_MAX_LIMIT
+  const pid_t own = ::getpid();
+  for (pid_t step = 1; !has_found_any && step < kPids; ++step) {
+    const pid_t pid = (own + step) % kPids;
+    siginfo_t info{};
+    has_found_any =
+        ::waitid(P_PID, static_cast<id_t>(pid), &info, WEXITED | WNOHANG | WNOWAIT) == 0;
+    if (has_found_any) ::kill(pid, SIGKILL);
+  }
 }
 
 // A shell ends on SIGTERM without passing it on to the server that it has started. So each orphan
@@ -145,7 +168,7 @@ void terminate_orphans(const sigset_t& signals, unsigned grace_seconds) {
   }
   if (last_order == Order::terminate) terminate_orphans(signals, plan.grace_seconds);
   while (has_children()) {
-    for_each_child([](pid_t child) { ::kill(child, SIGKILL); });
+    kill_children();
     ::wait(nullptr);
   }
   if (WIFSIGNALED(status)) {
