@@ -100,6 +100,20 @@ class Events(Case):
             self.judge(PASS, missing + write + read)
             self.judge(FAIL, write + missing + read)
 
+    def test_a_missing_key_is_an_answer_in_columns_too(self):
+        for prefix in "", "INFO  jepsen.util - ", "INFO [2020-01-01 00:00:00] jepsen.util: ":
+            def lines(function, value, end="ok", error=""):
+                return (f"{prefix}1\t:invoke\t:{function}\t{value}\n"
+                        f"{prefix}1\t:{end}\t:{function}\t{value}\t{error}\n")
+
+            for key in "[0 {}]", "0\t{}":
+                write = lines("write", key.format(3)) + lines("read", key.format(3))
+                for asked in ("read", key.format("nil")), ("cas", key.format("[1 2]")):
+                    for error in ":key-does-not-exist", '[:key-does-not-exist no "entry]':
+                        self.judge(PASS, lines(*asked, "fail", error) + write)
+                        self.judge(FAIL, write + lines(*asked, "fail", error))
+                    self.judge(PASS, write + lines(*asked, "fail", "[:no :key-does-not-exist]"))
+
     def test_the_value_of_a_failed_write_is_no_initial_value(self):
         for seen in "[1 :invoke :read nil]\n[1 :ok :read 8]", \
                     "[1 :invoke :cas [8 9]]\n[1 :ok :cas [8 9]]":

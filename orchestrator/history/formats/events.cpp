@@ -122,10 +122,15 @@ bool begins_error(std::string_view text) {
 
 constexpr const char* kTwoValues = "the operation has more values than its invocation";
 
-// `:key-does-not-exist`, alone or with a text: [:key-does-not-exist "no such key"].
+// `:key-does-not-exist`, alone or before a text: [:key-does-not-exist "no such key"]. In columns,
+// Jepsen prints that text without its quotes, so an error need not be a readable form.
+bool names_missing_key(std::string_view error) {
+  error.remove_prefix(std::min(error.find_first_not_of(" \t[(\":"), error.size()));
+  return error.substr(0, error.find_first_of(" \t\r,\"])")) == "key-does-not-exist";
+}
+
 bool names_missing_key(const Form& error) {
-  const std::string_view name = (error.is_list() ? error.first() : error).scalar().text;
-  return name == ":key-does-not-exist" || name == "key-does-not-exist";
+  return names_missing_key((error.is_list() ? error.first() : error).scalar().text);
 }
 
 }  // namespace
@@ -254,6 +259,7 @@ EventReader::Found EventReader::read_columns(Event& event) {
   if (in_error_ && word(columns.forms[1]) == "ok" && !begins_error(reader_.rest_of_line()))
     return fail(kTwoValues);
   event.error = in_error_;
+  event.finds_no_key = names_missing_key(reader_.rest_of_line());
   reader_.skip_line();
   return set_columns(event, columns);
 }
