@@ -104,8 +104,9 @@ SurveyCache::SurveyCache(const scenario::NodeKind& kind, unsigned nodes, bool si
 }
 
 std::optional<WireSurvey> SurveyCache::load() const try {
-  std::ifstream file(file_, std::ios::binary);
-  if (!file) return std::nullopt;
+  const std::optional<std::string> bytes = read_from_cache(file_);
+  if (!bytes) return std::nullopt;
+  std::istringstream file(*bytes);
   cereal::BinaryInputArchive archive(file);
   std::uint64_t fingerprint = 0;
   archive(fingerprint);
@@ -118,7 +119,7 @@ std::optional<WireSurvey> SurveyCache::load() const try {
   spec->wire.rpc.proto = std::move(survey.wire.rpc.proto);
   survey.wire = std::move(spec->wire);
   return survey;
-} catch (const std::exception&) {  // a damaged file
+} catch (const std::exception&) {  // squall works without its cache
   return std::nullopt;
 }
 

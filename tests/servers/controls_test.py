@@ -206,6 +206,10 @@ class KeptSurveys(designs_test.Designs):
         for file in self.folder.glob("cache/*/surveys/*"):
             file.write_bytes(file.read_bytes()[:40])
         self.assertTrue(self.surveys("{here}/server", "PEERS=lines HABIT=envelope"))
+        for file in self.folder.glob("cache/*/surveys/*"):
+            sound = file.read_bytes()
+            file.write_bytes(sound[:-1] + bytes([sound[-1] ^ 1]))
+        self.assertTrue(self.surveys("{here}/server", "PEERS=lines HABIT=envelope"))
 
     def test_any_file_of_its_project_may_belong_to_a_script(self):
         shutil.copy(setups.server(), self.project / "server")

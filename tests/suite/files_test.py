@@ -40,6 +40,25 @@ class InFolder(unittest.TestCase):
         return done.stdout
 
 
+class DamagedCache(InFolder):
+    def test_a_flipped_bit_costs_no_memory(self):
+        def peak_megabytes():
+            suite = subprocess.Popen([SQUALL, *RUN, "s.yaml", "t.yaml", "--keep", "never"],
+                                     env={**os.environ, "XDG_CACHE_HOME": os.getcwd()},
+                                     stdout=subprocess.DEVNULL)
+            _, status, usage = os.wait4(suite.pid, 0)
+            suite.returncode = os.waitstatus_to_exitcode(status)
+            self.assertEqual(suite.returncode, FAIL)
+            return usage.ru_maxrss // 1024
+
+        sound = peak_megabytes()
+        (cache,) = Path("squall/suites").iterdir()
+        damaged = bytearray(cache.read_bytes())
+        damaged[3] ^= 0x20
+        cache.write_bytes(damaged)
+        self.assertLess(peak_megabytes(), sound + 250)
+
+
 class Outputs(InFolder):
     def setUp(self):
         super().setUp()

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <fstream>
 #include <sstream>
 #include <utility>
 
@@ -67,13 +66,14 @@ std::string PastRuns::use_of(const ScenarioFile& file) const {
 }
 
 PastRuns::ByScenario PastRuns::load(const std::string& use) try {
-  std::ifstream file(cache_file(kFolder, use), std::ios::binary);
-  if (!file) return {};
+  const std::optional<std::string> bytes = read_from_cache(cache_file(kFolder, use));
+  if (!bytes) return {};
+  std::istringstream file(*bytes);
   std::string stored_use;
   ByScenario runs;
   cereal::BinaryInputArchive{file}(stored_use, runs);
   return stored_use == use ? runs : ByScenario{};
-} catch (const std::exception&) {  // a damaged file
+} catch (const std::exception&) {  // another release may have written it
   return {};
 }
 
