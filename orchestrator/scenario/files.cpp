@@ -6,6 +6,8 @@
 #include <iterator>
 #include <system_error>
 
+#include <fnmatch.h>
+
 #include "orchestrator/scenario/combinations.h"
 #include "orchestrator/scenario/yaml_tree.h"
 
@@ -14,7 +16,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
+// A run has a copy of its scenario, and its tests may have one of the whole project. A run that was
+// killed at its start has no log yet, but its folder is named <UTC time>-<seed>.
+bool is_kept_run(const fs::path& folder) {
+  std::error_code none;
+  if (!fs::exists(folder / "scenario.yaml", none)) return false;
+  return fs::exists(folder / "faults.jsonl", none) || fs::exists(folder / "result.json", none) ||
+         ::fnmatch("2[0-9][0-9][0-9]*T*Z-[0-9]*", folder.filename().c_str(), 0) == 0;
+}
+
 std::vector<fs::path> in_folder(const fs::path& folder) {
+  if (is_kept_run(folder)) return {folder / "scenario.yaml"};
   std::vector<fs::path> files;
   std::error_code error;
   fs::recursive_directory_iterator entry(folder, error);
@@ -22,6 +34,7 @@ std::vector<fs::path> in_folder(const fs::path& folder) {
     if (entry->path().extension() == ".yaml" && !entry->is_directory(error)) {
       files.push_back(entry->path());
     }
+    if (is_kept_run(entry->path())) entry.disable_recursion_pending();
     entry.increment(error);
   }
   if (error) return {folder};

@@ -40,6 +40,24 @@ class InFolder(unittest.TestCase):
         return done.stdout
 
 
+class KeptRuns(InFolder):
+    def test_a_folder_does_not_stand_for_the_runs_in_it(self):
+        for out in "runs", "deep/down", ".":
+            self.squall(FAIL, *RUN, "t.yaml", "--out", out)
+        os.remove("t.yaml")
+        self.squall(PASS, *RUN, ".")
+        self.assertNotIn("scenario.yaml", self.squall(PASS, "validate", "."))
+        with open("deep/down/latest/shrunk.yaml", "w"):
+            pass
+        for named in "deep/down/latest", "deep/down/latest/scenario.yaml":
+            self.squall(FAIL, *RUN, named)
+
+    def test_a_users_scenario_may_have_the_name_of_a_copy(self):
+        os.makedirs("runs/mine")
+        os.rename("t.yaml", "runs/mine/scenario.yaml")
+        self.squall(FAIL, *RUN, ".")
+
+
 class DamagedCache(InFolder):
     def test_a_flipped_bit_costs_no_memory(self):
         def peak_megabytes():
