@@ -6,7 +6,7 @@ import re
 import shutil
 import subprocess
 
-from kit import FAIL, PASS, ROOT, SQUALL, USAGE, Case, needs_mounts, needs_namespaces
+from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_mounts, needs_namespaces
 from server_kit import needs_debians_etcd
 
 TOY = ROOT / "tests/servers/toy"
@@ -171,3 +171,26 @@ class Chapter(Case):
         report = (self.folder / "issue.md").read_text()
         self.assertEqual(re.findall(r"^(#+ (?!n1).*)", report, re.M),
                          re.findall(r"^    (#+ .*)", page, re.M))
+
+
+@needs_namespaces
+class TwoBugs(Case):
+    def shrink(self, exit_code, other_starts, named="runs/latest"):
+        """Returns the details of the failures that were shrunk."""
+        self.write("starts", "")
+        self.write("server.sh", f"""echo >>"$1/starts"; echo listening; sleep 0.3
+            case $(wc -l <"$1/starts") in {other_starts}) echo 'panic: other';; *) echo 'panic: own'
+            esac; exit 2""")
+        kind = self.kind(speaks="ip", command=["sh", "{here}/server.sh", "{here}"], time_scale=1,
+                         ready={"text": "listening"}, formed=["true"])
+        self.squall(FAIL, "run", self.scenario(kind, "sleep: 5s", "", "nodes: 1"))
+        self.squall(exit_code, "shrink", named, "--shrink-for", "1s", "--jobs", "1")
+        return [check["detail"] for file in self.folder.glob("runs/s/*/shrunk.yaml")
+                for check in json.loads((file.parent / "result.json").read_text())["checks"]
+                if "detail" in check]
+
+    def test_the_recorded_failure_is_shrunk(self):
+        self.assertEqual(self.shrink(FAIL, "2"), ["panic: own"])
+
+    def test_no_other_failure_takes_its_place(self):
+        self.assertEqual(self.shrink(UNKNOWN, "[2-9]", "runs/latest/scenario.yaml"), [])
