@@ -2,12 +2,14 @@
 #include "node/loop.h"
 
 #include <bit>
+#include <csignal>
 #include <deque>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "node/disk_thread.h"
+#include "node/hosts/kill_order.h"
 #include "node/protocol/message_codec.h"
 #include "node/server/machine.h"
 #include "node/server/remote_clients.h"
@@ -31,6 +33,7 @@ class Loop {
  private:
   void await_network();
   void run_once();
+  void obey_kill_order();
   void on_disk_event();
   void read_control_messages();
   void on_control_messages();
@@ -118,11 +121,13 @@ void Loop::run_once() {
                                      {control_.handle(), 0, control_events, 0},
                                      {nullptr, disk_.event_fd(), ZMQ_POLLIN, 0},
                                      {nullptr, timer_.get(), ZMQ_POLLIN, 0},
-                                     {nullptr, settings_.stop_fd, ZMQ_POLLIN, 0}};
+                                     {nullptr, settings_.stop_fd, ZMQ_POLLIN, 0},
+                                     {nullptr, settings_.kill_order_fd, ZMQ_POLLIN, 0}};
   // The signal stays readable while a host waits for the end of its server.
   if (has_stop_signal_) items[4].events = 0;
   if (server_->descriptor() >= 0) items.push_back({nullptr, server_->descriptor(), ZMQ_POLLIN, 0});
   proxy::poll(items, /*wait=*/inbox_.empty());
+  if (items[5].revents != 0) return obey_kill_order();
   if (items[4].revents != 0) {
     has_stop_signal_ = true;
     return step(Control{Stop{}});
@@ -130,8 +135,18 @@ void Loop::run_once() {
   if (items[2].revents != 0) on_disk_event();
   if (items[0].revents != 0) on_network_messages();
   if (items[1].revents != 0 || !inbox_.empty()) on_control_messages();
-  const bool kind_is_readable = items.size() > 5 && items[5].revents != 0;
+  const bool kind_is_readable = items.size() > 6 && items[6].revents != 0;
   if ((items[3].revents != 0 || kind_is_readable) && !stopped_) step(Wake{});
+}
+
+// Closing the context waits until the sockets have sent their messages.
+void Loop::obey_kill_order() {
+  perform(server_->step(now(), kill_order()));
+  control_.set(zmq::sockopt::linger, 0);
+  control_.close();
+  network_.close();
+  context_.close();
+  ::raise(SIGKILL);
 }
 
 void Loop::on_disk_event() {
@@ -248,8 +263,10 @@ void Loop::wait_as_slow_machine() {
     timer_.arm(from + machine_.per_event());
     std::vector<zmq::pollitem_t> items{{control_.handle(), 0, ZMQ_POLLIN, 0},
                                        {nullptr, timer_.get(), ZMQ_POLLIN, 0},
-                                       {nullptr, settings_.stop_fd, ZMQ_POLLIN, 0}};
+                                       {nullptr, settings_.stop_fd, ZMQ_POLLIN, 0},
+                                       {nullptr, settings_.kill_order_fd, ZMQ_POLLIN, 0}};
     proxy::poll(items);
+    if (items[3].revents != 0) obey_kill_order();
     if (items[0].revents != 0) read_control_messages();
     if (items[2].revents != 0) return;
   }

@@ -19,6 +19,7 @@ struct LoopSettings {
   std::string state_folder;      // for the persistent state; created if missing
   std::string log_path;          // the evidence file; the loop appends to it
   int stop_fd = -1;              // the loop stops in order when this descriptor becomes readable
+  int kill_order_fd = -1;        // see node/hosts/kill_order.h
   std::function<void(const std::string&)> warn;  // prints a warning
 };
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // squall-node: one server of the cluster.
 #include <algorithm>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
@@ -11,8 +12,10 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <sys/signalfd.h>
 #include <unistd.h>
 
+#include "node/hosts/kill_order.h"
 #include "node/hosts/server/lifecycle/shared_memory.h"
 #include "node/loop.h"
 #include "node/process/debugging.h"
@@ -56,6 +59,14 @@ void isolate_program(const node::LoopSettings& settings) {
   std::vector<std::string> needed = settings.kind.words;
   needed.push_back(settings.log_path.substr(0, settings.log_path.rfind('/')));
   node::enter_own_shared_memory(std::move(needed));
+}
+
+proxy::Descriptor kill_order_signal() {
+  sigset_t signals;
+  ::sigemptyset(&signals);
+  ::sigaddset(&signals, node::kKillOrderSignal);
+  ::sigprocmask(SIG_BLOCK, &signals, nullptr);
+  return {::signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC), "signalfd"};
 }
 
 std::vector<proxy::Option> options_for(node::LoopSettings& settings, std::string& settings_json) {
@@ -138,6 +149,8 @@ int main(int argc, char** argv) {
 
   const proxy::Descriptor termination = proxy::termination_signals();
   settings.stop_fd = termination.get();
+  const proxy::Descriptor kill_order = kill_order_signal();
+  settings.kill_order_fd = kill_order.get();
   settings.warn = proxy::diagnostics::warn;
   try {
     proxy::diagnostics::info(fmt::format(

@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "proxy/wire/carriage.h"
+
 namespace proxy {
 namespace {
 
@@ -44,13 +46,17 @@ Decision Network::on_message(const Envelope& envelope, std::uint64_t bytes, Time
     outcomes->in_flight.add(bytes);
   }
   ++in_flight_;
-  if (!watches_.empty()) show_to_watches(envelope, now);
+  const Carriage carriage = carriage_of(envelope);
+  const bool meets_rules =
+      carriage == Carriage::plain || carriage == Carriage::retransmitted_remains;
+  if (!watches_.empty() && meets_rules) show_to_watches(envelope, now);
 
   decision.dropped = unreachable(envelope, decision.flight.receiver);
   if (decision.dropped) {
     drop(decision.flight, *decision.dropped, {}, now);
     return decision;
   }
+  if (!meets_rules) return decision;
   std::optional<Envelope> of_driver;
   if (is_of_driver) {
     of_driver = envelope;
@@ -221,7 +227,10 @@ bool Network::is_current(Address node, Incarnation incarnation) {
 }
 
 std::optional<DropReason> Network::unreachable(const Envelope& envelope, Incarnation receiver) {
-  const bool stale = !is_current(envelope.src, envelope.src_incarnation) ||
+  const Carriage carriage = carriage_of(envelope);
+  const bool outlives_sender =
+      carriage == Carriage::remains || carriage == Carriage::retransmitted_remains;
+  const bool stale = (!outlives_sender && !is_current(envelope.src, envelope.src_incarnation)) ||
                      node_at(envelope.dst).incarnation != receiver;
   if (stale && !settings_.deliver_stale) return DropReason::stale_incarnation;
   if (!node_at(envelope.dst).up) return DropReason::peer_down;
@@ -285,9 +294,13 @@ void Network::tell_reset(Address dead, Address peer, Ports ports) {
 }
 
 // TCP would retransmit a lost segment. It loses a message only together with its connection.
+// The notices quote the segment, so that no host takes them for the resets of a dead node.
 void Network::break_connection(const Envelope& packet) {
+  const std::size_t earlier = notices_.size();
   notify_reset(packet.src, packet.dst, packet.ports);
   notify_reset(packet.dst, packet.src, {.src = packet.ports.dst, .dst = packet.ports.src});
+  for (std::size_t i = earlier; i < notices_.size(); ++i)
+    notices_[i].carried = packet.carried;
 }
 
 void Network::notify_reset(Address from, Address to, Ports ports) {

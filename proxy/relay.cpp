@@ -22,6 +22,7 @@
 #include "proxy/edge/sockets.h"
 #include "proxy/network_log.h"
 #include "proxy/router.h"
+#include "proxy/wire/carriage.h"
 
 namespace proxy {
 namespace {
@@ -139,7 +140,8 @@ void Relay::run() {
     if (readable(kControl)) read_commands(now);
     if (readable(kConnections)) read_connections(now);
     if (!stopping_) release_due(now);
-    if (!stopping_ && readable(kNodes)) read_messages(now);
+    // The remains of a node must not come after the news of its end, which they have preceded.
+    if (!stopping_ && (readable(kNodes) || network_.has_notices())) read_messages(now);
     act(now);
   }
   finish();
@@ -235,10 +237,11 @@ void Relay::on_frame(const zmq::message_t& sender, zmq::message_t& frame, Time n
     return;
   }
   const auto& envelope = std::get<Envelope>(decoded);
+  const bool is_from_receiver = carriage_of(envelope) == Carriage::retransmitted_remains;
   // The requests of squall's own clients come on the control socket, the client host's packets
   // here.
   if ((envelope.src == kClients && !envelope.is_packet()) ||
-      !peers_.has(envelope.src, text_of(sender))) {
+      !peers_.has(is_from_receiver ? envelope.dst : envelope.src, text_of(sender))) {
     reject(sender, "src_is_not_sender", frame.size(), now);
     return;
   }

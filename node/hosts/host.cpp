@@ -3,10 +3,12 @@
 
 #include <fmt/format.h>
 
+#include "node/hosts/kill_order.h"
 #include "node/hosts/program/transcript.h"
 #include "node/output/log_record.h"
 #include "node/protocol/message_codec.h"
 #include "node/server/settings_text.h"
+#include "proxy/wire/carriage.h"
 
 namespace node {
 namespace {
@@ -44,6 +46,10 @@ Output& Host::start(Instant now) {
 Output& Host::step(Instant now, Input&& input) {
   const std::optional<raft::Time> due = out_.wake_at;
   begin_step(now);
+  if (is_kill_order(input)) {
+    on_kill_order();
+    return finish_step();
+  }
   if (due) log_stall(now.mono - *due);
   static_assert(std::variant_size_v<Input> == 7, "each input needs its line here");
   if (auto* in = std::get_if<PeerBytes>(&input)) on_peer_bytes(*in);
@@ -69,8 +75,8 @@ void Host::on_peer_bytes(PeerBytes& input) {
   const raft::NodeId src{static_cast<std::uint64_t>(envelope.src)};
   if (envelope.id == proxy::kNoticeOfLoss)
     return on_loss(src, envelope.in_reply_to, envelope.kind == proxy::MessageKind::request);
-  if (envelope.id == proxy::kNoticeOfReset)
-    return on_peer_reset(host_at(envelope.src), envelope.ports);
+  if (envelope.id == proxy::kNoticeOfReset) return on_peer_reset(envelope);
+  if (proxy::carriage_of(envelope) != proxy::Carriage::plain) return on_marked_packet(input);
   const auto incarnation = static_cast<std::uint32_t>(envelope.src_incarnation);
   cause_ = MessageCause{src, incarnation, envelope.id, nullptr, 0};
   on_message({.peer = src.value,

@@ -46,7 +46,11 @@ class Host : public Node {
   // down or cut off when the request was to arrive.
   virtual void on_loss(raft::NodeId /*peer*/, proxy::MessageId /*request*/, bool /*unreachable*/) {}
   // See proxy::kNoticeOfReset.
-  virtual void on_peer_reset(raft::NodeId /*peer*/, proxy::Ports /*ports*/) {}
+  virtual void on_peer_reset(const proxy::Envelope& /*notice*/) {}
+  // In place of on_message(), for a packet whose proxy::Carriage is not plain.
+  virtual void on_marked_packet(const PeerBytes& /*frame*/) {}
+  // See kill_order.h.
+  virtual void on_kill_order() {}
   virtual void on_requests(std::vector<ClientRequest>& requests) = 0;
   virtual void on_written(raft::WriteId /*up_to*/) {}
   virtual void on_change(const ChangeMembers& change);

@@ -2,17 +2,21 @@
 #include "node/hosts/site.h"
 
 #include <cerrno>
+#include <csignal>
 #include <cstdio>
 #include <system_error>
+#include <vector>
 
 #include <fcntl.h>
 #include <sys/prctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "node/hosts/program/keeper.h"
 #include "node/hosts/server/lifecycle/server_machine.h"
 #include "node/hosts/server/packets/host_names.h"
 #include "node/hosts/server/packets/network_namespace.h"
+#include "node/process/descendants.h"
 
 namespace node {
 namespace {
@@ -22,6 +26,20 @@ class OwnProcess final : public Site {
   bool is_in_virtual_time() const override { return false; }
   std::unique_ptr<Child> start(const ChildPlan& plan) override { return start_with_keeper(plan); }
   std::string as_seen(std::string text) const override { return text; }
+
+  // A keeper kills what its program leaves behind, and ends last.
+  void kill_programs() override {
+    std::vector<pid_t> keepers;
+    for (const pid_t keeper : children_of(::getpid())) {
+      const std::optional<TaskStat> stat = process_stat(keeper);
+      if (stat && stat->name() != kKeeperOfDecoder && ::kill(keeper, SIGHUP) == 0)
+        keepers.push_back(keeper);
+    }
+    for (const pid_t keeper : keepers) {
+      siginfo_t end{};
+      ::waitid(P_PID, static_cast<id_t>(keeper), &end, WEXITED | WNOWAIT);
+    }
+  }
 
   void print(std::string_view bytes) override {
     std::fwrite(bytes.data(), 1, bytes.size(), stderr);

@@ -31,6 +31,8 @@ struct OtherUser {
   bool is_mapped = false;  // it is root under these ids, in a user namespace of its own
 };
 
+inline constexpr std::string_view kKeeperOfDecoder = "squall-decoder";
+
 struct ChildPlan {
   std::vector<std::string> command{};
   Variables environment{};  // in addition to those that it inherits
@@ -80,6 +82,8 @@ class Site {
 
   virtual bool is_in_virtual_time() const = 0;
   virtual std::unique_ptr<Child> start(const ChildPlan& plan) = 0;
+  // Returns when all programs but the decoder have ended, and their sockets are closed.
+  virtual void kill_programs() = 0;
   // The text with each path of the nodes' state folders as the programs see it.
   virtual std::string as_seen(std::string text) const = 0;
   // Appends to the node's stderr.

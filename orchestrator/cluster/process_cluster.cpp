@@ -10,7 +10,9 @@
 #include <fmt/format.h>
 #include <sys/resource.h>
 
+#include "node/hosts/kill_order.h"
 #include "node/hosts/server/packets/address_file.h"
+#include "node/hosts/site.h"
 #include "node/process/descendants.h"
 #include "node/protocol/exit_codes.h"
 #include "node/server/remote_clients.h"
@@ -39,6 +41,21 @@ std::string keeper_of(const scenario::NodeKind& kind, const std::string& process
   const auto& all = kind.server().spec.processes;
   const auto found = std::ranges::find(all, process, &node::ServerProcess::name);
   return node::keeper_name_of(static_cast<std::size_t>(found - all.begin()));
+}
+
+// The programs stay paused until their host kills them. That takes it milliseconds.
+void give_kill_order(const ChildProcess& host, const ProcessTree& tree) {
+  constexpr int kPatienceMs = 2000;
+  tree.pause();
+  for (const pid_t keeper : node::children_of(host.pid())) {
+    // The host waits for its decoder.
+    if (const auto stat = node::process_stat(keeper);
+        stat && stat->name() == node::kKeeperOfDecoder)
+      node::resume_all(node::descendants_of(keeper));
+  }
+  ::kill(host.pid(), node::kKillOrderSignal);
+  ::kill(host.pid(), SIGCONT);
+  proxy::is_readable(host.pidfd(), kPatienceMs);
 }
 
 }  // namespace
@@ -119,11 +136,16 @@ void ProcessCluster::kill(NodeId id) {
   Node& node = node_at(id);
   if (!node.process || node.kill_asked) return;
   proxy::NodeDown down{node::network_address(id)};
-  if (scenario::kind_of(scenario::settings_of(scenario_.cluster, id)).speaks.has_own_network)
-    down.unread = unread_connections_of(node.process->pid(), addresses_);
+  const bool has_own_network =
+      scenario::kind_of(scenario::settings_of(scenario_.cluster, id)).speaks.has_own_network;
+  if (has_own_network) down.unread = unread_connections_of(node.process->pid(), addresses_);
   if (node.tree) {
     node.process->pause();  // the tree can be found only while its host exists
     node.tree->watch_keepers();
+    // A host without a keeper has no connections, and may not be ready for the signal.
+    if (has_own_network && id != node::kClientHost && node.ended != node::ProcessEnd::power_lost &&
+        node.tree->next_keeper() >= 0)
+      give_kill_order(*node.process, *node.tree);
     node.tree->kill();
   }
   node.process->kill();

@@ -96,6 +96,10 @@ void SimulatedCluster::kill(NodeId id) {
   Node& node = node_at(id);
   if (!node.up) return;
   if (!run_in_process(node, [&] { node.disk.crash(queue_.random); })) return;
+  auto* scheduled = dynamic_cast<ScheduledNode*>(node.server.get());
+  if (scheduled != nullptr && id != node::kClientHost &&
+      scenario::kind_of(scenario::settings_of(scenario_.cluster, id)).speaks.has_own_network)
+    perform(node, scheduled->kill(node.clock(queue_.now)));
   end_process(node, {.asked = true, .signal = SIGKILL});
 }
 

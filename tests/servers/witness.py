@@ -10,6 +10,7 @@ import json
 import os
 import signal
 import socket
+import struct
 import sys
 import threading
 import time
@@ -19,6 +20,9 @@ NAME, ADDRESS = sys.argv[1:3]
 PEERS = dict(one.split("=") for one in sys.argv[3].split(","))
 PEERS.pop(NAME, None)
 READY, DATAGRAMS, READ, UNREAD = range(7000, 7004)
+FAREWELLS = 7005
+# The first part is larger than a window. Nagle's algorithm holds back the second.
+LAST_WORDS = [bytes(range(250)) * 400, b"goodbye"]
 PERIOD, TICKS_UNTIL_READY = 0.01, 40
 DURABLE = b"durable " * 64
 greeted_ports = set()
@@ -134,6 +138,60 @@ def stay_connected(peer, port):
     again_and_again(connect)
 
 
+def say_farewell(ways):
+    """Once there is a file `go`, writes its last words to a connection for each way to end one."""
+    listener = socket.create_server((ADDRESS, FAREWELLS))
+    links = {}
+    for _ in ways:
+        link = listener.accept()[0]
+        way = link.recv(100, socket.MSG_PEEK).decode()
+        if "unread" not in way:
+            link.recv(100)
+        links[way] = link
+    while not os.path.exists("go"):
+        time.sleep(PERIOD)
+    for way, link in links.items():
+        link.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 200_000)
+        for part in LAST_WORDS:
+            link.sendall(part)
+        if "linger" in way:
+            link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        if "shutdown" in way:
+            link.shutdown(socket.SHUT_WR)
+        if "close" in way:
+            link.close()
+    report("said")
+    write("said", b"", False)
+    threading.Event().wait()
+
+
+def hear_farewell(way):
+    while True:
+        link = socket.socket()
+        if result_of(lambda: link.connect((PEERS["n1"], FAREWELLS))) == "ok":
+            break
+        link.close()
+        time.sleep(PERIOD)
+    link.sendall(way.encode())
+    parts = []
+    result = result_of(lambda: parts.extend(iter(lambda: link.recv(65536), b"")))
+    is_whole = b"".join(parts) == b"".join(LAST_WORDS)
+    report("heard", way=way, result=result if result != "ok" else "EOF" if is_whole else "cut")
+
+
+def exchange_farewells(ways):
+    if "n1" not in PEERS:
+        return say_farewell(ways)
+    hearers = [threading.Thread(target=hear_farewell, args=[way], daemon=True) for way in ways]
+    for hearer in hearers:
+        hearer.start()
+    for hearer in hearers:
+        hearer.join()
+    while True:
+        report("all_heard")
+        time.sleep(PERIOD)
+
+
 def on_signal(number, _):
     report("signal", name=signal.Signals(number).name)
     if number == signal.SIGTERM:
@@ -149,6 +207,9 @@ def main():
         accept(port, port == READ)
         if "n1" in PEERS:
             stay_connected("n1", port)
+    if os.environ.get("FAREWELLS"):
+        ways = os.environ["FAREWELLS"].split(",")
+        threading.Thread(target=exchange_farewells, args=[ways], daemon=True).start()
     if os.environ.get("LOOKUPS"):
         again_and_again(look_up, 5 * PERIOD)
     with socket.socket() as ready:

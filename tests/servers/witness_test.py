@@ -116,6 +116,19 @@ SUDDEN = {
 # It delays replies, and squall finds none among packets that it cannot decode.
 WITHOUT_EFFECT = {"long_reordering"}
 
+# What n1 does with a connection between its last write and the end of its process, and what n2 then
+# reads. An EOF counts only after all data.
+FAREWELLS = {"close": "EOF", "shutdown": "EOF", "nothing": "EOF",
+             "linger": "ECONNRESET", "linger close": "ECONNRESET",
+             "unread": "ECONNRESET", "unread close": "ECONNRESET"}
+WITH_FAREWELLS = {"FAREWELLS": ",".join(FAREWELLS)}
+# The keys of each link fault, and whether the last words get through while it lasts.
+ON_LINKS = {
+    **{fault: (LASTING[fault][0], True) for fault in ("delay", "duplicate", "reorder", "clog")},
+    **{fault: (keys, False) for fault, (keys, symptom) in LASTING.items() if symptom is silence},
+    "bandwidth": ("src: n1, bytes_per_second: 1000000", True),
+    "unreliable": ("src: n1", True)}
+
 
 def ticks(node, count):
     return f"wait_for: {{event: {{type: printed, text: tick, by: {node}, nth: {count}}}}}"
@@ -226,8 +239,27 @@ class WitnessCase(Case):
         for state in ("running", "starting") if ends is not None else ():
             self.assertEqual(self.during(state).ends, ends, state)
 
+    def farewell(self, fault):
+        keys, gets_through = ON_LINKS[fault]
+        for end in "kill", "terminate", "kill, restart_after: 0ms":
+            with self.subTest(end):
+                heal = [] if gets_through else [ticks("n2", 25), "mark: healed", "heal: link"]
+                self.play([ticks("n2", 5), f"{{fault: {fault}, id: link, {keys}}}",
+                           "run: {target: n1, command: [sh, -c, 'cd {state}; touch go; "
+                           "until [ -e said ]; do sleep 0.001; done']}",
+                           f"{{target: n1, fault: {end}}}", *heal,
+                           "wait_for: {event: {type: printed, by: n2, text: all_heard}}"],
+                          environment=WITH_FAREWELLS)
+                heard = [one for one in self.reports if one["what"] == "heard"]
+                self.assertEqual({one["way"]: one["result"] for one in heard}, FAREWELLS)
+                for one in heard if heal else ():
+                    if one["result"] == "EOF":
+                        self.assertGreaterEqual(one["mono_us"], self.time_of_mark("healed"))
+
 
 def with_a_test_for_each_row(case):
+    for fault in ON_LINKS:
+        setattr(case, f"test_farewell_under_{fault}", lambda self, one=fault: self.farewell(one))
     for table, check in (LASTING, case.lasting), (SUDDEN, case.sudden):
         for fault in table:
             def test(self, fault=fault, check=check):
@@ -300,6 +332,18 @@ class OnLinux(Case):
             signals = [one["name"] for one in map(json.loads, victim.stdout) if "name" in one]
             self.assertEqual(signals, [name_of_signal] if name_of_signal else [])
             self.assertEqual(self.reports(self.start("n1"), "start")[0]["files"], files)
+            self.doCleanups()
+            self.setUp()
+
+    def test_each_way_to_end_a_connection(self):
+        for number in signal.SIGKILL, signal.SIGTERM:
+            environment = ["env", f"FAREWELLS={WITH_FAREWELLS['FAREWELLS']}"]
+            victim, peer = self.start("n1", *environment), self.start("n2", *environment)
+            (self.folder / "n1/go").touch()
+            self.reports(victim, "said")
+            victim.send_signal(number)
+            heard = self.reports(peer, "heard", len(FAREWELLS))
+            self.assertEqual({one["way"]: one["result"] for one in heard}, FAREWELLS)
             self.doCleanups()
             self.setUp()
 

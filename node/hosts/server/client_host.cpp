@@ -85,6 +85,7 @@ class ClientHost final : public Host {
     const bool needs_pulse = forwarder_.needs_pulse() || !tests_.is_idle();
     kind_wake_at_ = needs_pulse ? std::optional(pulse_at_) : std::nullopt;
     if (forwarder_.has_deferred()) kind_wake_at_ = now_.mono;
+    out_.frames.append_range(forwarder_.take_retransmitted_remains());
     forwarder_.flush();
   }
 
@@ -95,8 +96,9 @@ class ClientHost final : public Host {
     forwarder_.deliver(bytes, incarnation_of_sender(message), now_);
   }
 
-  void on_peer_reset(raft::NodeId peer, proxy::Ports ports) override {
-    forwarder_.on_peer_reset(peer, ports.src, ports.dst, now_);
+  void on_marked_packet(const PeerBytes& frame) override { forwarder_.deliver_marked(frame, now_); }
+  void on_peer_reset(const proxy::Envelope& notice) override {
+    forwarder_.on_peer_reset(notice, now_);
   }
 
   void on_stop() override { tests_.kill_all(); }

@@ -15,7 +15,9 @@
 #include "node/hosts/server/lifecycle/server_lifecycle.h"
 #include "node/hosts/server/packets/dial_watch.h"
 #include "node/hosts/server/packets/forwarder.h"
+#include "node/server/exit_codes.h"
 #include "node/wire/tap/wire_log.h"
+#include "proxy/wire/carriage.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
@@ -79,8 +81,12 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     if (failure_) std::rethrow_exception(failure_);
     try {
       work();
-    } catch (const std::exception&) {
+    } catch (const std::exception& error) {
       failure_ = std::current_exception();
+      if (dynamic_cast<const KindCrashed*>(&error) != nullptr) {
+        forwarder_.forward_all(now_);
+        hand_over_remains();
+      }
       kind_wake_at_ = now_.mono;
       log_dials();
       lifecycle_.finish_output();  // the last line must be the error alone
@@ -182,6 +188,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     }
     if (!failure_ && now_.mono >= pulse_at_) guarded([this] { on_pulse(); });
     if (!failure_) kind_wake_at_ = next_wake();
+    out_.frames.append_range(forwarder_.take_retransmitted_remains());
     forwarder_.flush();
     if (!driver_.is_refreshing()) {
       for (const StatusRequest& request : std::exchange(status_requests_, {}))
@@ -226,8 +233,9 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
       on_join({join_if_called_->members});
   }
 
-  void on_peer_reset(raft::NodeId peer, proxy::Ports ports) override {
-    forwarder_.on_peer_reset(peer, ports.src, ports.dst, now_);
+  void on_marked_packet(const PeerBytes& frame) override { forwarder_.deliver_marked(frame, now_); }
+  void on_peer_reset(const proxy::Envelope& notice) override {
+    forwarder_.on_peer_reset(notice, now_);
   }
 
   void on_reset(const ResetConnections& reset) override {
@@ -276,8 +284,25 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   void on_stop() override {
     driver_.drop();
     forwarder_.forward_all(now_);
+    hand_over_remains();
     forwarder_.flush();
     if (wire_) wire_->flush();
+  }
+
+  void on_kill_order() override {
+    commands_.site().kill_programs();
+    hand_over_remains();
+  }
+
+  void hand_over_remains() {
+    for (const std::string& bytes : forwarder_.take_remains(now_)) {
+      const Packet packet = parse_packet(bytes).value();
+      PeerBytes frame = addressed_packet(packet.dst, {packet.src_port, packet.dst_port}, bytes);
+      proxy::set_carriage(frame.envelope, proxy::Carriage::remains);
+      if (wire_ && packet.dst.value <= nodes_ && !tcp_data(packet, bytes).empty())
+        frame.envelope.carried = wire_->on_packet(packet, bytes, now_.mono - now_.error);
+      out_.frames.push_back(std::move(frame));
+    }
   }
 
   // From the forwarder

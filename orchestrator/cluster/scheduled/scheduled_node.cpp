@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "node/hosts/kill_order.h"
 #include "node/hosts/server/packets/packet.h"
 #include "orchestrator/cluster/log_syncs.h"
 #include "orchestrator/cluster/node_dirs.h"
@@ -105,6 +106,12 @@ node::Output& ScheduledNode::step(node::Instant now, node::Input&& input) {
   const bool has_input = !std::holds_alternative<node::Wake>(input);
   if (has_input) step_host(now, std::move(input));
   return finish_step(now, has_input);
+}
+
+node::Output& ScheduledNode::kill(node::Instant now) {
+  out_.clear();
+  if (!failure_) step_host(now, node::kill_order());
+  return out_;
 }
 
 // An exception would take the earlier output of this step with it.

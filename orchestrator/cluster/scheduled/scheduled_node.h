@@ -34,6 +34,8 @@ class ScheduledNode final : public node::Node {
 
   node::Output& start(node::Instant now) override;
   node::Output& step(node::Instant now, node::Input&& input) override;
+  // The last step of a server that is killed: see node/hosts/kill_order.h.
+  node::Output& kill(node::Instant now);
 
   // The programs get SIGKILL unless they end within this time after the next Stop.
   void limit_stop(raft::Duration limit) { stop_limit_ = std::min(stop_limit_, limit); }

@@ -10,6 +10,7 @@
 #include "node/hosts/server/lifecycle/moved_paths.h"
 #include "node/hosts/server/lifecycle/server_machine.h"
 #include "orchestrator/evidence/harness_error.h"
+#include "orchestrator/supervisor/serial/packet_backlog.h"
 #include "proxy/edge/diagnostics.h"
 #include "proxy/wire/strings.h"
 
@@ -151,6 +152,11 @@ std::optional<pid_t> ScheduledSite::fork_preloaded(const node::ChildPlan& plan,
   }
   if (!child) proxy::diagnostics::info(fmt::format("{:?} cannot be preloaded", script));
   return child;
+}
+
+void ScheduledSite::kill_programs() {
+  supervisor_.kill_all();
+  supervisor::await_packet_backlog();
 }
 
 std::string ScheduledSite::as_seen(std::string text) const {

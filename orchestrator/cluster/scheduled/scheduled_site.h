@@ -21,6 +21,7 @@ class ScheduledSite final : public node::Site {
 
   bool is_in_virtual_time() const override { return true; }
   std::unique_ptr<node::Child> start(const node::ChildPlan& plan) override;
+  void kill_programs() override;
   std::string as_seen(std::string text) const override;
   void print(std::string_view bytes) override;
   void sync(const std::filesystem::path& folder) override;

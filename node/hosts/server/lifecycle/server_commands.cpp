@@ -98,6 +98,7 @@ WatchedProcess::Plan ServerCommands::decoder() const {
   plan.options.errors = ProgramOptions::Errors::own_pipe;
   plan.options.site = &site_of_this_process();
   plan.options.grace_seconds = 0;
+  plan.options.keeper_name = kKeeperOfDecoder;
   return plan;
 }
 

@@ -20,11 +20,6 @@ constexpr raft::Duration kKeepAliveTime = std::chrono::seconds(2);
 // Many more than a fast retransmit needs.
 constexpr unsigned kMaxDuplicateAcks = 64;
 
-// Sequence numbers wrap around.
-bool is_after(std::uint32_t one, std::uint32_t other) {
-  return static_cast<std::int32_t>(one - other) > 0;
-}
-
 // If the kernel had to retransmit its SYN-ACK, it would have no RTT sample, and would then
 // retransmit data after three real seconds. So it gets the peer's ACK at once.
 std::string handshake_ack(const Packet& answer) {
@@ -41,9 +36,10 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
   const Segment& segment = *packet.tcp;
   const Key key{packet.dst.value, packet.src_port, packet.dst_port};
   if (segment.has(Segment::kRst)) {
-    const auto ended = flows_.extract(key);
+    auto ended = flows_.extract(key);
     const bool answers_probe =
         kernel_timers_disabled_ && ended && !ended.mapped().is_open && segment.has(Segment::kAck);
+    if (ended) on_own_reset(key, std::move(ended.mapped()));
     return !answers_probe;
   }
   if (kernel_timers_disabled_ && is_excess_duplicate_ack(key, segment)) return false;
@@ -66,8 +62,9 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
     return false;
   }
   if (flow.is_orphan && !is_after(flow.expected, segment.ack)) flow.awaits_fin_ack = false;
-  if (flow.is_orphan && segment.end == segment.seq) return false;
+  if (flow.is_orphan && !flow.remains && segment.end == segment.seq) return false;
   if (segment.has(Segment::kAck)) {
+    flow.own_ack = segment.ack;
     if (!flow.is_open || is_after(segment.ack, flow.expected)) flow.expected = segment.ack;
     flow.is_open = true;
   }
@@ -77,7 +74,9 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
   if (segment.end != segment.seq) remember(flow, segment, bytes, now);
   if (kernel_timers_disabled_ && segment.has(Segment::kSyn) && segment.has(Segment::kAck))
     added.push_back(handshake_ack(packet));
-  return true;
+  if (!flow.plays_remains()) return true;
+  play_remains(key, flow, now, added, /*is_timeout=*/false);
+  return false;
 }
 
 // The kernel answers each segment outside its window with an ACK, and its rate limit on those uses
@@ -133,6 +132,11 @@ bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::T
   if (found == flows_.end() || found->second.is_reset) return true;
   const Segment& segment = *packet.tcp;
   Flow& flow = found->second;
+  if (flow.plays_remains()) {
+    // A restarted peer may need the same ports.
+    if (segment.flags == Segment::kSyn) reset_own_end(found->first, flow, now, added);
+    return false;
+  }
   // For the kernel the handshake is over, and retransmit() answers this SYN again.
   if (kernel_timers_disabled_ && segment.flags == Segment::kSyn && segment.end == flow.expected)
     return false;
@@ -196,6 +200,10 @@ void Flows::retransmit(raft::Time now, Added& added) {
   std::erase_if(flows_, [this, now](const auto& entry) { return is_abandoned(entry.second, now); });
   for (auto& [key, flow] : flows_) {
     if (now < flow.retransmit_at) continue;
+    if (flow.plays_remains()) {
+      play_remains(key, flow, now, added, /*is_timeout=*/true);
+      continue;
+    }
     // The kernel drops a FIN for which it has no room, and would then wait for ever.
     if (flow.awaits_fin_ack && !flow.is_reset) reset_own_end(key, flow, now, added);
     if (!flow.waiting.empty()) {
@@ -258,13 +266,28 @@ void Flows::on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint1
     const bool is_meant = own_port == 0 ? key.peer == peer.value && flow.is_open
                                         : key == Key{peer.value, own_port, peer_port};
     const bool has_only_acknowledged = flow.is_orphan && flow.waiting.empty();
-    if (is_meant && !flow.is_reset && !has_only_acknowledged) reset_own_end(key, flow, now, added);
+    // A dead node's reset of one connection comes before the news that it has closed all.
+    const bool has_data_first = flow.remains && (flow.is_orphan || own_port != 0);
+    if (is_meant && !flow.is_reset && !has_only_acknowledged && !has_data_first)
+      reset_own_end(key, flow, now, added);
   }
+}
+
+void Flows::on_broken(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
+                      raft::Time now, Added& added) {
+  const auto found = flows_.find({peer.value, own_port, peer_port});
+  if (found != flows_.end() && !found->second.is_reset)
+    reset_own_end(found->first, found->second, now, added);
 }
 
 void Flows::on_peer_exit(raft::NodeId peer, raft::Time now, Added& added) {
   for (auto& [key, flow] : flows_) {
     if (key.peer != peer.value || !flow.is_open || flow.is_reset || flow.is_orphan) continue;
+    if (flow.remains) {
+      flow.is_orphan = true;
+      play_remains(key, flow, now, added, /*is_timeout=*/false);
+      continue;
+    }
     // Linux resets a connection whose handshake is not over, or that has no room for more data.
     const bool has_backlog =
         flow.peer_window == 0 ||
@@ -274,15 +297,19 @@ void Flows::on_peer_exit(raft::NodeId peer, raft::Time now, Added& added) {
       continue;
     }
     flow.is_orphan = true;
-    if (flow.has_peer_fin && !is_after(flow.peer_fin_end, flow.expected)) continue;
-    const Segment fin{.seq = flow.expected++,
-                      .ack = flow.acknowledged,
-                      .flags = Segment::kFin | Segment::kAck,
-                      .window = flow.peer_window};
-    added.push_back(tcp_packet({peer, self_, key.peer_port, key.own_port, fin}));
-    flow.has_peer_fin = flow.awaits_fin_ack = true;
-    flow.retransmit_at = now + kRetransmitInterval;
+    close_own_end(key, flow, now, added);
   }
+}
+
+void Flows::close_own_end(const Key& key, Flow& flow, raft::Time now, Added& added) const {
+  if (flow.has_peer_fin && !is_after(flow.peer_fin_end, flow.expected)) return;
+  const Segment fin{.seq = flow.expected++,
+                    .ack = flow.acknowledged,
+                    .flags = Segment::kFin | Segment::kAck,
+                    .window = flow.peer_window};
+  added.push_back(tcp_packet({{key.peer}, self_, key.peer_port, key.own_port, fin}));
+  flow.has_peer_fin = flow.awaits_fin_ack = true;
+  flow.retransmit_at = now + kRetransmitInterval;
 }
 
 void Flows::reset_own_end(const Key& key, Flow& flow, raft::Time now, Added& added) const {
@@ -292,6 +319,7 @@ void Flows::reset_own_end(const Key& key, Flow& flow, raft::Time now, Added& add
   flow.is_reset = true;
   flow.active_at = now;
   flow.waiting.clear();
+  flow.remains.reset();
 }
 
 }  // namespace node

@@ -4,6 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/protocol/protocol.h"
+#include "proxy/edge/descriptor.h"
+#include "proxy/wire/carriage.h"
+
 namespace node {
 namespace {
 
@@ -159,15 +163,44 @@ std::size_t PacketForwarder::reset(std::uint16_t port, raft::NodeId paused_peer,
   return count;
 }
 
-void PacketForwarder::on_peer_reset(raft::NodeId peer, std::uint16_t peer_port,
-                                    std::uint16_t own_port, Instant now) {
+void PacketForwarder::on_peer_reset(const proxy::Envelope& notice, Instant now) {
   forward_all(now);  // a reset needs the newest sequence numbers
+  const raft::NodeId peer = host_at(notice.src);
+  const auto [peer_port, own_port] = notice.ports;
   if (own_port == 0) {
     flows_.on_peer_exit(peer, true_time(now), added_);
+  } else if (notice.carried.size > 0) {
+    flows_.on_broken(peer, peer_port, own_port, true_time(now), added_);
   } else {
     flows_.on_peer_reset(peer, peer_port, own_port, true_time(now), added_);
   }
   pass_added(now);
+}
+
+void PacketForwarder::deliver_marked(const PeerBytes& frame, Instant now) {
+  const auto packet = parse_packet(frame.payload);
+  if (!packet || packet->dst != self_) return;
+  const proxy::Carriage carriage = proxy::carriage_of(frame.envelope);
+  if (carriage == proxy::Carriage::remains) return flows_.on_remains(*packet, frame);
+  if (flows_.awaits_remains(*packet)) pass(*packet, frame.payload, now);
+}
+
+Flows::Added PacketForwarder::take_remains(Instant now) {
+  constexpr int kMaxRounds = 2000;  // another process of the node may still be writing
+  // In real time the kernel scales the window, and a large one would overflow the socket.
+  constexpr std::uint16_t kSmallWindow = 256;
+  constexpr int kPatienceMs = 5;
+  if (std::exchange(has_ended_, true)) return {};
+  forward_all(now);
+  for (int round = 0, idle = 0; round < kMaxRounds && idle < 2; ++round) {
+    flows_.pull_unsent(is_in_virtual_time_ || idle > 0 ? UINT16_MAX : kSmallWindow, added_);
+    if (added_.empty()) break;
+    pass_added(now);
+    const bool has_more = proxy::is_readable(descriptor(), is_in_virtual_time_ ? 0 : kPatienceMs);
+    idle = has_more ? 0 : idle + 1;
+    forward_all(now);
+  }
+  return flows_.remains();
 }
 
 void PacketForwarder::flush() {
@@ -175,6 +208,11 @@ void PacketForwarder::flush() {
 }
 
 void PacketForwarder::pass(const Packet& packet, std::string_view bytes, Instant now) {
+  if (has_ended_) {
+    if (packet.dst != self_) return;
+    const std::string translated = for_kernel(packet, bytes);
+    return socket_.send(translated.empty() ? bytes : translated);
+  }
   if (is_deferring_ && packet.dst != self_) {
     deferred_.emplace_back(bytes);
     return;

@@ -62,8 +62,16 @@ class PacketForwarder {
   bool needs_pulse() const { return flows_.has_timers(); }
   std::size_t reset(std::uint16_t port, raft::NodeId paused_peer, Instant now);
   // See proxy::kNoticeOfReset.
-  void on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
-                     Instant now);
+  void on_peer_reset(const proxy::Envelope& notice, Instant now);
+  // See proxy::Carriage.
+  void deliver_marked(const PeerBytes& frame, Instant now);
+  // The host sends these at the end of each step.
+  std::vector<PeerBytes> take_retransmitted_remains() {
+    return flows_.take_retransmitted_remains();
+  }
+  // For a node that ends: Flows::remains(), with all that its programs have written. No packet
+  // goes to a peer afterwards.
+  Flows::Added take_remains(Instant now);
   // Writes the captured packets.
   void flush();
 
@@ -84,6 +92,7 @@ class PacketForwarder {
   std::vector<std::string> unreleased_;
   std::vector<std::string> deferred_;  // for peers
   bool is_deferring_ = false;
+  bool has_ended_ = false;
   int deliveries_since_read_ = 0;
   bool is_in_virtual_time_;
   AddressFile address_file_;

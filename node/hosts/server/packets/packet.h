@@ -26,6 +26,11 @@ constexpr bool is_loopback(std::uint32_t ip) {
 // The kernel's TCP timers run in real time. In virtual time none of them may fire.
 enum class KernelTimers : std::uint8_t { running, stopped };
 
+// Sequence numbers wrap around.
+constexpr bool is_after(std::uint32_t one, std::uint32_t other) {
+  return static_cast<std::int32_t>(one - other) > 0;
+}
+
 struct Segment {
   static constexpr std::uint8_t kFin = 1;
   static constexpr std::uint8_t kSyn = 2;
