@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "proxy/network.h"
 
+#include <algorithm>
+#include <chrono>
+#include <tuple>
+
 #include <fmt/format.h>
 
 #include "proxy/wire/carriage.h"
@@ -17,12 +21,35 @@ bool is_cut_off(DropReason reason) {
          reason == DropReason::stale_incarnation;
 }
 
+// Whether the link is as good as cut for this packet, in either direction. A rule that leaves some
+// packets alone gets several chances to do so.
+bool is_cut_for(RuleSet& rules, const Envelope& packet, Time now) {
+  constexpr int kTries = 8;
+  constexpr Duration kDelayOfCut = std::chrono::milliseconds(250);
+  const auto stops = [&](const RuleSet::Touch& touch) {
+    const Effect& effect = touch.effect;
+    return effect.dropped || effect.holds || effect.damage != 0 || effect.delay >= kDelayOfCut;
+  };
+  Envelope forth = packet;
+  forth.carried = {};
+  Envelope back = forth;
+  std::swap(back.src, back.dst);
+  std::swap(back.ports.src, back.ports.dst);
+  for (const Envelope& probe : {forth, back}) {
+    for (int tries = 1; std::ranges::any_of(rules.judge(probe, 1, now), stops); ++tries) {
+      if (tries == kTries) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 Network::Network(const Settings& settings, NetworkLog& log)
     : settings_(settings),
       log_(log),
       rules_(settings.seed, settings.nodes),
+      rules_for_drivers_(settings.seed, settings.nodes),
       nodes_(std::size_t{settings.nodes} + 1),
       links_(nodes_.size() * nodes_.size()),
       types_(kMessageTypes * kMessageKinds) {}
@@ -38,6 +65,12 @@ Decision Network::on_message(const Envelope& envelope, std::uint64_t bytes, Time
     decision.dropped = DropReason::malformed;
     return decision;
   }
+  const Carriage carriage = carriage_of(envelope);
+  if (carriage == Carriage::request_of_driver && is_cut_for(rules_for_drivers_, envelope, now)) {
+    break_connection(envelope);
+    decision.dropped = DropReason::partition;  // it does not enter, so it is not counted
+    return decision;
+  }
   if (envelope.dst_incarnation == Incarnation::unknown) {
     decision.flight.receiver = node_at(envelope.dst).incarnation;
   }
@@ -46,7 +79,6 @@ Decision Network::on_message(const Envelope& envelope, std::uint64_t bytes, Time
     outcomes->in_flight.add(bytes);
   }
   ++in_flight_;
-  const Carriage carriage = carriage_of(envelope);
   const bool meets_rules =
       carriage == Carriage::plain || carriage == Carriage::retransmitted_remains;
   if (!watches_.empty() && meets_rules) show_to_watches(envelope, now);
@@ -56,7 +88,10 @@ Decision Network::on_message(const Envelope& envelope, std::uint64_t bytes, Time
     drop(decision.flight, *decision.dropped, {}, now);
     return decision;
   }
-  if (!meets_rules) return decision;
+  if (!meets_rules) {
+    log_.forwarded(decision.flight, now);
+    return decision;
+  }
   std::optional<Envelope> of_driver;
   if (is_of_driver) {
     of_driver = envelope;
@@ -160,6 +195,8 @@ squall::Result<void> Network::apply_one(const NodeDown& down, Time now) {
 squall::Result<void> Network::apply_one(const AddRule& add, Time now) {
   auto result = rules_.add(add.rule, add.replaces);
   if (result) log_.rule_added(add.rule.id, now);
+  if (result && !add.rule.match.selection.counts())
+    result = rules_for_drivers_.add(add.rule, add.replaces);
   repeat_closes();
   return result;
 }
@@ -167,6 +204,7 @@ squall::Result<void> Network::apply_one(const AddRule& add, Time now) {
 squall::Result<void> Network::apply_one(const RemoveRule& remove, Time now) {
   auto result = rules_.remove(remove.id);
   if (result) log_.rule_removed(remove.id, now);
+  std::ignore = rules_for_drivers_.remove(remove.id);  // it lacks the rules that count
   repeat_closes();
   return result;
 }
@@ -178,6 +216,7 @@ squall::Result<void> Network::apply_one(const Release& release, Time now) {
 
 squall::Result<void> Network::apply_one(const HealAll&, Time now) {
   rules_.clear();
+  rules_for_drivers_.clear();
   log_.healed(now);
   repeat_closes();
   return {};

@@ -125,6 +125,8 @@ class Network {
   Settings settings_;
   NetworkLog& log_;
   RuleSet rules_;
+  // A copy, which a driver's packet can try without using up a rule's count or its random numbers.
+  RuleSet rules_for_drivers_;
   std::map<std::uint64_t, RuleSet> watches_;  // each has one rule, which selects its messages
   std::vector<std::uint64_t> seen_;
   std::vector<Envelope> notices_;

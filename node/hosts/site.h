@@ -73,6 +73,7 @@ class Child {
   virtual End collect() = 0;
   // The process below which they all run; nullopt under the scheduler.
   virtual std::optional<pid_t> keeper() const { return std::nullopt; }
+  virtual std::vector<pid_t> processes() const = 0;
 };
 
 // The functions throw std::runtime_error.

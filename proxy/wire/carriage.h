@@ -15,13 +15,19 @@ enum class Carriage : std::uint8_t {
   remains,
   // Such a segment, which that host sends to itself in the name of the dead node. The rules apply.
   retransmitted_remains,
+  // A driver runs in its node's network, but the faults between nodes are not aimed at it. This
+  // is its SYN or its data for another node. It arrives at once, unless the link is cut: then the
+  // connection is refused, so that the driver turns to a node on its own side.
+  request_of_driver,
+  // Any other packet of such a connection. It bypasses the rules.
+  of_driver,
 };
 
 inline constexpr unsigned kCarriageShift = 48;
 
 inline Carriage carriage_of(const Envelope& envelope) {
   const MessageId number = envelope.id >> kCarriageShift;
-  const bool is_known = number <= static_cast<MessageId>(Carriage::retransmitted_remains);
+  const bool is_known = number <= static_cast<MessageId>(Carriage::of_driver);
   return envelope.ports != Ports{} && is_known ? static_cast<Carriage>(number) : Carriage::plain;
 }
 

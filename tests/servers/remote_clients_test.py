@@ -28,6 +28,77 @@ while True:
     threading.Thread(target=serve, args=[listener.accept()[0]]).start()
 """
 
+# Only n3 serves. With the plant, it forgets the value "two".
+LEADER = """
+import socket, sys
+listener, value = socket.create_server(("", 7000)), b""
+is_broken = "forgets" in sys.argv
+beacon = socket.socket(type=socket.SOCK_DGRAM)
+listener.settimeout(0.02)
+while True:
+    for peer in "n1", "n2", "n3":
+        beacon.sendto(b"here", (peer, 7001))
+    try:
+        with listener.accept()[0] as link:
+            words = link.recv(1000).split()
+            if words[:1] == [b"SET"] and not (words[2] == b"two".hex().encode() and is_broken):
+                value = words[2]
+            link.sendall((b"OK " + value if value else b"NO") if "n3" in sys.argv else b"FOLLOWS")
+    except OSError:
+        pass
+"""
+# It tries the members of a file in turn.
+ROAMING_CLIENT = """
+file=$1; shift
+for member in $(<"$file"); do
+  { exec 3<>"/dev/tcp/$member/7000"; } 2>/dev/null || continue
+  echo "$*" >&3
+  read -r reply <&3
+  [[ $reply == FOLLOWS ]] || { echo "$reply"; exit; }
+done
+echo FOLLOWS; exit 1
+"""
+
+
+@needs_namespaces
+class RoamingClient(ToyCase):
+    def play_under(self, exit_code, fault, plant="none", then="", mode=("--simulate",)):
+        self.write("leader.py", LEADER)
+        self.write("client.sh", ROAMING_CLIENT)
+        client = ["bash", "{here}/client.sh", "{config}/members"]
+        kind = self.kind(
+            speaks="ip", command=[*PYTHON, "{here}/leader.py", "{name}", plant], time_scale=1,
+            ready={"port": 7000}, files={"members": "{member_lines:{address}}"}, client={
+                "value_encoding": "hex", "refused": {"$text": "FOLLOWS"},
+                "read": {"command": [*client, "GET", "{key}"], "value": {"$text": "OK *"},
+                         "missing": {"$text": "NO"}},
+                "write": {"command": [*client, "SET", "{key}", "{value}"], "ok": {"$text": "OK*"}}})
+        steps = (f"put: {{key: x, value: one, at: n3}}, {{fault: {fault}}}, sleep: 100ms, {then}"
+                 "put: {key: x, value: two, at: n3, timeout: 2s}, "
+                 "get: {key: x, at: n3, timeout: 2s}")
+        rest = "checks: [linearizable]\nfinish: {converge: false}"
+        self.squall(exit_code, "run", *mode, self.scenario(kind, steps, rest))
+
+    def test_no_fault_of_another_node_holds_it_up(self):
+        for fault in ("partition, isolate: n1", "hold, src: n1", "loss, dst: n1, percent: 100",
+                      "corrupt, src: n1, percent: 100", "delay, src: n1, latency: 10s",
+                      "delay, latency: 240ms", "pause, target: n1",
+                      "kill, target: n1, machine: down"):
+            with self.subTest(fault):
+                self.play_under(PASS, fault)
+
+    def test_a_broken_server_still_fails(self):
+        self.play_under(FAIL, "partition, isolate: n1", "forgets")
+        self.assertIn("linearizable", self.checks("fail"))
+
+    def test_it_stays_on_its_side_of_a_partition(self):
+        self.play_under(PASS, "partition, isolate: n1",
+                        then="put: {key: x, value: far, at: n1, timeout: 1s, may_fail: true}, "
+                             "get: {key: x, at: n3, value: one}, ")
+
+    def test_on_processes(self):
+        self.play_under(PASS, "partition, isolate: n1", mode=())
+
 
 @needs_namespaces
 class RemoteClients(ToyCase):

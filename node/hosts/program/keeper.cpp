@@ -230,6 +230,13 @@ class KeptChild final : public Child {
 
   std::optional<pid_t> keeper() const override { return keeper_; }
 
+  std::vector<pid_t> processes() const override {
+    std::vector<pid_t> found = children_of(keeper_);
+    for (std::size_t at = 0; at < found.size(); ++at)
+      found.append_range(children_of(found[at]));
+    return found;
+  }
+
   End collect() override {
     End end;
     end.status = await_exit(keeper_);

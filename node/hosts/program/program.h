@@ -60,6 +60,7 @@ class Program {
   // As those of Child.
   bool pause() const;
   void resume() const;
+  std::vector<pid_t> processes() const { return child_->processes(); }
   // Of the program and all processes that it has started. Not under the scheduler.
   CpuUse processor_use() const { return cpu_use_below(child_->keeper().value()); }
 

@@ -57,6 +57,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     poller_.add(forwarder_.descriptor(), kPacketsBit);
     if (!how.site->is_in_virtual_time()) isolate_files(spec_, how.folder);
     if (spec_.wire.port.is_set()) tap_wire();
+    forwarder_.watch_driver([this](std::uint16_t port) { return driver_.connects_from(port); });
     if (spec_.watches_dials) dials_.emplace(status_.node);
   }
 
@@ -315,6 +316,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
       (forwarder_.is_from_server(packet) ? envelope.ports.dst : envelope.ports.src) = 0;
     }
     if (packet.dst.value > nodes_) return;
+    proxy::set_carriage(out_.frames.back().envelope, forwarder_.carriage_of(packet));
     if (packet.is_from_a_program()) lifecycle_.on_peer_called();
     if (wire_)
       out_.frames.back().envelope.carried = wire_->on_packet(packet, bytes, now_.mono - now_.error);

@@ -41,6 +41,14 @@ class ScheduledChild final : public node::Child {
     return true;
   }
 
+  std::vector<pid_t> processes() const override {
+    std::vector<pid_t> found;
+    for (const supervisor::SerialSupervisor::LiveProcess& process : supervisor_.processes()) {
+      if (process.program == program_) found.push_back(process.pid);
+    }
+    return found;
+  }
+
   End collect() override {
     is_collected_ = true;
     const auto [status, left_descendants, costs] = supervisor_.collect(program_);

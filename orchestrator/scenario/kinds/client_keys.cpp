@@ -226,7 +226,7 @@ void client_fields(Form& f, ServerKind& kind, Duration& timeout) {
       "membership changes need 'add_member', 'remove_member', and a 'status' with 'voters'");
 }
 
-// A command runs in its node's network, where a partition would cut it off from the other members.
+// With other members, a command could succeed at another node than the one that squall asks.
 void keep_to_own_node(YamlNode& request) {
   constexpr std::string_view kList = "{members:";
   for (YamlNode& key : request.children) {

@@ -42,6 +42,7 @@ class ClientDriver {
   void set_process_ending(bool is_ending) { protocol_.set_process_ending(is_ending); }
   // Ends the driver. The outcome of its open requests stays unknown.
   void drop();
+  bool connects_from(std::uint16_t port) { return link_ && link_->connects_from(port); }
   // From now on it polls the status at this interval, if the kind reports its leader.
   void watch_status(raft::Duration interval);
   // Polls the status now, or as soon as the open poll is answered, and asks the driver to use no

@@ -2,6 +2,7 @@
 // One start of a server's driver, as its host sees it: lines go in, and lines come out.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,6 +23,8 @@ class DriverLink {
   virtual std::optional<raft::Time> wake_at() const { return std::nullopt; }
   // Such as "exit code 1"; nothing while it runs.
   virtual std::optional<std::string> end() { return std::nullopt; }
+  // Whether one of its processes is opening a TCP connection from this port.
+  virtual bool connects_from(std::uint16_t /*port*/) { return false; }
   // For the end of an error.
   virtual std::string last_lines() const { return {}; }
 };

@@ -12,6 +12,8 @@ namespace {
 constexpr std::size_t kMaxAbortedFlows = 128;
 // Only a proxy whose queue overflows loses a part of the remains.
 constexpr unsigned kMaxTimeoutsAtGap = 10;
+// Each retransmit needs an id that the dead node has not used.
+constexpr proxy::MessageId kIdsPerRetransmit = proxy::MessageId{1} << 32;
 
 }  // namespace
 
@@ -114,8 +116,13 @@ void Flows::play_remains(const Key& key, Flow& flow, raft::Time now, Added& adde
     const bool is_first = remains.sent == flow.own_ack;
     if (!is_first && (is_timeout || segment.end - flow.own_ack > window)) break;
     if (window == 0 && !is_timeout) break;
+    frame.envelope.id += kIdsPerRetransmit;
     proxy::set_carriage(frame.envelope, proxy::Carriage::retransmitted_remains);
-    due_remains_.push_back(frame);
+    if (drivers_.contains(key)) {
+      added.push_back(frame.payload);
+    } else {
+      due_remains_.push_back(frame);
+    }
     frame.envelope.carried.messages = 0;
     remains.sent = segment.end;
     flow.retransmit_at = now + kRetransmitInterval;

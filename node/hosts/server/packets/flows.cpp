@@ -79,6 +79,30 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
   return false;
 }
 
+void Flows::note_opener(const Packet& syn, bool is_driver) {
+  const Key key = syn.src == self_ ? Key{syn.dst.value, syn.src_port, syn.dst_port}
+                                   : Key{syn.src.value, syn.dst_port, syn.src_port};
+  if (is_driver) {
+    drivers_[key] = syn.src;
+  } else {
+    drivers_.erase(key);
+  }
+}
+
+proxy::Carriage Flows::carriage_of(const Packet& packet) const {
+  const auto driver = drivers_.find({packet.dst.value, packet.src_port, packet.dst_port});
+  if (!packet.tcp || driver == drivers_.end()) return proxy::Carriage::plain;
+  const bool asks = driver->second == self_ && packet.tcp->end != packet.tcp->seq;
+  return asks ? proxy::Carriage::request_of_driver : proxy::Carriage::of_driver;
+}
+
+bool Flows::is_new_syn(const Packet& packet) const {
+  if (!packet.tcp || !packet.tcp->has(Segment::kSyn) || packet.tcp->has(Segment::kAck))
+    return false;
+  const auto found = flows_.find({packet.dst.value, packet.src_port, packet.dst_port});
+  return found == flows_.end() || found->second.sent != packet.tcp->end;
+}
+
 // The kernel answers each segment outside its window with an ACK, and its rate limit on those uses
 // real time, so it is off. Two kernels may then answer each other for ever, and a link that
 // duplicates packets doubles them in each direction.
@@ -204,6 +228,9 @@ void Flows::retransmit(raft::Time now, Added& added) {
       play_remains(key, flow, now, added, /*is_timeout=*/true);
       continue;
     }
+    // No link delays a driver's SYN, so the other node is paused or its machine is down.
+    if (!flow.is_open && !flow.is_reset && drivers_.contains(key))
+      reset_own_end(key, flow, now, added);
     // The kernel drops a FIN for which it has no room, and would then wait for ever.
     if (flow.awaits_fin_ack && !flow.is_reset) reset_own_end(key, flow, now, added);
     if (!flow.waiting.empty()) {
@@ -245,6 +272,7 @@ std::size_t Flows::reset(std::uint16_t port, raft::Time now, Added& added,
   std::size_t count = 0;
   for (auto& [key, flow] : flows_) {
     if (!flow.is_open || flow.is_reset) continue;
+    if (drivers_.contains(key) && paused_peer == raft::NodeId{}) continue;
     if (port != 0 && port != key.own_port && port != key.peer_port) continue;
     if (paused_peer != raft::NodeId{}) {
       if (key.peer == paused_peer.value) reset_own_end(key, flow, now, added);

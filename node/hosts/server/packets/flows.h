@@ -19,6 +19,7 @@
 
 #include "node/hosts/server/packets/packet.h"
 #include "node/server/server.h"
+#include "proxy/wire/carriage.h"
 
 namespace node {
 
@@ -66,6 +67,14 @@ class Flows {
   std::vector<PeerBytes> take_retransmitted_remains() { return std::exchange(due_remains_, {}); }
   // Whether the kernel is to get such a segment.
   bool awaits_remains(const Packet& packet) const;
+
+  // For the SYN of each connection, at both ends: whether a driver has sent it. See
+  // proxy::Carriage::request_of_driver.
+  void note_opener(const Packet& syn, bool is_driver);
+  // Of a packet that this node sends.
+  proxy::Carriage carriage_of(const Packet& packet) const;
+  // Whether this node sends the SYN for the first time. Ask before on_sent().
+  bool is_new_syn(const Packet& packet) const;
 
   std::size_t size() const { return flows_.size(); }
   // False while retransmit() can have nothing to do.
@@ -132,6 +141,7 @@ class Flows {
   std::map<Key, Flow> flows_;
   std::deque<std::pair<Key, Flow>> aborted_;  // the last that the kernel has reset
   std::vector<PeerBytes> due_remains_;
+  std::map<Key, raft::NodeId> drivers_;  // the node whose driver has last opened such a connection
   std::map<Key, DuplicateAcks> last_acks_;  // since the last retransmit(); they outlive their flows
   std::map<std::uint64_t, std::uint32_t> incarnations_;  // the newest of each peer
 };

@@ -118,6 +118,8 @@ bool PacketForwarder::read_socket(Instant now) {
     const bool is_mirrored = book_.has_remote_drivers && packet->dst == kMirror;
     if (packet->dst.value > nodes_ && packet->dst != kClientHost && !is_mirrored) continue;
     if (is_mirrored && !is_from_server(*packet)) server_ports_.insert(packet->dst_port);
+    if (driver_connects_from_ && packet->dst.value <= nodes_ && flows_.is_new_syn(*packet))
+      flows_.note_opener(*packet, driver_connects_from_(packet->src_port));
     const bool goes_on = flows_.on_sent(*packet, bytes, true_time(now), added_);
     pass_added(now);
     if (goes_on && !(is_in_virtual_time_ && is_needless_ack(*packet, packets.subspan(i + 1))))
@@ -131,12 +133,15 @@ void PacketForwarder::forward_all(Instant now) {
   }
 }
 
-void PacketForwarder::deliver(std::string_view bytes, std::uint32_t incarnation, Instant now) {
+void PacketForwarder::deliver(std::string_view bytes, std::uint32_t incarnation, Instant now,
+                              bool is_of_driver) {
   const auto packet = parse_packet(bytes);
   if (packet && packet->dst == kMirror && book_.has_remote_drivers)
     return deliver(readdressed(bytes, ip_of(kMirror), ip_of(self_)), incarnation, now);
   if (!packet || packet->dst != self_) return;
   follow_moves(now);
+  if (packet->tcp && packet->tcp->has(Segment::kSyn) && !packet->tcp->has(Segment::kAck))
+    flows_.note_opener(*packet, is_of_driver);
   const std::optional<std::string> edited = flows_.edited_handshake(*packet, bytes);
   if (edited) bytes = *edited;
   const bool goes_on = flows_.on_received(*packet, incarnation, true_time(now), added_);
@@ -182,6 +187,10 @@ void PacketForwarder::deliver_marked(const PeerBytes& frame, Instant now) {
   if (!packet || packet->dst != self_) return;
   const proxy::Carriage carriage = proxy::carriage_of(frame.envelope);
   if (carriage == proxy::Carriage::remains) return flows_.on_remains(*packet, frame);
+  if (carriage != proxy::Carriage::retransmitted_remains) {
+    return deliver(frame.payload, static_cast<std::uint32_t>(frame.envelope.src_incarnation), now,
+                   /*is_of_driver=*/true);
+  }
   if (flows_.awaits_remains(*packet)) pass(*packet, frame.payload, now);
 }
 

@@ -49,6 +49,12 @@ class PacketForwarder {
   void watch_deliveries(ToPeer watch) { watch_ = std::move(watch); }
   void release();
 
+  // `connects_from` tells whether the node's driver is opening a connection from a port.
+  void watch_driver(std::function<bool(std::uint16_t)> connects_from) {
+    driver_connects_from_ = std::move(connects_from);
+  }
+  proxy::Carriage carriage_of(const Packet& packet) const { return flows_.carriage_of(packet); }
+
   // Readable when forward() has something to do.
   int descriptor() const { return socket_.descriptor(); }
   // Whether forward() has packets to pass on that the descriptor does not show.
@@ -56,7 +62,8 @@ class PacketForwarder {
   // Passes some waiting packets to the peers. Returns false if there were none.
   bool forward(Instant now);
   void forward_all(Instant now);
-  void deliver(std::string_view bytes, std::uint32_t incarnation, Instant now);
+  void deliver(std::string_view bytes, std::uint32_t incarnation, Instant now,
+               bool is_of_driver = false);
   // See Flows.
   void retransmit(Instant now);
   bool needs_pulse() const { return flows_.has_timers(); }
@@ -89,6 +96,7 @@ class PacketForwarder {
   std::uint64_t nodes_;
   ToPeer to_peer_;
   ToPeer watch_;
+  std::function<bool(std::uint16_t)> driver_connects_from_;
   std::vector<std::string> unreleased_;
   std::vector<std::string> deferred_;  // for peers
   bool is_deferring_ = false;
