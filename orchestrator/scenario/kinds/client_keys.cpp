@@ -20,6 +20,7 @@ using YamlKind = YamlNode::Kind;
 
 constexpr std::size_t kMaxRequestText = 4096;
 constexpr std::array kClientProtocols{"http", "grpc", "redis", "line", "frame", "command"};
+constexpr std::array kReplyConditions{"ok", "refused", "missing", "mismatch", "unchanged"};
 
 std::string quoted_for_json(std::string_view text) {
   std::string line;
@@ -28,12 +29,29 @@ std::string quoted_for_json(std::string_view text) {
   return line.substr(begin, line.rfind('}') - begin);
 }
 
-// Within a body, each value has the type that YAML gives it. Elsewhere only null, true, false and
-// whole numbers do, so that a word of a command or a text of a reply keeps its spelling.
-std::string json_of_yaml(const YamlNode& node, bool is_in_body = false) {
+// Where a value stands decides how much of YAML's typing applies to it.
+enum class Place : std::uint8_t {
+  word,       // null, true, false and whole numbers, so that a command keeps its spelling
+  condition,  // also the other spellings of true and false
+  body,       // all of it
+};
+
+Place place_of(const YamlNode& node, Place outer) {
+  if (outer == Place::body) return outer;
+  if (outer == Place::condition) return node.key == "$text" ? Place::word : outer;
+  if (node.kind == YamlKind::scalar) return outer;
+  if (node.key == "body" || node.key == "line" || node.key == "frame") return Place::body;
+  return std::ranges::contains(kReplyConditions, node.key) ? Place::condition : outer;
+}
+
+std::string json_of_yaml(const YamlNode& node, Place outer = Place::word) {
+  const Place place = place_of(node, outer);
   if (node.kind == YamlKind::nothing) return "null";
-  if (node.kind == YamlKind::scalar && is_in_body && !node.quoted)
+  if (node.kind == YamlKind::scalar && place == Place::body && !node.quoted)
     return json_of_plain_scalar(node.text).value_or(quoted_for_json(node.text));
+  if (node.kind == YamlKind::scalar && place == Place::condition && !node.quoted) {
+    if (const std::optional<bool> flag = plain_boolean(node.text)) return *flag ? "true" : "false";
+  }
   if (node.kind == YamlKind::scalar) {
     const std::string_view digits = std::string_view(node.text).substr(node.text.starts_with('-'));
     const bool is_number = !digits.empty() && digits.size() < 19 &&
@@ -42,11 +60,10 @@ std::string json_of_yaml(const YamlNode& node, bool is_in_body = false) {
     const bool is_typed = is_number || node.text == "true" || node.text == "false";
     return is_typed && !node.quoted ? node.text : quoted_for_json(node.text);
   }
-  is_in_body = is_in_body || node.key == "body" || node.key == "line" || node.key == "frame";
   std::vector<std::string> parts;
   for (const YamlNode& child : node.children)
     parts.push_back((node.kind == YamlKind::map ? quoted_for_json(child.key) + ':' : "") +
-                    json_of_yaml(child, is_in_body));
+                    json_of_yaml(child, place));
   const std::string_view brackets = node.kind == YamlKind::map ? "{}" : "[]";
   return fmt::format("{}{}{}", brackets[0], fmt::join(parts, ","), brackets[1]);
 }
@@ -105,6 +122,16 @@ bool writes_have_ids(const YamlNode& client) {
   });
 }
 
+// The whole text of a reply is never a boolean, so `$text: NO` is clear.
+void refuse_old_booleans(const YamlNode& node, Reading& reading) {
+  for (const YamlNode& child : node.children) {
+    if (child.key == "$text") continue;
+    if (child.kind == YamlKind::scalar && !child.quoted && is_old_boolean(child.text))
+      reading.fail(child.at, advice_on_old_boolean(child.text));
+    refuse_old_booleans(child, reading);
+  }
+}
+
 Value body_value() {
   const auto is_body = [](const YamlNode& node) {
     return node.kind != YamlKind::nothing && !has_bare_placeholder(node);
@@ -113,16 +140,18 @@ Value body_value() {
   return followed_by(form, [](const YamlNode& node, Reading& reading) {
     if (has_number_beyond_json(node))
       reading.fail(node.at, "a number in a request must be finite; a text needs quotes");
+    refuse_old_booleans(node, reading);
   });
 }
 
 Value condition_value() {
-  return of_form("a map from fields of the reply to values, or a list of such maps",
-                 [](const YamlNode& node) {
-                   return is_map_of_values(node) ||
-                          (node.kind == YamlKind::sequence && !node.children.empty() &&
-                           std::ranges::all_of(node.children, is_map_of_values));
-                 });
+  const auto is_condition = [](const YamlNode& node) {
+    return is_map_of_values(node) || (node.kind == YamlKind::sequence && !node.children.empty() &&
+                                      std::ranges::all_of(node.children, is_map_of_values));
+  };
+  return followed_by(
+      of_form("a map from fields of the reply to values, or a list of such maps", is_condition),
+      refuse_old_booleans);
 }
 
 // The client reads it from its own copy of the key.
@@ -146,7 +175,7 @@ void reply_fields(Form& f, std::string_view name) {
                                        (is_map_of_values(node) && node.children.size() == 1 &&
                                         std::ranges::count(node.children[0].text, '*') == 1);
                               }));
-  for (const char* key : {"ok", "refused", "missing", "mismatch", "unchanged"})
+  for (const char* key : kReplyConditions)
     f.optional(key, condition_value());
   f.optional("leader", of_form("a field of the reply, or a list of them", [](const YamlNode& node) {
                return is_text(node) || is_list_of_texts(node);

@@ -41,10 +41,26 @@ std::optional<std::string> json_of_decimal(std::string_view text) {
 
 }  // namespace
 
+std::optional<bool> plain_boolean(std::string_view text) {
+  if (text == "true" || text == "True" || text == "TRUE") return true;
+  if (text == "false" || text == "False" || text == "FALSE") return false;
+  return std::nullopt;
+}
+
+bool is_old_boolean(std::string_view text) {
+  constexpr std::array<std::string_view, 12> kWords{"yes", "Yes", "YES", "no",  "No",  "NO",
+                                                    "on",  "On",  "ON",  "off", "Off", "OFF"};
+  return std::ranges::contains(kWords, text);
+}
+
+std::string advice_on_old_boolean(std::string_view text) {
+  return fmt::format(R"('{0}' may be a boolean or a text: write true or false, or "{0}" in quotes)",
+                     text);
+}
+
 std::optional<std::string> json_of_plain_scalar(std::string_view text) {
   constexpr int kOctal = 8;
-  if (text == "true" || text == "True" || text == "TRUE") return "true";
-  if (text == "false" || text == "False" || text == "FALSE") return "false";
+  if (const std::optional<bool> flag = plain_boolean(text)) return *flag ? "true" : "false";
   if (!text.starts_with("0x") && !text.starts_with("0o")) return json_of_decimal(text);
   const auto number = squall::parse_number<std::uint64_t>(
       text.substr(2), text.starts_with("0x") ? squall::kHexadecimal : kOctal);

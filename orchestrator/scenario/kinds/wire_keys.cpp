@@ -8,6 +8,7 @@
 #include "orchestrator/catalog/shared_rules.h"
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
+#include "orchestrator/scenario/kinds/typed_scalar.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/text_check.h"
 #include "orchestrator/scenario/values.h"
@@ -45,6 +46,14 @@ Value mapping_value(node::RpcSpec::Mapping& mapping) {
     texts_by_key(mapping[type.key], "a map from fields to the server's names",
                  {roles.begin(), roles.end()})
         .read(type, reading);
+    for (const YamlNode& role : type.children) {
+      const bool takes_constant =
+          role.key == "success" || role.key == "done" || role.key == "pre_vote";
+      if (!takes_constant || role.quoted) continue;
+      if (is_old_boolean(role.text)) reading.fail(role.at, advice_on_old_boolean(role.text));
+      if (const std::optional<bool> flag = plain_boolean(role.text))
+        mapping[type.key][role.key] = *flag ? "true" : "false";
+    }
   };
   static constexpr auto kTypes = words_of(node::WireType{});
   // The last two are those of etcd's read index, which no mapping can express.

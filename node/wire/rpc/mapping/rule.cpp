@@ -2,6 +2,7 @@
 #include "node/wire/rpc/mapping/rule.h"
 
 #include <algorithm>
+#include <ranges>
 #include <span>
 
 #include <fmt/format.h>
@@ -92,11 +93,19 @@ bool Selector::holds(const Tree& body) const {
   const Tree* field = is_mapped() ? body.find(path) : nullptr;
   const bool is_zero = field == nullptr || field->is_zero();
   if (!compared_with) return !is_zero;
-  const auto is_listed = [this](const std::string& value) {
-    return ('|' + *compared_with + '|').contains('|' + value + '|');
+  const auto lists = [this](std::initializer_list<std::string_view> words) {
+    return std::ranges::any_of(std::views::split(*compared_with, '|'), [words](const auto& value) {
+      return std::ranges::contains(words, std::string_view(value));
+    });
   };
-  return (is_zero ? is_listed("0") || is_listed("false") || is_listed("null")
-                  : is_listed(field->shown())) != is_negated;
+  // YAML has several spellings of its constants. Those that are common words fit only a flag.
+  const bool is_flag = field != nullptr && field->kind == Tree::Kind::flag;
+  const bool is_listed =
+      is_zero   ? lists({"0", "false", "False", "FALSE", "null", "Null", "NULL", "~"}) ||
+                      (is_flag && lists({"no", "No", "NO", "off", "Off", "OFF"}))
+      : is_flag ? lists({"true", "True", "TRUE", "yes", "Yes", "YES", "on", "On", "ON"})
+                : lists({field->shown()});
+  return is_listed != is_negated;
 }
 
 CallRule::CallRule(WireType its_type, const Roles& roles) : type(its_type) {
