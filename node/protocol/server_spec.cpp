@@ -20,7 +20,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerRecovery, setup, flags)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ForbiddenOutput, text, is_assertion, explained_by)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PlannedExit, exit_code, text)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StartAs, is_outsider, recovery, members)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ConfirmedReplies, remarks, stated, denials)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ConfirmedReplies, remarks, stated, denials, candidates)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RpcSpec, framing, prefix, length_counts, encoding, messages,
                                    call_field, id_field, ignore, mapping, schema, confirmed)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WireSpec, port, protocol, decoder, first_byte, log_files,

@@ -75,6 +75,9 @@ struct ConfirmedReplies {
   std::set<std::string> remarks{};  // the paths of the flags and texts that any of them had set
   std::set<std::string> stated{};   // the types of reply whose `success` the kind itself maps
   std::set<std::string> denials{};  // the words of replies that certainly said no
+  // The fields of a vote's reply that name a candidate, each with the field of the request that has
+  // the same name or number. That is empty if there is none.
+  std::map<std::string, std::string> candidates{};
 
   friend bool operator==(const ConfirmedReplies&, const ConfirmedReplies&) = default;
 };

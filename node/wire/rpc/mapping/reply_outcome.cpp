@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "node/wire/rpc/mapping/chosen_candidate.h"
 #include "raft/assert.h"
 
 namespace node::rpc {
@@ -29,30 +30,37 @@ bool is_unknown_word(const Selector& success, const Tree& body, const ConfirmedR
   return yes_or_no_in(field->text) != YesOrNo::no && std::ranges::none_of(kReasons, is_reason);
 }
 
-// The field by which a request names its sender. Null if it has none.
-const Tree* candidate_in(const Tree& request) {
-  const std::vector<NamedValue> fields = fields_of(request);
-  for (const std::string_view start : {"cand", "from", "src", "source", "sender", "node", "id"}) {
-    const auto found = std::ranges::find_if(fields, [start](const NamedValue& one) {
-      return letters_of(leaf_of(one.path)).starts_with(start) && !raft_name_of(one.path);
-    });
-    if (found != fields.end()) return found->value;
-  }
-  return nullptr;
-}
-
-// Nothing unless the reply names the node that has the vote, in place of a flag.
-std::optional<ReplyOutcome> outcome_by_name(const CallRule& rule, const Call& reply,
-                                            std::int64_t asked_in) {
+// Whether `success` is a field that names the node that has the vote, in place of a flag.
+bool names_candidate(const CallRule& rule, const Tree* chosen, const ConfirmedReplies& confirmed) {
   const bool is_vote =
       rule.type == WireType::request_vote_reply || rule.type == WireType::pre_vote_reply;
-  if (!is_vote || rule.success.compared_with || !names_the_chosen(rule.success.path))
-    return std::nullopt;
+  // `voted_for != -1` says only that somebody has the vote.
+  const bool lists_yes = rule.success.compared_with && !rule.success.is_negated;
+  if (!is_vote || lists_yes || (chosen != nullptr && chosen->kind == Tree::Kind::flag))
+    return false;
+  if (confirmed.candidates.contains(rule.success.path)) return true;
+  // `vote` may also be a bit, a code, or a word that the mapping compares.
+  const bool is_name =
+      chosen != nullptr && chosen->kind == Tree::Kind::text && !rule.success.compared_with;
+  const bool may_be_flag = letters_of(leaf_of(rule.success.path)) == "vote" && !is_name;
+  return names_the_chosen(rule.success.path) && !may_be_flag;
+}
+
+// Nothing unless the reply names the node that has the vote.
+std::optional<ReplyOutcome> outcome_by_name(const CallRule& rule, const Call& reply,
+                                            std::int64_t asked_in,
+                                            const ConfirmedReplies& confirmed) {
+  static const Tree kOmittedZero = Tree::of_number(0);
   const Tree* chosen = reply.body.find(rule.success.path);
-  const bool may_be_flag = letters_of(leaf_of(rule.success.path)) == "vote" &&
-                           (chosen == nullptr || chosen->kind != Tree::Kind::text);
-  if (may_be_flag || (chosen != nullptr && chosen->kind == Tree::Kind::flag)) return std::nullopt;
-  const Tree* candidate = reply.request ? candidate_in(reply.request->body) : nullptr;
+  if (!names_candidate(rule, chosen, confirmed)) return std::nullopt;
+  const Tree* candidate = nullptr;
+  const auto tested = confirmed.candidates.find(rule.success.path);
+  if (reply.request && tested == confirmed.candidates.end()) {
+    candidate = candidate_in(reply.request->body).value;
+  } else if (reply.request && !tested->second.empty()) {
+    candidate = reply.request->body.find(tested->second);
+    if (candidate == nullptr) candidate = &kOmittedZero;
+  }
   const std::int64_t answered_in = rule.term.number(reply.body);
   if (asked_in == 0) return ReplyOutcome::unclear;
   // A reply with a later term speaks of another election.
@@ -62,7 +70,8 @@ std::optional<ReplyOutcome> outcome_by_name(const CallRule& rule, const Call& re
   if (is_real_vote && answered_in > 0 && answered_in < asked_in) return ReplyOutcome::no;
   if (candidate == nullptr) return ReplyOutcome::unclear;
   const bool is_omitted_zero = chosen == nullptr && candidate->is_zero();
-  if (is_omitted_zero) return ReplyOutcome::unclear;
+  const bool is_named_otherwise = chosen != nullptr && chosen->integer() && !candidate->integer();
+  if (is_omitted_zero || is_named_otherwise) return ReplyOutcome::unclear;
   return chosen != nullptr && chosen->shown() == candidate->shown() ? ReplyOutcome::yes
                                                                     : ReplyOutcome::no;
 }
@@ -83,7 +92,8 @@ ReplyOutcome outcome_of(const CallRule& rule, const Call& reply, std::int64_t as
   RAFT_ASSERT(is_reply(rule.type) && reply.body.kind != Tree::Kind::null);
   const Selector& success = rule.success;
   const Tree& body = reply.body;
-  if (const auto by_name = reply.is_error ? std::nullopt : outcome_by_name(rule, reply, asked_in))
+  if (const auto by_name =
+          reply.is_error ? std::nullopt : outcome_by_name(rule, reply, asked_in, confirmed))
     return *by_name;
   if (success.is_mapped() && states_yes(success, body))
     return reply.is_error ? ReplyOutcome::unclear : ReplyOutcome::yes;

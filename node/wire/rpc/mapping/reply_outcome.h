@@ -12,6 +12,7 @@
 //   state == OK        {term: 3, state: "DENIED"}                no
 //   state == OK        {term: 3, state: "DUPLICATE"}             unclear, unless the kind maps it
 //   voted_for          {term: 3, voted_for: "n2"}                yes to n2, and no to any other
+//   vote               {term: 3, vote: 2}                        see chosen_candidate.h
 #pragma once
 
 #include <set>

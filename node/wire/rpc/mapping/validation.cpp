@@ -2,12 +2,15 @@
 #include "node/wire/rpc/mapping/validation.h"
 
 #include <algorithm>
+#include <map>
+#include <ranges>
 #include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "node/wire/rpc/mapping/call_types.h"
+#include "node/wire/rpc/mapping/chosen_candidate.h"
 #include "node/wire/rpc/mapping/guess.h"
 #include "node/wire/rpc/mapping/reply_outcome.h"
 #include "raft/assert.h"
@@ -131,6 +134,7 @@ class Examiner {
     fit_terms();
     test_terms();
     test_kinds_of_votes();
+    find_chosen_candidate();
     demand_reply(request_vote);
     test_outcomes(request_vote_reply, "No vote was granted, and yet a leader was elected.");
     test_outcomes(append_entries_reply, "Most appends were rejected in a run without faults.");
@@ -242,8 +246,32 @@ class Examiner {
     return {};
   }
 
+  void find_chosen_candidate() {
+    if (!rules_.contains(request_vote) || !rules_.contains(request_vote_reply)) return;
+    const Selector& term = rules_.at(request_vote).term;
+    const Selector& success = rules_.at(request_vote_reply).success;
+    if (!success.is_mapped() || success.is_constant()) return;
+    std::set<std::pair<raft::NodeId, std::int64_t>> reigns;
+    for (const Seen& one : seen({append_entries, heartbeat}))
+      if (one.observed.is_sent) reigns.emplace(one.observed.node, one.term);
+    std::map<std::int64_t, WonElection> won;
+    for (const Seen& reply : seen({request_vote_reply})) {
+      const auto& request = reply.observed.call.request;
+      if (reply.observed.is_sent || !request) continue;
+      const std::int64_t asked_in = term.number(request->body);
+      if (!reigns.contains({reply.observed.node, asked_in})) continue;
+      won[asked_in].request = &request->body;
+      won[asked_in].answers.push_back(id_at(reply.body, success.path));
+    }
+    const auto elections = std::views::values(won) | std::ranges::to<std::vector>();
+    if (const auto path = candidate_path(elections, success.path, term.path))
+      trial_.spec.confirmed.candidates[success.path] = *path;
+  }
+
   void test_outcomes(WireType type, const std::string& contradiction) {
     const std::vector<Seen> replies = seen({type});
+    // A vote for node 0 is no zero.
+    if (type == request_vote_reply && !trial_.spec.confirmed.candidates.empty()) return;
     const auto successes = std::ranges::count_if(
         replies, [](const Seen& reply) { return reply.rule.success.holds(reply.body); });
     // A follower that joins late may reject many appends, but not the last one.
