@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "raft/assert.h"
+
 namespace replay::wire {
 
 using node::WireType;
@@ -81,6 +83,8 @@ void Server::show_sent(raft::NodeId self, const evidence::OnWire& wire, Effect& 
     shown.role = is_pre_vote ? raft::Role::pre_candidate : raft::Role::candidate;
     if (!is_pre_vote) shown.voted_for = self;
     shown.leader = {};
+    // A candidate names its last entry, which shows a snapshot as well as an append does.
+    if (snapshot_ && has_answered_snapshot_ && end_of(message) >= snapshot_) show_installed(effect);
     shown.last = end_of(message).value_or(shown.last);
   } else if (message.replicates()) {
     shown.role = raft::Role::leader;
@@ -102,21 +106,31 @@ void Server::show_answer(const evidence::OnWire& wire, Effect& effect) {
   shown.enter(offer_.term);
   shown.role = raft::Role::follower;
   shown.leader = offer_.leader;
-  if (reply.likely_accepts()) show_acknowledged(reply, effect);
+  if (reply.likely_accepts()) return show_acknowledged(reply, effect);
+  if (reply.success == false) silence_.restart();
+}
+
+void Server::show_installed(Effect& effect) {
+  RAFT_ASSERT(snapshot_.has_value());
+  effect.installed = std::exchange(snapshot_, std::nullopt);
+  has_answered_snapshot_ = false;
+  shown.last = *effect.installed;
+  shown.matched = std::max(shown.matched, shown.last.index);
 }
 
 void Server::show_acknowledged(const node::WireMessage& reply, Effect& effect) {
+  // A server that drops a snapshot may answer it all the same: see snapshot_silence.h.
+  if (reply.type == WireType::install_snapshot_reply && snapshot_) {
+    const bool answers_last_chunk = !reply.log_index || *reply.log_index >= snapshot_->index;
+    has_answered_snapshot_ = has_answered_snapshot_ || answers_last_chunk;
+    silence_.restart();
+    return;
+  }
   // A reply without an index most likely answers the latest message of its type.
   const std::uint64_t latest = reply.type == WireType::heartbeat_reply ? 0 : offer_.end.index;
-  const bool answers_snapshot = reply.type == WireType::install_snapshot_reply && snapshot_;
-  const std::uint64_t index =
-      reply.log_index.value_or(answers_snapshot ? snapshot_->index : latest);
-  // Some servers answer a snapshot like an append, and some only the appends after it.
-  if (snapshot_ && index >= snapshot_->index && (index > 0 || answers_snapshot)) {
-    effect.installed = std::exchange(snapshot_, std::nullopt);
-    shown.last = *effect.installed;
-  }
+  const std::uint64_t index = reply.log_index.value_or(latest);
   if (index == 0) return;
+  if (snapshot_ && index >= snapshot_->index) show_installed(effect);
   const Position held =
       index == offer_.end.index ? offer_.end : Position{offer_.log.last_up_to(index).term, index};
   const std::optional<Position> conflict = offer_.log.conflict_with(shown.last);
@@ -145,16 +159,26 @@ void Server::show_received(const evidence::OnWire& wire, Effect& effect) {
   if (message.term > offer_.term) offer_ = {message.term, wire.peer, {}, {}};
   offer_.log.add(message);
   if (const auto end = end_of(message); end && end->index > 0) offer_.end = *end;
+  const bool follows_snapshot =
+      snapshot_ && has_answered_snapshot_ && message.log_index >= snapshot_->index;
   const bool continues_log = !message.entries.empty() && message.log_index <= shown.last.index;
-  if (continues_log) snapshot_.reset();  // the leader sends the entries after all
+  if (continues_log && !follows_snapshot) snapshot_.reset();  // the leader sends entries after all
   if (message.type == WireType::install_snapshot) show_snapshot(wire, effect);
+  if (message.type == WireType::heartbeat) show_heartbeat(message, effect);
+}
+
+void Server::show_heartbeat(const node::WireMessage& heartbeat, Effect& effect) {
+  if (snapshot_ && has_answered_snapshot_ && silence_.on_heartbeat(heartbeat))
+    show_installed(effect);
 }
 
 // A snapshot may come in several messages, but a new connection begins it again.
 void Server::show_snapshot(const evidence::OnWire& wire, Effect& effect) {
   const Position end = end_of(wire.message).value_or(Position{});
   if (wire.message.log_index && end <= shown.last) return;  // the server ignores it
-  effect.begins_snapshot = snapshot_connection_ != wire.connection || snapshot_ != end;
+  effect.begins_snapshot =
+      snapshot_connection_ != wire.connection || snapshot_ != end || has_answered_snapshot_;
+  has_answered_snapshot_ = false;
   snapshot_connection_ = wire.connection;
   snapshot_ = end;
 }

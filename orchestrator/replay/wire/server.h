@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 
+#include "node/protocol/snapshot_silence.h"
 #include "orchestrator/replay/wire/membership.h"
 
 namespace replay::wire {
@@ -67,7 +68,7 @@ class Server {
     bool takes_office = false;  // it is the first such message
     std::uint64_t commit_before = 0;
     bool begins_snapshot = false;       // that the server needs
-    std::optional<Position> installed;  // the last entry of a snapshot that it acknowledges
+    std::optional<Position> installed;  // the last entry of a snapshot after which appends resume
     bool replaces_entries = false;  // it acknowledges entries that conflict with its earlier ones
   };
 
@@ -101,8 +102,10 @@ class Server {
   void show_sent(raft::NodeId self, const evidence::OnWire& wire, Effect& effect);
   void show_answer(const evidence::OnWire& wire, Effect& effect);
   void show_acknowledged(const node::WireMessage& reply, Effect& effect);
+  void show_installed(Effect& effect);
   void show_received(const evidence::OnWire& wire, Effect& effect);
   void show_snapshot(const evidence::OnWire& wire, Effect& effect);
+  void show_heartbeat(const node::WireMessage& heartbeat, Effect& effect);
   void bound_by_sent(raft::NodeId self, const evidence::OnWire& wire, Effect& effect);
   void bound_by_received(const evidence::OnWire& wire, evidence::Where where);
   Candidacy* candidacy_in(std::uint64_t term, raft::NodeId self);
@@ -110,6 +113,8 @@ class Server {
   Offer offer_;
   std::optional<Position> snapshot_;  // that is arriving
   std::uint32_t snapshot_connection_ = 0;
+  bool has_answered_snapshot_ = false;
+  node::SnapshotSilence silence_;  // since that answer
 };
 
 }  // namespace replay::wire
