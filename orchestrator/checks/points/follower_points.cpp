@@ -20,6 +20,12 @@ void FollowerPoints::on_step(const Step& step, PointCounts& reached) {
     has_late_append_ = false;
     to_show_ = committed_at_restart_ = step.before.commit_index;
   }
+  if (step.installed) {
+    has_installed_ = true;
+    ++reached[Point::snapshot_installed];
+    if (step.installed->index > 0 && step.before.last.index >= step.installed->index)
+      ++reached[Point::snapshot_over_conflict];
+  }
   look_for_kept_log(step, reached);
   if (step.wire.is_sent && message.type == WireType::request_vote &&
       std::exchange(has_late_append_, false))
@@ -108,11 +114,6 @@ void FollowerPoints::on_answer(const Step& step, PointCounts& reached) {
   if (step.replaces_entries) ++reached[Point::conflict_replaced];
   if (step.replaces_entries && step.before.last.index > now.last.index)
     ++reached[Point::conflict_longer_tail];
-  if (!step.installed) return;
-  has_installed_ = true;
-  ++reached[Point::snapshot_installed];
-  if (step.installed->index > 0 && step.before.last.index >= step.installed->index)
-    ++reached[Point::snapshot_over_conflict];
 }
 
 // A restarted server shows its log when it asks for votes, or accepts entries that follow it. It
