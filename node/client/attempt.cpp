@@ -34,8 +34,7 @@ class SocketAttempt final : public Attempt {
  public:
   SocketAttempt(const RequestTemplates& client, Sockets& sockets, const Request& request,
                 std::optional<std::uint16_t> reply_port)
-      : client_(client),
-        sockets_(sockets),
+      : sockets_(sockets),
         protocol_(request.protocol),
         socket_(sockets.open()),
         exchange_(exchange_for(request.protocol, client)),
@@ -96,8 +95,6 @@ class SocketAttempt final : public Attempt {
   }
 
   void reuse_for(const Request& request) override {
-    // Only HTTP/2 has state that outlives a request.
-    if (protocol_ != Request::Protocol::grpc) exchange_ = exchange_for(protocol_, client_);
     has_sent_ = false;
     exchange_->begin(request);
     send_output();
@@ -120,7 +117,6 @@ class SocketAttempt final : public Attempt {
     unsent_.erase(0, static_cast<std::size_t>(size));
   }
 
-  const RequestTemplates& client_;
   Sockets& sockets_;
   const Request::Protocol protocol_;
   Descriptor socket_;

@@ -15,11 +15,6 @@ namespace node::client {
 
 class Attempt {
  public:
-  // Nothing has reached the server.
-  struct Unsent : std::runtime_error {
-    using std::runtime_error::runtime_error;
-  };
-
   virtual ~Attempt() = default;
 
   // Its descriptors; -1 where it has none.

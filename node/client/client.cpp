@@ -3,31 +3,16 @@
 
 #include <algorithm>
 
-#include <sys/socket.h>
-
 namespace node::client {
 namespace {
 
 constexpr std::array<pollfd, 2> kNoWaits{{{-1, 0, 0}, {-1, 0, 0}}};
-
-// Whether the protocol has exactly one reply for each request.
-bool pairs_replies(const Tree& described) {
-  return described.find("http") != nullptr || described.find("grpc") != nullptr;
-}
-
-bool has_unread_bytes(int socket) {
-  char byte = 0;
-  return ::recv(socket, &byte, sizeof byte, MSG_PEEK) > 0;
-}
+constexpr std::size_t kMaxIdleConnections = 4;
 
 }  // namespace
 
 Client::Client(const Config& config, Sockets& sockets)
-    : client_(config),
-      sockets_(sockets),
-      is_survey_(config.is_survey()),
-      shapes_(config.samples),
-      keeps_connections_(shapes_.first(kKeptConnection, Meaning::refuted) != nullptr) {}
+    : client_(config), sockets_(sockets), is_survey_(config.is_survey()), shapes_(config.samples) {}
 
 void Client::on_line(std::string_view text, Time now) {
   now_ = now;
@@ -47,15 +32,14 @@ std::vector<pollfd> Client::waits() const {
   std::vector<pollfd> all;
   for (const Open& one : open_)
     all.append_range(one.begins_at ? kNoWaits : one.attempt->waits());
-  for (const Idle& idle : idle_)
-    all.push_back(idle.attempt->waits()[0]);
-  if (trial_) all.push_back(trial_->waits()[0]);
+  for (const auto& idle : idle_)
+    all.push_back(idle->waits()[0]);
   return all;
 }
 
 std::optional<Client::Time> Client::deadline() const {
-  if (open_.empty() && !trial_) return std::nullopt;
-  Time next = trial_ ? trial_->deadline() : Time::max();
+  if (open_.empty()) return std::nullopt;
+  Time next = Time::max();
   for (const Open& one : open_)
     next = std::min({next, one.deadline, one.begins_at.value_or(next)});
   return next;
@@ -65,21 +49,15 @@ void Client::advance(const std::vector<pollfd>& polled, Time now) {
   now_ = now;
   const auto is_ready = [&polled](std::size_t at) { return polled.at(at).revents != 0; };
   const std::size_t first_idle = kNoWaits.size() * open_.size();
-  if (trial_) advance_trial(is_ready(first_idle + idle_.size()));
   // The server has closed such a connection, or announces that.
-  for (std::size_t at = idle_.size(); at-- > 0;) {
-    if (!is_ready(first_idle + at)) continue;
-    if (!idle_[at].pairs_replies && has_unread_bytes(polled[first_idle + at].fd))
-      reuse_.on_unasked_reply();
-    idle_.erase(idle_.begin() + static_cast<std::ptrdiff_t>(at));
-  }
-  std::erase_if(idle_, [this](const Idle& idle) { return !reuse_.allows_more(idle.requests); });
+  for (std::size_t at = idle_.size(); at-- > 0;)
+    if (is_ready(first_idle + at)) idle_.erase(idle_.begin() + static_cast<std::ptrdiff_t>(at));
   std::size_t at = 0;
   for (Open& one : open_) {
     if (is_ready(at) || is_ready(at + 1)) advance(one);
     if (one.begins_at && now >= *one.begins_at) begin(one);
     if (one.operation.described() != nullptr && now >= one.deadline)
-      lose(one, "no reply within the client's `timeout`");
+      one.operation.on_lost("no reply within the client's `timeout`");
     at += kNoWaits.size();
   }
   for (auto one = open_.begin(); one != open_.end();)
@@ -92,23 +70,20 @@ std::int64_t Client::next_id() {
   return 1000 * last_tick_ + node_number_;
 }
 
-void Client::lose(Open& one, const char* cause) {
-  // gRPC announces the end of a connection.
-  const Tree* described = one.operation.described();
-  if (described != nullptr && described->find("grpc") == nullptr)
-    reuse_.on_unanswered(one.requests);
-  std::erase_if(idle_, [this](const Idle& idle) { return !reuse_.allows_more(idle.requests); });
-  one.operation.on_lost(cause);
-}
-
 template <class Work>
 void Client::guarded(Open& one, const Work& work) {
   try {
     work();
-  } catch (const Attempt::Unsent& error) {
+  } catch (const Unsent& error) {
+    // The server was closing the connection, which says nothing about a new one.
+    if (one.has_old_connection) {
+      one.attempt.reset();
+      one.begins_at = now_;
+      return;
+    }
     one.operation.on_unsent(error.what());
   } catch (const std::runtime_error& error) {
-    lose(one, error.what());
+    one.operation.on_lost(error.what());
   }
 }
 
@@ -120,7 +95,7 @@ void Client::begin(Open& one) {
   constexpr std::uint16_t kReplyPorts = 10'000;
   const Tree* described = one.operation.described();
   one.begins_at.reset();
-  one.requests = 1;
+  one.has_old_connection = false;
   if (described == nullptr) return;
   const Tree* shared_id = one.operation.request_id();
   one.operation.values()["id"] =
@@ -132,45 +107,18 @@ void Client::begin(Open& one) {
     one.operation.values()["reply_port"] = Tree::of_number(*reply_port);
   }
   guarded(one, [&] {
-    const Request request =
-        client_.request(*described, one.operation.values(), connection_of(*described));
-    const auto idle = std::ranges::find_if(
-        idle_, [&](const Idle& kept) { return kept.attempt->can_take(request); });
+    const Request request = client_.request(*described, one.operation.values());
+    const auto idle =
+        std::ranges::find_if(idle_, [&](const auto& kept) { return kept->can_take(request); });
     if (idle == idle_.end() || reply_port) {
       one.attempt = begin_attempt(client_, sockets_, request, reply_port);
       return;
     }
-    one.attempt = std::move(idle->attempt);
-    one.requests += idle->requests;
+    one.attempt = std::move(*idle);
+    one.has_old_connection = true;
     idle_.erase(idle);
     one.attempt->reuse_for(request);
   });
-}
-
-// The trial has shown only what the port of reads does.
-Connection Client::connection_of(const Tree& described) const {
-  const bool is_tried =
-      keeps_connections_ && client_.port_of(described) == client_.port_of(*client_.find("read"));
-  const bool is_kept =
-      described.find("grpc") != nullptr || (is_tried && !is_answered_by_call(described));
-  return is_kept ? Connection::kept : Connection::closed;
-}
-
-void Client::begin_trial() {
-  const Tree& read = *client_.find("read");
-  if (shapes_.first("write", Meaning::done) == nullptr || read.find("grpc") != nullptr ||
-      read.find("command") != nullptr || is_answered_by_call(read))
-    return;
-  if (trial_.emplace(client_, sockets_, now_).state() != ConnectionTrial::State::open)
-    trial_.reset();
-}
-
-void Client::advance_trial(bool is_ready) {
-  ConnectionTrial& trial = trial_.value();
-  trial.advance(is_ready, now_);
-  if (trial.state() == ConnectionTrial::State::passed)
-    report({std::string(kKeptConnection), Meaning::refuted, Reply(false, {}, ""), {}});
-  if (trial.state() != ConnectionTrial::State::open) trial_.reset();
 }
 
 void Client::report(const ReplyShapes::Sample& sample) {
@@ -181,16 +129,10 @@ void Client::advance(Open& one) {
   guarded(one, [&] {
     const std::optional<Reply> reply = one.attempt->advance();
     if (!reply) return;
-    const Tree& described = *one.operation.described();
     const bool was_probing = one.operation.is_probing();
-    one.operation.on_reply(*reply, one.requests > 1 && !pairs_replies(described));
-    if (one.operation.has_got_notice()) reuse_.on_unasked_reply();
-    // Otherwise the true reply may still come, and would pass for that of the next request.
-    const bool is_answered = pairs_replies(described) || one.operation.has_understood_reply();
-    if (connection_of(described) == Connection::kept && is_answered && one.attempt->is_reusable() &&
-        reuse_.allows_more(one.requests) && idle_.size() < kMaxIdleConnections)
-      idle_.push_back({std::move(one.attempt), one.requests, pairs_replies(described)});
-    if (was_probing && !one.operation.is_probing()) begin_trial();
+    one.operation.on_reply(*reply);
+    if (one.attempt->is_reusable() && idle_.size() < kMaxIdleConnections)
+      idle_.push_back(std::move(one.attempt));
     const std::chrono::milliseconds pause = one.operation.pause();
     if (was_probing) one.deadline = now_ + pause + client_.timeout();  // each request's own
     if (pause.count() == 0 || one.operation.described() == nullptr) return begin(one);

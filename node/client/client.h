@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // The driver of a kind with the key `client`. It never blocks, and has no clock. In real time it
 // runs in squall-client. The simulator calls it directly, unless a request is a command.
+//
+// Each request has a connection of its own, except in gRPC. Only HTTP/2 says which request a reply
+// answers, and which requests a closing server has not processed. On any other reused connection,
+// a repeated reply could pass for the next one, and a write could meet the server's idle timeout.
 #pragma once
 
 #include <list>
 #include <utility>
 
 #include "node/client/attempt.h"
-#include "node/client/connection_trial.h"
 #include "node/client/operation.h"
 
 namespace node::client {
@@ -43,22 +46,13 @@ class Client {
     Time deadline;
     std::unique_ptr<Attempt> attempt{};
     std::optional<Time> begins_at{};  // its next request, after a pause
-    std::size_t requests = 0;         // that its connection has carried
-  };
-  struct Idle {
-    std::unique_ptr<Attempt> attempt;
-    std::size_t requests;
-    bool pairs_replies;  // its protocol
+    bool has_old_connection = false;
   };
 
   std::int64_t next_id();
-  void lose(Open& one, const char* cause);
   template <class Work>
   void guarded(Open& one, const Work& work);
   void begin(Open& one);
-  Connection connection_of(const Tree& described) const;
-  void begin_trial();
-  void advance_trial(bool is_ready);
   void report(const ReplyShapes::Sample& sample);
   void advance(Open& one);
   // Returns whether it has its answer.
@@ -68,15 +62,12 @@ class Client {
   Sockets& sockets_;
   const bool is_survey_;
   ReplyShapes shapes_;
-  const bool keeps_connections_;
-  std::optional<ConnectionTrial> trial_;
   Tree addresses_;
   Time now_{};
   std::int64_t node_number_ = 0;
   std::int64_t last_tick_ = 0;
   std::list<Open> open_;
-  std::vector<Idle> idle_;
-  ReuseLimit reuse_;
+  std::vector<std::unique_ptr<Attempt>> idle_;
   std::int64_t turn_ = 0;
   Output output_;
 };

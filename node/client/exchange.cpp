@@ -3,7 +3,6 @@
 
 #include "node/wire/decoders/http_stream.h"
 #include "proxy/wire/numbers.h"
-#include "proxy/wire/strings.h"
 #include "raft/assert.h"
 
 namespace node::client {
@@ -34,19 +33,14 @@ class HttpExchange final : public Exchange {
   std::optional<Reply> on_bytes(std::string_view bytes) override { return read(http_.feed(bytes)); }
   std::optional<Reply> on_close() override {
     std::optional<Reply> reply = read(http_.close());
-    is_reusable_ = false;
     if (reply) reply->is_unframed = !reply->has_body_fields();  // JSON shows its own end
     return reply;
   }
-  bool is_reusable() const override { return is_reusable_; }
 
  private:
   std::optional<Reply> read(const std::vector<HttpStream::Event>& events) {
     for (const HttpStream::Event& event : events) {
-      if (event.kind == HttpStream::Event::kHead) {
-        status_ = event.status;
-        is_reusable_ = !squall::lower_case(event.header).contains("close");
-      }
+      if (event.kind == HttpStream::Event::kHead) status_ = event.status;
       append_bounded(body_, event.body);
       if (event.kind != HttpStream::Event::kEnd || status_ < HttpStream::kFirstSuccess) continue;
       const bool is_good = status_ < HttpStream::kFirstRedirect;
@@ -59,7 +53,6 @@ class HttpExchange final : public Exchange {
 
   const RequestTemplates& client_;
   HttpStream http_{HttpStream::kResponses, "Connection"};
-  bool is_reusable_ = false;
   unsigned status_ = 0;
   std::string body_;
 };
@@ -72,7 +65,6 @@ class RedisExchange final : public Exchange {
     const std::size_t end = read_.find("\r\n");
     if (end == std::string::npos) return std::nullopt;
     const std::string line = read_.substr(1, end - 1);
-    is_reusable_ = read_.size() == end + 2;
     if (read_[0] == '+' || read_[0] == ':') return Reply(true, Tree::of_text("ok"), line);
     if (read_[0] == '-') return Reply(false, Tree::of_text("error"), line);
     const std::optional<std::int64_t> size = Tree::of_text(line).integer();
@@ -80,13 +72,10 @@ class RedisExchange final : public Exchange {
     if (read_[0] != '$' || !size || size < 0)
       throw rpc::Undecodable("the reply is no string, number or error of Redis");
     if (std::cmp_less(read_.size() - end - 2, *size)) return std::nullopt;
-    is_reusable_ = std::cmp_equal(read_.size() - end - 2, *size + 2);
     return Reply(true, Tree::of_text("ok"), read_.substr(end + 2, static_cast<std::size_t>(*size)));
   }
-  bool is_reusable() const override { return is_reusable_; }
 
  private:
-  bool is_reusable_ = false;
   std::string read_;
 };
 
@@ -98,21 +87,15 @@ class LineExchange final : public Exchange {
     append_bounded(read_, bytes);
     std::size_t end = read_.find('\n', read_.size() - bytes.size());
     if (end == std::string::npos) return std::nullopt;
-    const bool is_all = end + 1 == read_.size();
     if (end > 0 && read_[end - 1] == '\r') --end;
-    Reply reply(true, {}, read_.substr(0, end));
-    // A plain text may go on in another line, which would pass for the next reply.
-    is_reusable_ = is_all && reply.has_body_fields();
-    return reply;
+    return Reply(true, {}, read_.substr(0, end));
   }
-  bool is_reusable() const override { return is_reusable_; }
   std::optional<Reply> on_close() override {
     Reply reply(true, {}, read_);
     return reply.has_body_fields() ? std::optional(std::move(reply)) : std::nullopt;
   }
 
  private:
-  bool is_reusable_ = false;
   std::string read_;
 };
 
@@ -121,13 +104,10 @@ class MsgpackExchange final : public Exchange {
  public:
   std::optional<Reply> on_bytes(std::string_view bytes) override {
     const std::optional<Tree> body = encoding_->take(bytes);
-    is_reusable_ = bytes.empty();
     return body ? std::optional(Reply::of_body(true, {}, *body)) : std::nullopt;
   }
-  bool is_reusable() const override { return is_reusable_; }
 
  private:
-  bool is_reusable_ = false;
   std::unique_ptr<rpc::Encoding> encoding_ = rpc::msgpack_encoding();
 };
 
@@ -140,15 +120,12 @@ class FrameExchange final : public Exchange {
     append_bounded(read_, bytes);
     const std::size_t size = squall::big_endian(read_.substr(0, kPrefixBytes));
     if (read_.size() < kPrefixBytes + size) return std::nullopt;
-    is_reusable_ = read_.size() == kPrefixBytes + size;
     const std::string_view text = std::string_view(read_).substr(kPrefixBytes, size);
     const std::optional<Tree> body = unpacked(client_, text);
     return body ? Reply::of_body(true, {}, *body) : Reply(true, {}, text);
   }
-  bool is_reusable() const override { return is_reusable_; }
 
  private:
-  bool is_reusable_ = false;
   const RequestTemplates& client_;
   std::string read_;
 };

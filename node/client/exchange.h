@@ -3,11 +3,17 @@
 // throw rpc::Undecodable if the server breaks the protocol.
 #pragma once
 
+#include <stdexcept>
 #include <utility>
 
 #include "node/client/reply.h"
 
 namespace node::client {
+
+// The server has certainly not executed the request.
+struct Unsent : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
 
 class Exchange {
  public:
@@ -19,7 +25,7 @@ class Exchange {
   // Both return the reply once it is whole.
   virtual std::optional<Reply> on_bytes(std::string_view bytes) = 0;
   virtual std::optional<Reply> on_close() { return std::nullopt; }
-  // After a reply: whether its end is certain, so that the connection can take another request.
+  // After a reply: whether the connection can take another request.
   virtual bool is_reusable() const { return false; }
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A unary call of gRPC. A connection carries one at a time, so closing it cancels just that one.
-// Unlike gRPC's own clients, this never sends a call again.
+// A call is sent again only if the server has said that it did not process it.
 #include <fmt/format.h>
 #include <nghttp2/nghttp2.h>
 
@@ -73,6 +73,8 @@ class GrpcExchange final : public Exchange {
       throw rpc::Undecodable("the port does not speak gRPC without TLS");
     if (!call_.is_over) return std::nullopt;
     const GrpcCall call = std::exchange(call_, {});
+    // RFC 9113, 8.7. nghttp2 gives this code to a stream beyond the last one of a GOAWAY, too.
+    if (call.is_refused) throw Unsent("the server did not process the call");
     if (!call.code || *call.code >= kGrpcCodes.size())
       throw rpc::Undecodable("the call ended without a status");
     const Tree status = Tree::of_text(kGrpcCodes.at(*call.code));
@@ -95,6 +97,7 @@ class GrpcExchange final : public Exchange {
     std::optional<std::size_t> code{};
     std::string error{};
     bool is_over = false;
+    bool is_refused = false;
   };
 
   static ssize_t provide(nghttp2_session*, std::int32_t, std::uint8_t* buffer, std::size_t room,
@@ -125,7 +128,8 @@ class GrpcExchange final : public Exchange {
     return 0;
   }
 
-  static int on_stream_close(nghttp2_session*, std::int32_t, std::uint32_t, void* call) {
+  static int on_stream_close(nghttp2_session*, std::int32_t, std::uint32_t error, void* call) {
+    static_cast<GrpcCall*>(call)->is_refused = error == NGHTTP2_REFUSED_STREAM;
     static_cast<GrpcCall*>(call)->is_over = true;
     return 0;
   }

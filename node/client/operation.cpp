@@ -27,14 +27,6 @@ bool quotes_a_number(const Reply& reply) {
   });
 }
 
-bool has_field_of_leader(const Tree& status, const Reply& reply) {
-  const auto is_there = [&reply](const Tree& path) {
-    return reply.fields.find(path.text) != nullptr;
-  };
-  const Tree& paths = *status.find("leader");
-  return paths.is_scalar() ? is_there(paths) : std::ranges::any_of(paths.children, is_there);
-}
-
 }  // namespace
 
 Operation::Operation(const RequestTemplates& client, ReplyShapes& shapes, bool is_survey,
@@ -90,11 +82,10 @@ const Tree* Operation::described() const {
   return looks_at_members_ ? client_.find("status") : steps_.front().described;
 }
 
-void Operation::on_reply(const Reply& reply, bool may_be_notice) {
+void Operation::on_reply(const Reply& reply) {
   using enum Outcome::Kind;
   RAFT_ASSERT(!answer_);
   has_unframed_reply_ = reply.is_unframed;
-  has_understood_reply_ = false;
   if (probe_) {
     probe_->on_reply(reply);
     if (probe_->described() == nullptr) end_probe();
@@ -102,7 +93,6 @@ void Operation::on_reply(const Reply& reply, bool may_be_notice) {
   }
   if (looks_at_members_) return on_members(reply);
   if (type_ == "status") {
-    has_understood_reply_ = has_field_of_leader(*described(), reply);
     return reply.is_good ? succeed(status_in(*described(), reply, client_.layout()))
                          : on_lost(reply.quoted());
   }
@@ -117,11 +107,6 @@ void Operation::on_reply(const Reply& reply, bool may_be_notice) {
     return on_lost(reply.quoted());
   }
   const Outcome outcome = outcome_of(asked, reply, shapes_);
-  // A notice can match `ok` by chance, but it has no value that was written.
-  const bool rests_on_ok = outcome.kind == missing || (outcome.kind == ok && type_ != "read");
-  has_got_notice_ = may_be_notice && rests_on_ok && shapes_.has_unseen_field(reply);
-  if (has_got_notice_) return on_lost("perhaps an unsolicited message: " + reply.quoted());
-  has_understood_reply_ = outcome.kind != unclear && !outcome.unclear;
   if (outcome.kind == refused) return on_unsent(reply.quoted());
   if (is_survey_ && type_ == "read" && line_.text_at("body.key") == kSettledKey) {
     const std::string value = client_.encoded("value_encoding", std::string(kSettledValue));

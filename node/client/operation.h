@@ -30,12 +30,7 @@ class Operation {
   // True once, if it has discarded the node's earlier ones. See kProbeKey.
   bool has_voided_samples() { return std::exchange(probes_again_, false); }
 
-  // `may_be_notice`: its connection is an old one, on which the server could send something
-  // unasked.
-  void on_reply(const Reply& reply, bool may_be_notice = false);
-  bool has_got_notice() const { return has_got_notice_; }
-  // Whether the last reply was clearly one to its request, and so not a notice that precedes that.
-  bool has_understood_reply() const { return has_understood_reply_; }
+  void on_reply(const Reply& reply);
   // Nothing has reached the server.
   void on_unsent(const std::string& why);
   void on_lost(const std::string& why);
@@ -71,8 +66,6 @@ class Operation {
   Backoff backoff_;
   bool has_changed_members_ = false;
   bool has_unframed_reply_ = false;
-  bool has_understood_reply_ = false;
-  bool has_got_notice_ = false;
   std::optional<Tree> answer_;
 };
 

@@ -143,10 +143,10 @@ std::optional<std::string> RequestTemplates::packed(const Tree& body, const Valu
 }
 
 std::string RequestTemplates::http_request(const Tree& described, const Values& values,
-                                           std::uint16_t port, Connection connection) const {
+                                           std::uint16_t port) const {
   std::string head = escaped(described.text_at("http"), values, percent_encoded) + " HTTP/1.1\r\n";
   std::map<std::string, std::string> headers{{"Host", fmt::format("{}:{}", host(), port)}};
-  if (connection == Connection::closed) headers["Connection"] = "close";
+  headers["Connection"] = "close";
   const Tree* stated = setting(described, "headers");
   std::string content;
   if (uses_msgpack()) headers["Accept"] = "application/msgpack";
@@ -173,12 +173,10 @@ std::string RequestTemplates::http_request(const Tree& described, const Values& 
   return head + "\r\n" + content;
 }
 
-Request RequestTemplates::request(const Tree& described, const Values& values,
-                                  Connection connection) const {
+Request RequestTemplates::request(const Tree& described, const Values& values) const {
   using enum Request::Protocol;
   const std::uint16_t port = port_of(described);
-  if (described.find("http") != nullptr)
-    return {http, port, http_request(described, values, port, connection)};
+  if (described.find("http") != nullptr) return {http, port, http_request(described, values, port)};
   if (const Tree* text = described.find("line")) {
     if (const auto bytes = packed(*text, values)) return {msgpack_stream, port, *bytes};
     return {line, port, text_of_body(*text, values, within_line) + '\n'};

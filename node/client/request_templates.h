@@ -24,9 +24,6 @@ struct Request {
   std::map<std::string, std::string> metadata{};  // of gRPC
 };
 
-// What becomes of a connection after the reply. gRPC keeps it in any case.
-enum class Connection : std::uint8_t { closed, kept };
-
 // The functions throw rpc::Undecodable.
 class RequestTemplates {
  public:
@@ -46,8 +43,7 @@ class RequestTemplates {
   bool runs_commands() const;
   bool uses_msgpack() const { return keys_.text_at("encoding") == "msgpack"; }
 
-  Request request(const Tree& described, const Values& values,
-                  Connection connection = Connection::closed) const;
+  Request request(const Tree& described, const Values& values) const;
   // Makes each request once, so that a wrong method or field shows before any run.
   void try_all() const;
 
@@ -60,8 +56,7 @@ class RequestTemplates {
   bool embeds_any(std::initializer_list<std::string_view> placeholders) const;
   // Nothing if the body is sent as a text.
   std::optional<std::string> packed(const Tree& body, const Values& values) const;
-  std::string http_request(const Tree& described, const Values& values, std::uint16_t port,
-                           Connection connection) const;
+  std::string http_request(const Tree& described, const Values& values, std::uint16_t port) const;
 
   Tree keys_;
   rpc::Schema schema_;

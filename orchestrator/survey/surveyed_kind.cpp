@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "node/client/connection_trial.h"
 #include "node/client/probe.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/kinds/resolve.h"
@@ -113,12 +112,7 @@ int survey_snapshots(node::WireSpec& wire, const NodeKind& kind, unsigned nodes,
 }
 
 // An experiment may have fewer nodes than the survey, and a sole node never lacks a quorum.
-NodeKind::Words samples_for(unsigned nodes, bool simulate, NodeKind::Words samples) {
-  // In real time, a reply in two writes would wait for a delayed ACK on a kept connection.
-  std::erase_if(samples, [simulate](const std::string& word) {
-    return !simulate &&
-           node::client::ReplyShapes::Sample(word).request == node::client::kKeptConnection;
-  });
+NodeKind::Words samples_for(unsigned nodes, NodeKind::Words samples) {
   for (std::string& word : samples) {
     node::client::ReplyShapes::Sample sample(word);
     sample.least = std::min<std::int64_t>(sample.least, nodes / 2 + 1);
@@ -386,7 +380,7 @@ squall::Result<void> KindSurveys::complete_kind(scenario::NodeSettings& settings
   kind.as_server().experiments = survey.experiments;
   if (server.spec.has_client) {
     node::client::Config client = kind.server().client;
-    client.samples = samples_for(nodes, simulate, survey.samples);
+    client.samples = samples_for(nodes, survey.samples);
     kind.as_server().set_client(std::move(client));
   }
   settings.kind = std::move(kind);

@@ -7,7 +7,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/client/connection_trial.h"
 #include "node/client/reply_shapes.h"
 #include "node/wire/rpc/survey.h"
 
@@ -30,7 +29,6 @@ nlohmann::json distinct_replies(const WireSurvey& survey) {
   // Samples differ in fields that the page does not show.
   std::set<std::tuple<std::string, Meaning, nlohmann::json>> distinct;
   for (const Reply& reply : replies) {
-    if (reply.request == node::client::kKeptConnection) continue;
     if (reply.request == "delete" && reply.meaning == Meaning::unmatched && is_also_done(reply))
       continue;
     distinct.emplace(
