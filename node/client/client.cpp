@@ -127,8 +127,9 @@ void Client::report(const ReplyShapes::Sample& sample) {
 
 void Client::advance(Open& one) {
   guarded(one, [&] {
-    const std::optional<Reply> reply = one.attempt->advance();
+    std::optional<Reply> reply = one.attempt->advance();
     if (!reply) return;
+    reply->names_own_lead = names_as_leader(*reply, client_.own_number(), client_.layout());
     const bool was_probing = one.operation.is_probing();
     one.operation.on_reply(*reply);
     if (one.attempt->is_reusable() && idle_.size() < kMaxIdleConnections)

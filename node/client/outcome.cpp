@@ -121,13 +121,17 @@ class Classifier {
     const bool may_be_done = ok_ == nullptr ? reply_.is_good : is_read && has_succeeded();
     // The survey got this reply for a key that nobody wrote, whatever the kind states.
     const bool was_seen_missing = is_read && has_shape("read", Meaning::missing);
-    const bool is_in_doubt = was_seen_missing || ((may_be_missing || may_be_done) &&
-                                                  !has_shape(request_, Meaning::refuted));
+    // The shape of a refusal admits any code, so it does not show what a new one means.
+    const bool is_known_failure = has_shape(request_, Meaning::refuted) && other_codes().empty();
+    const bool is_in_doubt =
+        was_seen_missing || ((may_be_missing || may_be_done) && !is_known_failure);
     return {Kind::unclear, {}, described(is_in_doubt ? Doubt::may_be_success : Doubt::none)};
   }
 
+  std::vector<std::string> other_codes() const { return shapes_.other_codes(request_, reply_); }
+
   UnclearReply described(Doubt doubt) const {
-    const std::string condition = condition_for(reply_);
+    const std::string condition = condition_for(reply_, other_codes());
     return {request_, condition, advice_on(condition, doubt), doubt};
   }
 
@@ -162,11 +166,12 @@ class Classifier {
     const ReplyShapes::Sample* done = shapes_.first(request_, Meaning::done);
     if (done == nullptr) return advice + fmt::format(" If it is done, say `ok: {}`.", condition);
     // No condition tells it from a success, so `refused` would match those too.
-    if (done->condition == condition)
+    const std::string usual_success = condition_for(*done, other_codes());
+    if (usual_success == condition)
       return fmt::format("Its body differs from that of a success. If it is done, say `ok: {}`.",
                          condition);
     return advice + fmt::format(" If it is done, say `ok: [{0}, {1}]`, and otherwise `ok: {0}`.",
-                                done->condition, condition);
+                                usual_success, condition);
   }
 
   const RequestContext& asked_;

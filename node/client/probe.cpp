@@ -2,10 +2,13 @@
 #include "node/client/probe.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include <fmt/format.h>
 
 #include "node/client/keyed_reply.h"
+#include "node/client/reply_codes.h"
 #include "raft/assert.h"
 
 namespace node::client {
@@ -109,7 +112,10 @@ void Probe::on_read_back(const Reply& reply) {
   }
   if (place) place_ = *place;
   // The first write may have timed out during an election, and have been committed all the same.
-  if (place && std::exchange(serves_, true)) {
+  if (place && !std::exchange(serves_, true)) {
+    first_ = {sample_of(write, Meaning::done, to_confirm_.value()),
+              sample_of(read, Meaning::done, reply)};
+  } else if (place) {
     samples_.push_back(sample_of(write, Meaning::done, to_confirm_.value()));
     samples_.push_back(sample_of(read, Meaning::done, reply));
     samples_.back().place = *place;
@@ -149,6 +155,32 @@ ReplyShapes::Sample Probe::sample_of(const Tree& described, Meaning meaning,
                              written_);
   sample.has_other_keys = keyed && keyed->has_other_keys;
   return sample;
+}
+
+std::vector<ReplyShapes::Sample> Probe::samples() const {
+  // Two values may be the codes for a new key and for an old one.
+  constexpr std::size_t kValuesOfCounter = 3;
+  std::map<std::pair<std::string, std::string>, std::set<std::string>> words;
+  for (const auto* list : {&first_, &samples_}) {
+    for (const ReplyShapes::Sample& sample : *list) {
+      if (sample.meaning != Meaning::done) continue;
+      for (const Tree& field : sample.fields.children)
+        for (const ReplyCode& code : codes_in(field))
+          words[{sample.request, code.name}].insert(code.word);
+    }
+  }
+  const auto is_counter = [&words](const ReplyCode& code) {
+    return words[{"write", code.name}].size() >= kValuesOfCounter ||
+           words[{"read", code.name}].size() >= kValuesOfCounter;
+  };
+  std::vector<ReplyShapes::Sample> samples = samples_;
+  for (ReplyShapes::Sample& sample : samples) {
+    if (sample.meaning == Meaning::refuted) continue;
+    for (const Tree& field : sample.fields.children)
+      for (const ReplyCode& code : codes_in(field))
+        if (!is_counter(code)) sample.codes.add(field.key, Tree::of_text(code.word));
+  }
+  return samples;
 }
 
 void Probe::next_step() {

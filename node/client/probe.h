@@ -8,7 +8,8 @@
 //   delete a twice, if the kind can          the shapes of "done" and "unmatched"
 //   compare-and-set, if the kind has it       the shapes of "done" and "unmatched"
 //
-// A node that does not serve shows the shape of a refusal instead.
+// A node that does not serve shows the shape of a refusal instead. A number that differs in all
+// three writes, or in all three reads of them, is a counter. Any other may be a code.
 #pragma once
 
 #include <deque>
@@ -55,7 +56,7 @@ class Probe {
 
   void on_reply(const Reply& reply);
 
-  const std::vector<ReplyShapes::Sample>& samples() const { return samples_; }
+  std::vector<ReplyShapes::Sample> samples() const;
 
  private:
   struct Step {
@@ -81,6 +82,7 @@ class Probe {
   bool serves_ = false;
   Tree place_;                                  // of the value, once the node serves
   std::optional<ReplyShapes::Sample> missing_;  // counts once the node has served after it
+  std::vector<ReplyShapes::Sample> first_;      // of the first write and of its read
   std::vector<ReplyShapes::Sample> samples_;
 };
 

@@ -2,10 +2,12 @@
 #include "node/client/reply.h"
 
 #include <algorithm>
+#include <array>
 #include <ranges>
 #include <span>
 
 #include "node/protocol/protocol.h"
+#include "node/wire/rpc/mapping/vocabulary.h"
 #include "proxy/wire/utf8.h"
 
 namespace node::client {
@@ -107,6 +109,16 @@ std::optional<std::string> value_at(const Tree& place, const Reply& reply) {
   } catch (const rpc::Undecodable&) {
     return std::nullopt;
   }
+}
+
+bool names_as_leader(const Reply& reply, std::uint64_t number, const NodeLayout& layout) {
+  constexpr std::array kNames{"leader",     "leaderid",      "leadername",   "leaderhint",
+                              "leaderaddr", "leaderaddress", "currentleader"};
+  return std::ranges::any_of(reply.fields.children, [&](const Tree& field) {
+    if (!std::ranges::contains(kNames, rpc::letters_of(field.key))) return false;
+    const std::optional<raft::NodeId> named = node_in(field, layout);
+    return named && layout.number_of(*named) == number;
+  });
 }
 
 Tree status_in(const Tree& described, const Reply& reply, const NodeLayout& layout) {

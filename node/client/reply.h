@@ -28,6 +28,7 @@ struct Reply {
   bool is_good = false;  // by its status alone
   Tree fields{Tree::Kind::map};
   bool had_line_break = false;
+  bool names_own_lead = false;  // it names its sender as the leader
   bool is_unframed = false;  // only the close ended it, so a dying server may have cut it short
 };
 
@@ -40,6 +41,9 @@ inline constexpr std::string_view kJsonString = "$json";
 // `place` is a path, or a map from a path to a pattern whose star is the value. The value is empty
 // if the reply lacks that field. Nothing if the field has another form.
 std::optional<std::string> value_at(const Tree& place, const Reply& reply);
+
+// Whether a field such as `leader_id` names the node with this number.
+bool names_as_leader(const Reply& reply, std::uint64_t number, const NodeLayout& layout);
 
 // The fields of `status_ok`.
 Tree status_in(const Tree& described, const Reply& reply, const NodeLayout& layout = {});

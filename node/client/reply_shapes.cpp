@@ -9,6 +9,8 @@
 #include <fmt/ranges.h>
 
 #include "node/client/keyed_reply.h"
+#include "node/client/reply_codes.h"
+#include "node/wire/rpc/mapping/field_names.h"
 #include "node/wire/rpc/mapping/vocabulary.h"
 #include "proxy/wire/base64.h"
 #include "proxy/wire/strings.h"
@@ -20,6 +22,7 @@ namespace {
 
 // In a sample, a text that has held data of another request.
 constexpr std::string_view kAnyData = "{data}";
+constexpr std::size_t kMaxQuotedText = 60;  // in a condition
 
 // The first element of a list stands for the others.
 void add_leaves(const Tree& tree, const std::string& path, Tree& leaves) {
@@ -91,10 +94,83 @@ bool is_alike(const Tree& sample, const Tree& field, const Values& values, bool 
   if (expected.kind != field.kind || expected.number != field.number) return false;
   const bool is_opaque =
       is_loose && rpc::names_a_quantity(field.key) && !rpc::raft_name_of(field.key);
-  if (is_opaque && !expected.text.empty() && !field.text.empty()) return true;
+  if (is_opaque && !expected.text.empty() && !field.text.empty()) {
+    // A word such as "none" in place of an id says that there is none.
+    const auto has_digit = [](const Tree& one) { return without_numbers(one.text) != one.text; };
+    return has_digit(field) || !has_digit(expected) || field.text.size() == expected.text.size();
+  }
   const bool is_code = is_status && !field.text.contains(' ');
   return is_code ? expected.text == field.text
                  : without_numbers(expected.text) == without_numbers(field.text);
+}
+
+const Tree* counterpart(const Tree& fields, const Tree& field, const Values& values) {
+  const auto path_of = [&](const Tree& one) { return without_numbers(filled(one.key, values)); };
+  const auto same = std::ranges::find(fields.children, field.key, &Tree::key);
+  if (same != fields.children.end()) return &*same;
+  const auto alike = std::ranges::find(fields.children, path_of(field), path_of);
+  return alike == fields.children.end() ? nullptr : &*alike;
+}
+
+bool has_codes_of(const ReplyShapes::Sample& sample, const Tree& field) {
+  return std::ranges::all_of(sample.codes.children, [&field](const Tree& code) {
+    return code.key != field.key || has_code(field, code.text);
+  });
+}
+
+// `seen` is the counterpart of `field` in the sample.
+bool agrees(const ReplyShapes::Sample& sample, const Tree& seen, const Tree& field,
+            const Values& values, bool is_loose, bool ignores_codes = false) {
+  const bool has_its_codes = ignores_codes || has_codes_of(sample, field);
+  const bool must_be_equal = seen.key == sample.decisive && !seen.key.empty();
+  // Only its name tells a count of copies from a code that happens to be as large as a majority.
+  if (must_be_equal && sample.least > 0)
+    return field.integer() >= sample.least && (has_its_codes || names_a_count_of_nodes(field.key));
+  return must_be_equal ? filled(seen.shown(), values) == field.shown()
+                       : has_its_codes && is_alike(seen, field, values, is_loose);
+}
+
+// If nothing else says that a write is done, its position in the log does, and 0 is no position.
+bool is_receipt(const ReplyShapes::Sample& sample, const Tree& field, const Values& values) {
+  const auto says_yes = [](const Tree& one) {
+    return one.kind == Tree::Kind::flag
+               ? !one.is_zero()
+               : one.key != kStatusKey && rpc::yes_or_no_in(one.text) == rpc::YesOrNo::yes;
+  };
+  const Tree* seen = counterpart(sample.fields, field, values);
+  const std::string name = rpc::letters_of(rpc::leaf_of(field.key));
+  const bool is_position = rpc::raft_name_of(field.key).value_or(rpc::FieldName{}).quantity ==
+                               rpc::FieldName::Quantity::index ||
+                           name.starts_with("rev") || name.starts_with("seq") || name == "version";
+  return sample.meaning == Meaning::done && sample.request != "read" && is_position &&
+         seen != nullptr && seen->integer() > 0 &&
+         std::ranges::none_of(sample.fields.children, says_yes);
+}
+
+// Empty if no field says anything.
+std::string condition_on(Tree leaves, const std::vector<std::string>& codes) {
+  constexpr std::size_t kMaxParts = 6;
+  std::vector<std::string> parts;
+  for (Tree& field : leaves.children) {
+    const bool is_code = std::ranges::contains(codes, field.key);
+    const bool is_status = is_code || field.key == kStatusKey || rpc::names_a_status(field.key);
+    const bool is_remark = field.kind == Tree::Kind::flag || field.kind == Tree::Kind::text;
+    const bool is_empty_body = field.key == kTextKey && field.text.empty();
+    if (!is_code && (!is_status || field.text.contains(' ')))
+      field.text = without_numbers(field.text);
+    if (field.text.size() > kMaxQuotedText)
+      field.text = std::string(squall::first_bytes(field.text, kMaxQuotedText)) + '*';
+    const bool tells = (is_remark || (is_status && field.integer())) && field.text != "*" &&
+                       !is_empty_body &&
+                       (field.kind == Tree::Kind::flag || !rpc::names_a_quantity(field.key));
+    if (!tells || (parts.size() >= kMaxParts && !is_code)) continue;
+    const bool is_plain_key = std::ranges::all_of(field.key, [](unsigned char c) {
+      return std::isalnum(c) != 0 || c == '$' || c == '_' || c == '.';
+    });
+    parts.push_back((is_plain_key ? field.key : json_of(Tree::of_text(field.key))) + ": " +
+                    json_of(field));
+  }
+  return parts.empty() ? "" : fmt::format("{{{}}}", fmt::join(parts, ", "));
 }
 
 }  // namespace
@@ -106,7 +182,8 @@ ReplyShapes::Sample::Sample(std::string its_request, Meaning its_meaning, const 
       fields(leaves_of(reply)),
       has_good_status(reply.is_good),
       had_line_break(reply.had_line_break),
-      condition(condition_for(reply)) {
+      condition(condition_for(reply)),
+      names_own_lead(reply.names_own_lead) {
   for (Tree& field : fields.children) {
     field.key = with_placeholders(field.key, values);
     field.text = with_placeholders(field.text, values);
@@ -119,8 +196,11 @@ ReplyShapes::Sample::Sample(std::string its_request, Meaning its_meaning, const 
 
 ReplyShapes::Sample::Sample(std::string_view word) {
   const Tree all = rpc::parse_json(squall::from_base64(word).value_or(""));
-  constexpr std::size_t kParts = 10;
-  if (all.children.size() != kParts) throw rpc::Undecodable("a sample of a reply is damaged");
+  // Stored runs of earlier releases lack the last two parts.
+  constexpr std::size_t kOldParts = 10;
+  constexpr std::size_t kParts = 12;
+  if (all.children.size() != kParts && all.children.size() != kOldParts)
+    throw rpc::Undecodable("a sample of a reply is damaged");
   request = all.children[0].text;
   meaning = static_cast<Meaning>(all.children[1].number);
   fields = all.children[2];
@@ -130,16 +210,20 @@ ReplyShapes::Sample::Sample(std::string_view word) {
   had_line_break = !all.children[6].is_zero();
   has_other_keys = !all.children[7].is_zero();
   decisive = all.children[8].text;
-  least = all.children.back().number;
+  least = all.children[kOldParts - 1].number;
+  if (all.children.size() == kOldParts) return;
+  codes = all.children[kOldParts];
+  names_own_lead = !all.children.back().is_zero();
 }
 
 std::string ReplyShapes::Sample::word() const {
-  return squall::base64_of(rpc::json_of(
-      {.kind = Tree::Kind::list,
-       .children = {Tree::of_text(request), Tree::of_number(static_cast<int>(meaning)), fields,
-                    Tree::of_flag(has_good_status), Tree::of_text(condition), place,
-                    Tree::of_flag(had_line_break), Tree::of_flag(has_other_keys),
-                    Tree::of_text(decisive), Tree::of_number(least)}}));
+  return squall::base64_of(
+      rpc::json_of({.kind = Tree::Kind::list,
+                    .children = {Tree::of_text(request), Tree::of_number(static_cast<int>(meaning)),
+                                 fields, Tree::of_flag(has_good_status), Tree::of_text(condition),
+                                 place, Tree::of_flag(had_line_break),
+                                 Tree::of_flag(has_other_keys), Tree::of_text(decisive),
+                                 Tree::of_number(least), codes, Tree::of_flag(names_own_lead)}}));
 }
 
 bool ReplyShapes::Sample::is_whole(std::string_view word) try {
@@ -158,9 +242,40 @@ const ReplyShapes::Sample* ReplyShapes::first(std::string_view request, Meaning 
   return found == samples_.end() ? nullptr : &*found;
 }
 
+std::vector<const ReplyShapes::Sample*> ReplyShapes::all(std::string_view request,
+                                                         Meaning meaning) const {
+  std::vector<const Sample*> samples;
+  for (const Sample& one : samples_)
+    if (one.request == request && one.meaning == meaning) samples.push_back(&one);
+  return samples;
+}
+
+std::vector<std::string> ReplyShapes::other_codes(std::string_view request,
+                                                  const Reply& reply) const {
+  std::vector<std::string> paths;
+  for (const Tree& field : leaves_of(reply).children) {
+    bool has_code_there = false;
+    bool is_known = false;
+    for (const Sample& one : samples_) {
+      const Tree* seen = one.request == request ? counterpart(one.fields, field, {}) : nullptr;
+      if (seen == nullptr) continue;
+      const bool has_codes = std::ranges::contains(one.codes.children, field.key, &Tree::key);
+      has_code_there = has_code_there || has_codes;
+      is_known =
+          is_known || (has_codes ? has_codes_of(one, field) : seen->shown() == field.shown());
+    }
+    if (has_code_there && !is_known) paths.push_back(field.key);
+  }
+  return paths;
+}
+
 // A reply that is just like a refusal is one, even if a looser look would take it for a success.
 bool ReplyShapes::is_confirmed(std::string_view request, Meaning meaning, const Reply& reply,
                                const Values& values) const {
+  // If only a leader's own id marks its success, another id is a redirection.
+  const bool may_redirect = request != "read" && meaning == Meaning::done && !reply.names_own_lead;
+  if (may_redirect && std::ranges::all_of(all(request, meaning), &Sample::names_own_lead))
+    return false;
   const Tree leaves = leaves_of(reply);
   if (fits(request, meaning, leaves, values, Match::strict)) return true;
   const bool is_like_refusal = fits(request, Meaning::refuted, leaves, values, Match::strict);
@@ -215,72 +330,53 @@ bool ReplyShapes::fits(std::string_view request, Meaning meaning, const Tree& le
                        const Values& values, Match match) const {
   const Sample* any = first(request, meaning);
   if (any == nullptr) return false;
-  const bool is_loose = match == Match::loose;
+  const bool is_loose = match != Match::strict;
   const Tree& place = any->place;
   const std::string value_path = place.is_scalar() ? place.text : place.children.at(0).key;
   const bool is_all_value = value_path == kTextKey || value_path == kJsonString;
+  const std::vector<const Sample*> samples = all(request, meaning);
+  RAFT_ASSERT(!samples.empty());
   const auto is_of_shape = [&](const Tree& field) {
     const bool is_value = is_all_value ? field.key != kStatusKey : field.key == value_path;
-    return !is_value && !(is_loose && is_counter(field));
+    const auto needs_it = [&](const Sample* one) { return is_receipt(*one, field, values); };
+    const bool may_be_zero =
+        is_loose && is_counter(field) && !std::ranges::all_of(samples, needs_it);
+    return !is_value && !may_be_zero;
   };
-  const auto counterpart = [&values](const Tree& fields, const Tree& field) -> const Tree* {
-    const auto path_of = [&](const Tree& one) { return without_numbers(filled(one.key, values)); };
-    const auto same = std::ranges::find(fields.children, field.key, &Tree::key);
-    if (same != fields.children.end()) return &*same;
-    const auto alike = std::ranges::find(fields.children, path_of(field), path_of);
-    return alike == fields.children.end() ? nullptr : &*alike;
-  };
-  std::vector<const Sample*> samples;
-  for (const Sample& one : samples_)
-    if (one.request == request && one.meaning == meaning) samples.push_back(&one);
-  RAFT_ASSERT(!samples.empty());
-
   const auto is_known = [&](const Tree& field) {
     return !is_of_shape(field) || std::ranges::any_of(samples, [&](const Sample* sample) {
-      const Tree* seen = counterpart(sample->fields, field);
-      if (seen == nullptr) return false;
-      const bool must_be_equal = seen->key == sample->decisive && !seen->key.empty();
-      if (must_be_equal && sample->least > 0) return field.integer() >= sample->least;
-      return must_be_equal ? filled(seen->shown(), values) == field.shown()
-                           : is_alike(*seen, field, values, is_loose);
+      const Tree* seen = counterpart(sample->fields, field, values);
+      return seen != nullptr &&
+             agrees(*sample, *seen, field, values, is_loose, match == Match::any_code);
     });
   };
   const auto is_lacking = [&](const Tree& field) {
     const auto has_it = [&](const Sample* one) {
-      return counterpart(one->fields, field) != nullptr;
+      return counterpart(one->fields, field, values) != nullptr;
     };
-    return is_of_shape(field) && counterpart(leaves, field) == nullptr &&
+    return is_of_shape(field) && counterpart(leaves, field, values) == nullptr &&
            std::ranges::all_of(samples, has_it);
   };
   return std::ranges::all_of(leaves.children, is_known) &&
          std::ranges::none_of(any->fields.children, is_lacking);
 }
 
-std::string condition_for(const Reply& reply) {
-  constexpr std::size_t kMaxText = 60;
-  constexpr std::size_t kMaxParts = 6;
-  std::vector<std::string> parts;
-  Tree leaves = leaves_of(reply);
+std::string condition_for(const Reply& reply, const std::vector<std::string>& codes) {
+  const std::string condition = condition_on(leaves_of(reply), codes);
+  if (!condition.empty()) return condition;
+  return fmt::format("{{$text: {}}}",
+                     json_of(Tree::of_text(reply.text().substr(0, kMaxQuotedText))));
+}
+
+std::string condition_for(const ReplyShapes::Sample& sample,
+                          const std::vector<std::string>& codes) {
+  if (codes.empty()) return sample.condition;
+  Tree leaves = sample.fields;
   for (Tree& field : leaves.children) {
-    const bool is_status = field.key == kStatusKey || rpc::names_a_status(field.key);
-    const bool is_remark = field.kind == Tree::Kind::flag || field.kind == Tree::Kind::text;
-    const bool is_empty_body = field.key == kTextKey && field.text.empty();
-    if (!is_status || field.text.contains(' ')) field.text = without_numbers(field.text);
-    if (field.text.size() > kMaxText)
-      field.text = std::string(squall::first_bytes(field.text, kMaxText)) + '*';
-    const bool tells = (is_remark || (is_status && field.integer())) && field.text != "*" &&
-                       !is_empty_body &&
-                       (field.kind == Tree::Kind::flag || !rpc::names_a_quantity(field.key));
-    if (!tells || parts.size() == kMaxParts) continue;
-    const bool is_plain_key = std::ranges::all_of(field.key, [](unsigned char c) {
-      return std::isalnum(c) != 0 || c == '$' || c == '_' || c == '.';
-    });
-    parts.push_back((is_plain_key ? field.key : json_of(Tree::of_text(field.key))) + ": " +
-                    json_of(field));
+    for (const char* data : {"{key}", "{value}", "{from}", "{data}"})
+      field.text = squall::replaced(std::move(field.text), data, "*");
   }
-  if (parts.empty())
-    parts.push_back("$text: " + json_of(Tree::of_text(reply.text().substr(0, kMaxText))));
-  return fmt::format("{{{}}}", fmt::join(parts, ", "));
+  return condition_on(std::move(leaves), codes);
 }
 
 }  // namespace node::client

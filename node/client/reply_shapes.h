@@ -9,6 +9,8 @@
 //   200 {committed: false, index: 93, by: "n2"}              another flag
 //   200 {committed: true, index: -1, by: "n2"}               another sign
 //   200 {committed: true, index: 93, by: "n2", note: "late"} another field
+//
+// If they have got {result: 1} each time, {result: 4} has another code (reply_codes.h).
 #pragma once
 
 #include "node/client/reply.h"
@@ -47,6 +49,8 @@ class ReplyShapes {
     bool has_other_keys = false;  // such a read has returned more of the store
     std::string decisive;         // the field that alone tells it from a failure, so must be equal
     std::int64_t least = 0;       // if it may count copies, any number from this one on will do
+    Tree codes{Tree::Kind::map};  // the words that a field must have, each under that field's path
+    bool names_own_lead = false;
   };
 
   ReplyShapes() = default;
@@ -59,8 +63,10 @@ class ReplyShapes {
                     const Values& values) const;
   // Whether the reply of `other` would pass for one with that request and meaning.
   bool admits(std::string_view request, Meaning meaning, const Sample& other) const {
-    return fits(request, meaning, other.fields, {}, Match::loose);
+    return fits(request, meaning, other.fields, {}, Match::any_code);
   }
+  // The paths of its fields that have another code than each reply to the request in the survey.
+  std::vector<std::string> other_codes(std::string_view request, const Reply& reply) const;
   // A read's reply without the names of keys (keyed_reply.h). Nothing if `place` does not fit it.
   std::optional<Reply> seen_at(const Tree& place, const Reply& reply, const Values& values) const;
   // Whether its body has a field that no sample has.
@@ -71,15 +77,19 @@ class ReplyShapes {
   bool has_errors_in_good_status() const;
 
  private:
-  enum class Match : std::uint8_t { strict, loose };
+  enum class Match : std::uint8_t { strict, loose, any_code };
 
   bool fits(std::string_view request, Meaning meaning, const Tree& leaves, const Values& values,
             Match match) const;
+
+  std::vector<const Sample*> all(std::string_view request, Meaning meaning) const;
 
   std::vector<Sample> samples_;
 };
 
 // A condition for a kind file that holds for the reply: {$status: 503, error: "no leader"}.
-std::string condition_for(const Reply& reply);
+// It also states the numbers at the paths in `codes`.
+std::string condition_for(const Reply& reply, const std::vector<std::string>& codes = {});
+std::string condition_for(const ReplyShapes::Sample& sample, const std::vector<std::string>& codes);
 
 }  // namespace node::client

@@ -36,6 +36,7 @@ class RequestTemplates {
   const rpc::Schema& schema() const { return schema_; }
   std::string host() const { return keys_.text_at("host"); }
   const NodeLayout& layout() const { return layout_; }
+  std::size_t own_number() const { return self_; }  // of its node
   // Of the survey that runs it.
   std::int64_t time_scale() const { return time_scale_; }
   std::chrono::microseconds timeout() const;

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "node/client/probe.h"
+#include "node/client/reply_codes.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -63,10 +64,14 @@ bool has_confirmed_write(const std::vector<std::string>& samples) {
   return node::client::ReplyShapes(samples).first("write", node::client::Meaning::done) != nullptr;
 }
 
-// A number that tells a success from a failure may count copies. 0 nodes stand for any size.
+// A decisive number or a small code may count copies. 0 nodes stand for any size.
 bool suits_size(const WireSurvey& survey, unsigned nodes) {
-  const auto has_decisive_field = [](const std::string& word) {
-    return !node::client::ReplyShapes::Sample(word).decisive.empty();
+  const auto may_count_nodes = [&survey](const node::rpc::Tree& code) {
+    return code.integer() > 1 && code.integer() <= std::int64_t{survey.nodes};
+  };
+  const auto has_decisive_field = [&](const std::string& word) {
+    const node::client::ReplyShapes::Sample sample(word);
+    return !sample.decisive.empty() || std::ranges::any_of(sample.codes.children, may_count_nodes);
   };
   return survey.nodes == 0 || survey.nodes == nodes ||
          std::ranges::none_of(survey.samples, has_decisive_field);
@@ -116,7 +121,13 @@ NodeKind::Words samples_for(unsigned nodes, NodeKind::Words samples) {
   for (std::string& word : samples) {
     node::client::ReplyShapes::Sample sample(word);
     sample.least = std::min<std::int64_t>(sample.least, nodes / 2 + 1);
-    if (nodes == 1 && sample.meaning != node::client::Meaning::refuted) sample.decisive.clear();
+    if (nodes == 1 && sample.meaning != node::client::Meaning::refuted) {
+      const auto counts_copies = [&sample](const node::rpc::Tree& code) {
+        return code.key == sample.decisive && node::client::names_a_count_of_nodes(code.key);
+      };
+      std::erase_if(sample.codes.children, counts_copies);
+      sample.decisive.clear();
+    }
     word = sample.word();
   }
   return samples;
