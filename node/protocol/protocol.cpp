@@ -266,6 +266,8 @@ struct MessageFields {
       io.field("condition", unclear->condition);
       io.field("advice", unclear->advice);
       io.field("doubt", unclear->doubt);
+      if (auto& answer = unclear->possible_answer; io.has_part("possible_answer", answer))
+        io.field("possible_answer", *answer);
     }
     if (io.has_outcome("error", std::holds_alternative<ClientError>(reply.outcome))) {
       auto& error = Io::template outcome_of<ClientError>(reply);

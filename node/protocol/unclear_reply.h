@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -14,13 +15,16 @@ struct UnclearReply {
   enum class Doubt : std::uint8_t {
     none,                // it is surely no success
     may_be_success,      // so the cluster may have served while it seemed not to
-    may_be_wrong_value,  // an error message, or else a value that nobody wrote
+    may_be_wrong_value,  // an error message, or else a wrong answer
   };
 
   std::string request;    // its key under `client`
   std::string condition;  // that holds for it, as a kind file would state it
   std::string advice;     // the lines to paste
   Doubt doubt = Doubt::none;
+  // Set if the reply resembles a success: the value that a read then has, which is empty for a
+  // missing key and for a write. The run compares it with its history, and does not record it.
+  std::optional<std::string> possible_answer{};
 
   friend bool operator==(const UnclearReply&, const UnclearReply&) = default;
 };

@@ -19,15 +19,15 @@
 namespace checks {
 namespace {
 
-// A read's text that nobody wrote is an error message or a corrupt value. Only the kind can tell.
+// Such a reply is an error message or a wrong answer. Only the kind can tell.
 std::optional<CheckResult> doubt_on_replies(const replay::Replay& run) {
   for (const replay::UnclearReplies::Shape& shape : run.unclear_replies().to_clients()) {
     if (shape.reply.doubt != node::UnclearReply::Doubt::may_be_wrong_value) continue;
     return CheckResult{"replies",
                        Verdict::unknown,
                        {},
-                       fmt::format("A read got {}, which no client wrote. {}",
-                                   shape.reply.condition, shape.reply.advice),
+                       fmt::format("A `{}` got {}, which is wrong unless it is an error. {}",
+                                   shape.reply.request, shape.reply.condition, shape.reply.advice),
                        {shape.where}};
   }
   return std::nullopt;

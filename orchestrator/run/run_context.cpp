@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "orchestrator/catalog/check_traits.h"
+#include "orchestrator/catalog/rule_status.h"
 #include "orchestrator/run/conditions/watched.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
@@ -55,7 +56,9 @@ RunContext::RunContext(const scenario::Scenario& scenario)
   }
   if (scenario::terms_of(scenario).promises.may_lag()) known_writes_.emplace();
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
-    if (kind->server().spec.has_client) unclear_replies_.emplace();
+    if (kind->server().spec.has_client)
+      unclear_replies_.emplace(
+          checks::can_rely_on(checks::on::kFreshReads, scenario::terms_of(scenario)));
   const bool checks_agreement = checks::has_check_about(scenario.checks, checks::about::kReplicas);
   if (checks_agreement && scenario::offers(scenario, scenario::can::kReplicas))
     sampler_.emplace(scenario.cluster.settings.raft.election_timeout_max);

@@ -6,10 +6,16 @@
 namespace run {
 
 void UnclearReplies::on_request(const node::ClientRequest& request) {
+  if (possible_values_) possible_values_->on_request(request);
   if (values_may_be_bare_) written_.insert(std::hash<std::string>()(request.operation.value));
 }
 
 node::ClientReply UnclearReplies::settled(node::ClientReply reply, raft::Time now) {
+  if (auto wrong = possible_values_ ? possible_values_->on_reply(reply) : std::nullopt) {
+    wrong->doubt = node::UnclearReply::Doubt::may_be_wrong_value;
+    count(*std::move(wrong), now);
+    if (reply.unclear && reply.unclear->possible_answer) return reply;
+  }
   const auto* result = std::get_if<node::OpResult>(&reply.outcome);
   const bool has_value = result != nullptr && !result->value.empty();
   if (has_value && !reply.unclear && !has_seen_bare_value_) {
@@ -28,8 +34,9 @@ node::ClientReply UnclearReplies::settled(node::ClientReply reply, raft::Time no
   return reply;
 }
 
-void UnclearReplies::count(const node::UnclearReply& reply, raft::Time now) {
+void UnclearReplies::count(node::UnclearReply reply, raft::Time now) {
   constexpr std::size_t kMaxShapes = 32;
+  reply.possible_answer.reset();
   decltype(tallies_)::key_type key{reply.doubt, reply.request, reply.condition};
   // Further shapes count as one, so that none of their doubts is lost.
   if (tallies_.size() >= kMaxShapes && !tallies_.contains(key)) std::get<2>(key).clear();

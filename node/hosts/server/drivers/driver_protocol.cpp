@@ -76,8 +76,11 @@ std::variant<OpResult, ClientError> outcome_of_driver_error(int code, OpKind op)
 std::optional<UnclearReply> read_unclear(const DriverJson& body) {
   const DriverJson fields = optional_field(body, "squall_unclear");
   if (!fields.is_object()) return std::nullopt;
-  return UnclearReply{fields.at("request"), fields.at("condition"), fields.at("advice"),
-                      fields.at("doubt").get<UnclearReply::Doubt>()};
+  UnclearReply unclear{fields.at("request"), fields.at("condition"), fields.at("advice"),
+                       fields.at("doubt").get<UnclearReply::Doubt>()};
+  if (fields.contains("possible_answer"))
+    unclear.possible_answer = fields.at("possible_answer").get<std::string>();
+  return unclear;
 }
 
 // Every host must arrive at the same number. It has 52 bits, so that a server in JavaScript keeps
