@@ -88,6 +88,11 @@ class SocketAttempt final : public Attempt {
     return reply;
   }
 
+  bool has_surplus() const override {
+    char byte = 0;
+    return exchange_->has_surplus() || ::recv(socket_.get(), &byte, sizeof byte, MSG_PEEK) > 0;
+  }
+
   bool is_reusable() const override { return unsent_.empty() && exchange_->is_reusable(); }
 
   bool can_take(const Request& request) const override {

@@ -22,6 +22,8 @@ class Attempt {
   // Does what it can without blocking. Returns the reply once it is whole. Throws Unsent, or
   // another std::runtime_error if the request may have taken effect.
   virtual std::optional<Reply> advance() = 0;
+  // After a reply: whether the server has sent more.
+  virtual bool has_surplus() const { return false; }
   // After a reply: whether its connection can take this request.
   virtual bool can_take(const Request& /*request*/) const { return false; }
   virtual bool is_reusable() const { return false; }

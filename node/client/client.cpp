@@ -8,6 +8,7 @@ namespace {
 
 constexpr std::array<pollfd, 2> kNoWaits{{{-1, 0, 0}, {-1, 0, 0}}};
 constexpr std::size_t kMaxIdleConnections = 4;
+constexpr std::chrono::seconds kWaitAfterNotice{1};
 
 }  // namespace
 
@@ -38,8 +39,8 @@ std::vector<pollfd> Client::waits() const {
 }
 
 std::optional<Client::Time> Client::deadline() const {
-  if (open_.empty()) return std::nullopt;
-  Time next = Time::max();
+  if (open_.empty() && !suspect_) return std::nullopt;
+  Time next = suspect_ ? suspect_->until : Time::max();
   for (const Open& one : open_)
     next = std::min({next, one.deadline, one.begins_at.value_or(next)});
   return next;
@@ -47,6 +48,7 @@ std::optional<Client::Time> Client::deadline() const {
 
 void Client::advance(const std::vector<pollfd>& polled, Time now) {
   now_ = now;
+  if (suspect_ && now >= suspect_->until) settle_suspect();
   const auto is_ready = [&polled](std::size_t at) { return polled.at(at).revents != 0; };
   const std::size_t first_idle = kNoWaits.size() * open_.size();
   // The server has closed such a connection, or announces that.
@@ -68,6 +70,13 @@ void Client::advance(const std::vector<pollfd>& polled, Time now) {
 std::int64_t Client::next_id() {
   last_tick_ = std::max<std::int64_t>(last_tick_ + 1, now_.count());
   return 1000 * last_tick_ + node_number_;
+}
+
+// Once a sample has its fields, they no longer make a reply suspect.
+void Client::settle_suspect() {
+  const Suspect suspect = std::exchange(suspect_, std::nullopt).value();
+  if (!suspect.attempt->has_surplus())
+    shapes_.add({"last", Meaning::unmatched, suspect.message, {}});
 }
 
 template <class Work>
@@ -132,8 +141,11 @@ void Client::advance(Open& one) {
     reply->names_own_lead = names_as_leader(*reply, client_.own_number(), client_.layout());
     const bool was_probing = one.operation.is_probing();
     one.operation.on_reply(*reply);
-    if (one.attempt->is_reusable() && idle_.size() < kMaxIdleConnections)
+    if (one.operation.may_have_got_notice() && !suspect_) {
+      suspect_.emplace(std::move(one.attempt), *reply, now_ + kWaitAfterNotice);
+    } else if (one.attempt->is_reusable() && idle_.size() < kMaxIdleConnections) {
       idle_.push_back(std::move(one.attempt));
+    }
     const std::chrono::milliseconds pause = one.operation.pause();
     if (was_probing) one.deadline = now_ + pause + client_.timeout();  // each request's own
     if (pause.count() == 0 || one.operation.described() == nullptr) return begin(one);

@@ -48,8 +48,15 @@ class Client {
     std::optional<Time> begins_at{};  // its next request, after a pause
     bool has_old_connection = false;
   };
+  // A message that may be a notice. It was the reply if nothing follows it on its connection.
+  struct Suspect {
+    std::unique_ptr<Attempt> attempt;
+    Reply message;
+    Time until;
+  };
 
   std::int64_t next_id();
+  void settle_suspect();
   template <class Work>
   void guarded(Open& one, const Work& work);
   void begin(Open& one);
@@ -68,6 +75,7 @@ class Client {
   std::int64_t last_tick_ = 0;
   std::list<Open> open_;
   std::vector<std::unique_ptr<Attempt>> idle_;
+  std::optional<Suspect> suspect_;
   std::int64_t turn_ = 0;
   Output output_;
 };

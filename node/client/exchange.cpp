@@ -90,6 +90,10 @@ class LineExchange final : public Exchange {
     if (end > 0 && read_[end - 1] == '\r') --end;
     return Reply(true, {}, read_.substr(0, end));
   }
+  bool has_surplus() const override {
+    const std::size_t end = read_.find('\n');
+    return end != std::string::npos && end + 1 < read_.size();
+  }
   std::optional<Reply> on_close() override {
     Reply reply(true, {}, read_);
     return reply.has_body_fields() ? std::optional(std::move(reply)) : std::nullopt;
@@ -104,10 +108,13 @@ class MsgpackExchange final : public Exchange {
  public:
   std::optional<Reply> on_bytes(std::string_view bytes) override {
     const std::optional<Tree> body = encoding_->take(bytes);
+    has_surplus_ = !bytes.empty();
     return body ? std::optional(Reply::of_body(true, {}, *body)) : std::nullopt;
   }
+  bool has_surplus() const override { return has_surplus_; }
 
  private:
+  bool has_surplus_ = false;
   std::unique_ptr<rpc::Encoding> encoding_ = rpc::msgpack_encoding();
 };
 
@@ -122,10 +129,13 @@ class FrameExchange final : public Exchange {
     if (read_.size() < kPrefixBytes + size) return std::nullopt;
     const std::string_view text = std::string_view(read_).substr(kPrefixBytes, size);
     const std::optional<Tree> body = unpacked(client_, text);
+    has_surplus_ = read_.size() > kPrefixBytes + size;
     return body ? Reply::of_body(true, {}, *body) : Reply(true, {}, text);
   }
+  bool has_surplus() const override { return has_surplus_; }
 
  private:
+  bool has_surplus_ = false;
   const RequestTemplates& client_;
   std::string read_;
 };

@@ -25,6 +25,8 @@ class Exchange {
   // Both return the reply once it is whole.
   virtual std::optional<Reply> on_bytes(std::string_view bytes) = 0;
   virtual std::optional<Reply> on_close() { return std::nullopt; }
+  // After a reply on a bare socket: whether further bytes came with it.
+  virtual bool has_surplus() const { return false; }
   // After a reply: whether the connection can take another request.
   virtual bool is_reusable() const { return false; }
 

@@ -107,6 +107,7 @@ void Operation::on_reply(const Reply& reply) {
     return on_lost(reply.quoted());
   }
   const Outcome outcome = outcome_of(asked, reply, shapes_);
+  may_have_got_notice_ = outcome.may_be_notice;
   if (outcome.kind == refused) return on_unsent(reply.quoted());
   if (is_survey_ && type_ == "read" && line_.text_at("body.key") == kSettledKey) {
     const std::string value = client_.encoded("value_encoding", std::string(kSettledValue));
@@ -186,6 +187,8 @@ void Operation::add_unclear(const UnclearReply& unclear) {
   fields.add("condition", Tree::of_text(unclear.condition));
   fields.add("advice", Tree::of_text(unclear.advice));
   fields.add("doubt", Tree::of_number(static_cast<int>(unclear.doubt)));
+  if (unclear.possible_answer && !is_survey_)
+    fields.add("possible_answer", Tree::of_text(*unclear.possible_answer));
 }
 
 void Operation::succeed(Tree fields) {

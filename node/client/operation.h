@@ -31,6 +31,8 @@ class Operation {
   bool has_voided_samples() { return std::exchange(probes_again_, false); }
 
   void on_reply(const Reply& reply);
+  // Whether that may have been a notice, with the true reply still to come.
+  bool may_have_got_notice() const { return may_have_got_notice_; }
   // Nothing has reached the server.
   void on_unsent(const std::string& why);
   void on_lost(const std::string& why);
@@ -66,6 +68,7 @@ class Operation {
   Backoff backoff_;
   bool has_changed_members_ = false;
   bool has_unframed_reply_ = false;
+  bool may_have_got_notice_ = false;
   std::optional<Tree> answer_;
 };
 

@@ -48,7 +48,11 @@ class Classifier {
     if (says("missing", Meaning::unmatched)) return {Kind::missing};
     if (says("mismatch", Meaning::unmatched)) return {Kind::mismatch};
     if (says("unchanged", Meaning::unmatched)) return {Kind::unchanged};
-    if (has_succeeded()) return {Kind::ok};
+    if (has_succeeded()) {
+      const bool is_odd =
+          may_be_notice() && shapes_.lacks_usual_field(request_, reply_, asked_.values);
+      return is_odd ? possible_notice() : Outcome{Kind::ok};
+    }
     const bool finds_nothing = request_ == "delete" &&
                                asked_.described.find("missing") == nullptr &&
                                has_shape(request_, Meaning::unmatched);
@@ -75,14 +79,52 @@ class Classifier {
     return ok_ != nullptr && holds_ok(*ok_, reply_, held);
   }
 
+  // Nothing marks a message on a bare socket as the reply, and a notice can match `ok` by chance.
+  bool may_be_notice() const {
+    const bool is_bare =
+        asked_.described.find("line") != nullptr || asked_.described.find("frame") != nullptr;
+    return is_bare && ok_ != nullptr && shapes_.has_unseen_field(reply_);
+  }
+
+  Outcome possible_notice() const {
+    UnclearReply unclear = described(Doubt::may_be_success);
+    unclear.possible_answer = "";
+    return {Kind::unclear, {}, std::move(unclear), true};
+  }
+
+  // If a follower's refusal looks the same, the shape does not show that a key is missing.
+  bool is_like_refusal() const {
+    return (has_shape("write", Meaning::refuted) && !has_shape("write", Meaning::done)) ||
+           has_shape("read", Meaning::without_value);
+  }
+
+  // What an unclear reply says if it is a success after all. Nothing if it resembles none.
+  std::optional<std::string> possible_answer() const {
+    const Reply& reply = seen_ ? *seen_ : reply_;
+    const Values& values = asked_.values;
+    if (has_shape(request_, Meaning::refuted)) return std::nullopt;
+    if (request_ != "read") {
+      const bool may_be_done =
+          ok_ == nullptr && shapes_.resembles(request_, Meaning::done, reply, values);
+      return may_be_done ? std::optional("") : std::nullopt;
+    }
+    if (is_like_refusal()) return std::nullopt;
+    const std::optional<std::string> value =
+        seen_ ? value_at(place_in(asked_, reply_, shapes_), reply) : std::nullopt;
+    const bool may_be_found =
+        value && (ok_ == nullptr || has_succeeded()) &&
+        shapes_.resembles(request_, Meaning::done, reply, values, !value->empty());
+    if (may_be_found && !value->empty()) return asked_.client.decoded_value(*value);
+    const bool may_be_missing =
+        shapes_.ambiguous_missing() == nullptr &&
+        (may_be_found || shapes_.resembles(request_, Meaning::missing, reply, values));
+    return may_be_missing ? std::optional("") : std::nullopt;
+  }
+
   Outcome outcome_of_read() const {
-    // If a follower's refusal looks the same, the shape does not show that a key is missing.
-    const bool is_like_refusal =
-        (has_shape("write", Meaning::refuted) && !has_shape("write", Meaning::done)) ||
-        has_shape("read", Meaning::without_value);
     const bool is_missing = asked_.described.find("missing") != nullptr
                                 ? says("missing", Meaning::missing)
-                                : has_shape("read", Meaning::missing) && !is_like_refusal;
+                                : has_shape("read", Meaning::missing) && !is_like_refusal();
     if (is_missing) return {Kind::missing};
     if (!has_succeeded()) return unclear();
 
@@ -98,8 +140,8 @@ class Classifier {
       const bool is_stated_success = ok_ != nullptr && !ok_->is_zero();
       const bool is_sure =
           confirmed != nullptr && (is_stated_success || has_shape("read", Meaning::done));
-      return is_sure && !has_shape("read", Meaning::without_value) ? Outcome{Kind::missing}
-                                                                   : unclear();
+      if (!is_sure || has_shape("read", Meaning::without_value)) return unclear();
+      return may_be_notice() ? possible_notice() : Outcome{Kind::missing};
     }
     Outcome found{Kind::ok, asked_.client.decoded_value(*value)};
     const bool is_whole_text = place.text == kTextKey || place.text == kJsonString;
@@ -125,7 +167,10 @@ class Classifier {
     const bool is_known_failure = has_shape(request_, Meaning::refuted) && other_codes().empty();
     const bool is_in_doubt =
         was_seen_missing || ((may_be_missing || may_be_done) && !is_known_failure);
-    return {Kind::unclear, {}, described(is_in_doubt ? Doubt::may_be_success : Doubt::none)};
+    std::optional<std::string> answer = possible_answer();
+    UnclearReply unclear = described(is_in_doubt || answer ? Doubt::may_be_success : Doubt::none);
+    unclear.possible_answer = std::move(answer);
+    return {Kind::unclear, {}, std::move(unclear)};
   }
 
   std::vector<std::string> other_codes() const { return shapes_.other_codes(request_, reply_); }
@@ -187,6 +232,7 @@ class Classifier {
 Outcome outcome_of(const RequestContext& asked, const Reply& reply, const ReplyShapes& shapes) {
   Outcome outcome = Classifier(asked, reply, shapes).outcome();
   RAFT_ASSERT(outcome.kind != Kind::unclear || outcome.unclear.has_value());
+  RAFT_ASSERT(outcome.kind == Kind::unclear || !outcome.may_be_notice);
   RAFT_ASSERT(outcome.kind == Kind::ok || outcome.value.empty());
   return outcome;
 }

@@ -23,6 +23,8 @@ struct Outcome {
   std::string value{};  // of a read
   // Also of a read that is `ok`, if its whole text is the value: that may be an error message.
   std::optional<UnclearReply> unclear{};
+  // It is unclear only because the true reply may follow it on the connection.
+  bool may_be_notice = false;
 };
 
 // One request, as it was sent.

@@ -319,6 +319,66 @@ bool ReplyShapes::has_unseen_field(const Reply& reply) const {
   });
 }
 
+bool ReplyShapes::lacks_usual_field(std::string_view request, const Reply& reply,
+                                    const Values& values) const {
+  const Tree leaves = leaves_of(reply);
+  const std::vector<const Sample*> samples = all(request, Meaning::done);
+  const auto is_lacking = [&](const Tree& field) {
+    return counterpart(leaves, field, values) == nullptr &&
+           std::ranges::all_of(samples, [&](const Sample* one) {
+             const Tree* seen = counterpart(one->fields, field, values);
+             return seen != nullptr && !seen->is_zero();
+           });
+  };
+  return !samples.empty() && std::ranges::any_of(samples.front()->fields.children, is_lacking);
+}
+
+// A field that no confirmed reply has set, and that a failure has, or that is named like an error.
+bool ReplyShapes::has_sign_of_failure(const Tree& leaves, const Values& values) const {
+  return std::ranges::any_of(leaves.children, [&](const Tree& field) {
+    bool is_of_failure = field.key == kTextKey || rpc::names_a_status(field.key) ||
+                         field.key.ends_with("msg") || field.key.ends_with("message");
+    for (const Sample& one : samples_) {
+      const Tree* seen = counterpart(one.fields, field, values);
+      if (seen == nullptr || seen->is_zero()) continue;
+      if (one.meaning != Meaning::refuted && one.meaning != Meaning::without_value) return false;
+      is_of_failure = true;
+    }
+    return is_of_failure && !field.is_zero();
+  });
+}
+
+bool ReplyShapes::resembles(std::string_view request, Meaning meaning, const Reply& reply,
+                            const Values& values, bool has_value) const {
+  const Tree leaves = leaves_of(reply);
+  const std::vector<const Sample*> found = all("read", Meaning::done);
+  const auto is_like_found = [&](const Tree& field) {
+    return std::ranges::any_of(found, [&field](const Sample* one) {
+      const Tree* same = counterpart(one->fields, field, {});
+      return same != nullptr && same->shown() == field.shown();
+    });
+  };
+  return std::ranges::any_of(all(request, meaning), [&](const Sample* sample) {
+    // Zeros and a good status alone are those of most errors too.
+    bool says_something = has_value;
+    for (const Tree& seen : sample->fields.children) {
+      const bool is_sign = seen.key == kStatusKey || seen.key == sample->decisive ||
+                           rpc::names_a_status(seen.key) ||
+                           (seen.kind == Tree::Kind::flag && !seen.is_zero());
+      const bool tells_outcome =
+          request != "read" || (meaning == Meaning::missing && !is_like_found(seen));
+      const bool is_detail = rpc::names_a_quantity(seen.key) || seen.text == kAnyData;
+      if (!is_sign && (!tells_outcome || is_detail)) continue;
+      const Tree* field = counterpart(leaves, seen, values);
+      if (field != nullptr ? !agrees(*sample, seen, *field, values, true) : !seen.is_zero())
+        return false;
+      says_something =
+          says_something || (seen.key == kStatusKey ? !sample->has_good_status : !seen.is_zero());
+    }
+    return says_something || !has_sign_of_failure(leaves, values);
+  });
+}
+
 bool ReplyShapes::has_errors_in_good_status() const {
   return std::ranges::any_of(samples_, [](const Sample& one) {
     return one.request == "write" && one.meaning == Meaning::refuted && one.has_good_status;

@@ -71,6 +71,13 @@ class ReplyShapes {
   std::optional<Reply> seen_at(const Tree& place, const Reply& reply, const Values& values) const;
   // Whether its body has a field that no sample has.
   bool has_unseen_field(const Reply& reply) const;
+  // Whether it lacks a field that each confirmed reply to the request had set.
+  bool lacks_usual_field(std::string_view request, const Reply& reply, const Values& values) const;
+  // Whether a reply of another shape still has all that gave a confirmed one its meaning: its
+  // status, its flags, and whatever tells a missing key from a value. With `{status: "missing"}`,
+  // {status: "missing", warming_up: true} does, and {status: "busy"} does not.
+  bool resembles(std::string_view request, Meaning meaning, const Reply& reply,
+                 const Values& values, bool has_value = false) const;
   // The reply for a missing key, if a read of a written key has got it too. Otherwise null.
   const Sample* ambiguous_missing() const;
   // Whether the server has refused a write with a good status, so that any text may be an error.
@@ -82,6 +89,7 @@ class ReplyShapes {
   bool fits(std::string_view request, Meaning meaning, const Tree& leaves, const Values& values,
             Match match) const;
 
+  bool has_sign_of_failure(const Tree& leaves, const Values& values) const;
   std::vector<const Sample*> all(std::string_view request, Meaning meaning) const;
 
   std::vector<Sample> samples_;
