@@ -259,7 +259,9 @@ class Judge::Impl final : public evidence::Observer {
     if (mandatory.verdict == Verdict::unknown && result.verdict == Verdict::pass) {
       result.verdict = Verdict::unknown;
     }
-    if (mandatory.verdict != Verdict::not_applicable) result.checks.push_back(std::move(mandatory));
+    const bool says_something = mandatory.verdict != Verdict::not_applicable ||
+                                std::ranges::any_of(mandatory.ledger, &LedgerEntry::is_suspended);
+    if (says_something) result.checks.push_back(std::move(mandatory));
   }
 
   std::filesystem::path folder_;

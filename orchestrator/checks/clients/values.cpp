@@ -546,6 +546,8 @@ class SameEverywhere final : public ByValues {
       const bool shows_lag = !model().fresh_probe || run().offers(evidence::offer::kReplicas) ||
                              run().offers(evidence::offer::kWire);
       ledger().count(kMemberBehind, shows_lag ? answering_.size() : 0);
+      if (!shows_lag && answering_.size() > 1)
+        suspend(kMemberBehind, run().incidents().start(), "a node that lags may pass its reads on");
       compare_repeated_reads();
       if (auto difference = from_servers::final_difference_of_members(run(), answering_, ended_at_))
         report(*std::move(difference));
