@@ -42,6 +42,24 @@ TEST(WireProgress, a_stale_tail_counts_for_nothing_once_it_is_rejected) {
   EXPECT_EQ(node.held(), 0U);
 }
 
+TEST(WireProgress, a_snapshot_is_held_only_if_appends_may_resume_after_it) {
+  const raft::NodeId leader{1};
+  Followed node;
+  EXPECT_TRUE(node.on_message({WireType::install_snapshot, 1, 20}, leader, false));
+  node.on_message(
+      {.type = WireType::install_snapshot_reply, .term = 1, .log_index = 20, .success = true},
+      leader, true);
+  EXPECT_EQ(node.held(), 0U);
+  node.on_message({WireType::heartbeat, 1}, leader, false);
+  EXPECT_EQ(node.held(), 20U);
+  node.gets(1, 20);
+  node.answers(1, {}, false);
+  EXPECT_FALSE(node.on_message({WireType::install_snapshot, 1, 21}, leader, false));
+  node.on_message({WireType::heartbeat, 1}, leader, false);
+  EXPECT_EQ(node.held(), 0U);
+  EXPECT_TRUE(node.answers(1, 21, true));
+}
+
 TEST(WireProgress, an_acknowledgement_without_an_index_leaves_it_unknown) {
   Followed node;
   node.gets(1, 0);
