@@ -278,6 +278,19 @@ TEST(DescribedClient, a_write_is_done_only_in_the_shape_that_a_read_has_confirme
   EXPECT_EQ(coded("write", 200, R"({"code":200,"said":"queued x at 77"})"), "13");
 }
 
+TEST(DescribedClient, a_leader_that_names_itself_in_each_success_must_do_so) {
+  const auto reply_of = [](std::uint64_t node) {
+    Reply reply(true, Tree::of_number(200), R"({"leader_id":2})");
+    reply.names_own_lead = names_as_leader(reply, node, {});
+    return reply;
+  };
+  ReplyShapes shapes;
+  shapes.add(
+      ReplyShapes::Sample(ReplyShapes::Sample("write", Meaning::done, reply_of(2), {}).word()));
+  EXPECT_TRUE(shapes.is_confirmed("write", Meaning::done, reply_of(2), {}));
+  EXPECT_FALSE(shapes.is_confirmed("write", Meaning::done, reply_of(3), {}));
+}
+
 TEST(DescribedClient, no_word_marks_an_error) {
   SurveyedClient client({.written = {200, R"({"error":"timeout not reached","was":"<old>"})"}});
   EXPECT_EQ(client("write", 200, R"({"error":"timeout not reached","was":"any"})"), "write_ok");
