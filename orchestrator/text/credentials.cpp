@@ -87,8 +87,11 @@ bool is_list_of_settings(std::string_view value) {
 // As in http://{address}:2379, whose parts are too short to be secrets.
 bool has_only_settings(std::string_view value) {
   if (is_path(value) || is_setting(value) || is_list_of_settings(value)) return true;
+  const auto is_plain = [](std::string_view part) {
+    return is_setting(part) || is_list_of_settings(part);
+  };
   return value.contains('{') && value.contains('}') &&
-         std::ranges::all_of(squall::split_at_any(value, "{}"), is_list_of_settings);
+         std::ranges::all_of(squall::split_at_any(value, "{}"), is_plain);
 }
 
 bool is_flag(std::string_view word) {

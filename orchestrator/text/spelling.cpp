@@ -3,9 +3,15 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cctype>
+#include <map>
 #include <set>
+#include <string>
 #include <utility>
+#include <vector>
+
+#include <fmt/format.h>
 
 #include "proxy/wire/numbers.h"
 
@@ -20,13 +26,15 @@ struct NumericEscape {
   std::size_t digits;  // 0: up to a semicolon
   int base;
 };
-constexpr std::array<NumericEscape, 5> kNumericEscapes{{{"%", 2, squall::kHexadecimal},
+constexpr std::array<NumericEscape, 6> kNumericEscapes{{{"\\", 3, 8},
+                                                        {"%", 2, squall::kHexadecimal},
                                                         {"\\x", 2, squall::kHexadecimal},
                                                         {"\\u", 4, squall::kHexadecimal},
                                                         {"&#x", 0, squall::kHexadecimal},
                                                         {"&#", 0, 10}}};
 
-constexpr std::array<std::pair<char, std::string_view>, 12> kNamedEscapes{{{'&', "&amp;"},
+constexpr std::array<std::pair<char, std::string_view>, 13> kNamedEscapes{{{' ', "+"},
+                                                                           {'&', "&amp;"},
                                                                            {'<', "&lt;"},
                                                                            {'>', "&gt;"},
                                                                            {'"', "&quot;"},
@@ -61,6 +69,40 @@ void add_ends_of_sign(char sign, std::string_view text, std::size_t at, Ends& en
   }
 }
 
+// The character beyond ASCII with which the text begins, as the escapes of common languages write
+// it: \u20ac, the pair \ud83d\ude00, \U0001f600, \xe4, \u{20ac}, &#8364; or &#x20ac;.
+struct Escaped {
+  std::size_t size = 0;  // of its UTF-8; 0 if the text begins with no such character
+  std::vector<std::string> spellings{};
+};
+
+Escaped escapes_of_first(std::string_view text) {
+  const auto size = static_cast<std::size_t>(std::countl_one(static_cast<unsigned char>(text[0])));
+  if (size < 2 || size > std::min(text.size(), sizeof(char32_t))) return {};
+  unsigned code = static_cast<unsigned char>(text[0]) & (0x7fU >> size);
+  for (const char next : text.substr(1, size - 1))
+    code = code << 6U | (static_cast<unsigned char>(next) & 0x3fU);
+  constexpr unsigned kFirstOfPairs = 0x10000;
+  const unsigned rest = code - kFirstOfPairs;
+  const unsigned high = 0xd800 + (rest >> 10U);
+  const unsigned low = 0xdc00 + (rest & 0x3ffU);
+  return {
+      size,
+      {code < kFirstOfPairs ? fmt::format("u{:04x}", code) : fmt::format("u{:x}u{:x}", high, low),
+       fmt::format("u{:08x}", code), fmt::format("x{:x}", code), fmt::format("u{{{:x}}}", code),
+       fmt::format("&#{};", code), fmt::format("&#x{:x};", code)}};
+}
+
+// Digits may be in either case, and any number of backslashes may precede a `u` or an `x`.
+void add_end_of_escape(std::string_view escape, std::string_view text, std::size_t at, Ends& ends) {
+  if (!text.substr(at).starts_with('\\') && !text.substr(at).starts_with('&')) return;
+  for (const char wanted : escape) {
+    at = text.find_first_not_of('\\', at);
+    if (at == text.npos || std::tolower(static_cast<unsigned char>(text[at++])) != wanted) return;
+  }
+  ends.insert(at);
+}
+
 void add_ends_of_byte(char wanted, std::string_view text, std::size_t at, Ends& ends) {
   constexpr std::size_t kLongestGap = 64;
   if (wanted == kGap) {
@@ -72,6 +114,19 @@ void add_ends_of_byte(char wanted, std::string_view text, std::size_t at, Ends& 
   } else if (text.substr(at).starts_with(wanted)) {
     ends.insert(at + 1);
   }
+}
+
+// For the byte of the secret after those found. A line may be wrapped anywhere, and spaces may be
+// merged.
+void add_ends_in_lines(std::string_view secret, std::size_t found, std::string_view text,
+                       std::size_t at, Ends& ends) {
+  const char wanted = secret[found];
+  add_ends_of_byte(wanted, text, at, ends);
+  if (found > 0 && wanted == ' ' && secret[found - 1] == ' ') ends.insert(at);
+  if (found == 0 || !text.substr(at).starts_with('\n')) return;
+  const std::size_t indented = std::min(text.find_first_not_of(' ', at + 1), text.size());
+  add_ends_of_byte(wanted, text, indented, ends);
+  if (wanted == ' ') ends.insert(indented);
 }
 
 }  // namespace
@@ -88,23 +143,22 @@ Spelling spelling_of(std::string_view secret, std::string_view text) {
     if (found == 0 || found == text.size() || text[found] != '\n') return {found, found};
     break;
   }
-  Ends ends{found};
-  for (; found < secret.size(); ++found) {
-    const char wanted = secret[found];
-    Ends next;
-    for (const std::size_t at : ends) {
-      add_ends_of_byte(wanted, text, at, next);
-      // A line may be wrapped anywhere, and spaces may be merged.
-      if (found > 0 && wanted == ' ' && secret[found - 1] == ' ') next.insert(at);
-      if (found == 0 || !text.substr(at).starts_with('\n')) continue;
-      const std::size_t indented = std::min(text.find_first_not_of(' ', at + 1), text.size());
-      add_ends_of_byte(wanted, text, indented, next);
-      if (wanted == ' ') next.insert(indented);
+  // Where the text may be after so many bytes of the secret.
+  std::map<std::size_t, Ends> reached{{found, {found}}};
+  Spelling longest;
+  while (!reached.empty()) {
+    const auto state = reached.extract(reached.begin());
+    if (state.mapped().empty()) continue;
+    longest = {state.key(), *state.mapped().rbegin()};
+    if (longest.found == secret.size()) break;
+    const Escaped character = escapes_of_first(secret.substr(longest.found));
+    for (const std::size_t at : state.mapped()) {
+      add_ends_in_lines(secret, longest.found, text, at, reached[longest.found + 1]);
+      for (const std::string& escape : character.spellings)
+        add_end_of_escape(escape, text, at, reached[longest.found + character.size]);
     }
-    if (next.empty()) break;
-    ends = std::move(next);
   }
-  return {found, *ends.rbegin()};
+  return longest;
 }
 
 }  // namespace report

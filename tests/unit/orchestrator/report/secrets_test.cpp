@@ -79,6 +79,17 @@ TEST(Secrets, no_escape_wrap_or_cut_hides_one) {
         << spelling;
 }
 
+TEST(Secrets, no_escape_hides_a_character_beyond_ascii) {
+  for (const char* spelling :
+       {R"(\u00e4 \u20ac\ud83d\ude00 Zq7)", R"(\\u00E4 \\u20AC\\uD83D\\uDE00 Zq7)",
+        R"(\xe4 \u20ac\U0001f600 Zq7)", R"(\u{e4} \u{20ac}\u{1f600} Zq7)",
+        R"(\xc3\xa4 \xe2\x82\xac\xf0\x9f\x98\x80 Zq7)",
+        R"(\303\244 \342\202\254\360\237\230\200 Zq7)", "%C3%A4+%E2%82%AC%F0%9F%98%80+Zq7",
+        "&#228; &#x20AC;&#128512; Zq7"})
+    EXPECT_EQ(masked_with("PASSWORD", "ä €😀 Zq7", std::string(spelling) + '.'), "REDACTED.")
+        << spelling;
+}
+
 TEST(Secrets, a_list_with_an_opaque_part_is_masked) {
   for (const char* value : {"user=me,word=Zm9vYmFyZm9v", "admin:longword"})
     EXPECT_EQ(masked_with("X", value, value), "REDACTED");
