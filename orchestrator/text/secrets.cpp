@@ -21,9 +21,12 @@ bool is_number(std::string_view text) {
   return text.find_first_not_of("0123456789.-") == text.npos;
 }
 
+// A word is spelled "word", "Word" or "WORD".
 bool is_word_or_number(std::string_view text) {
-  const auto is_letter = [](char c) { return is_letter_or_digit(c) && (c < '0' || c > '9'); };
-  return is_number(text) || std::ranges::all_of(text, is_letter);
+  const auto is_small = [](char c) { return c >= 'a' && c <= 'z'; };
+  const auto is_capital = [](char c) { return c >= 'A' && c <= 'Z'; };
+  return is_number(text) || std::ranges::all_of(text, is_capital) ||
+         std::ranges::all_of(text.substr(is_capital(text.front()) ? 1 : 0), is_small);
 }
 
 bool is_unique(std::string_view value) {
@@ -47,6 +50,13 @@ std::string with_gaps(std::string_view value) {
     value.remove_prefix(is_placeholder ? end + 1 : 1);
   }
   return pattern.erase(pattern.find_last_not_of(kGap) + 1);
+}
+
+// Whether the bytes of the text from `at` on are a part of the longer name that stands there.
+bool is_within(std::string_view name, std::string_view text, std::size_t at, std::size_t length) {
+  if (name.size() <= length) return false;
+  const std::size_t first = at + length - std::min(at + length, name.size());
+  return text.substr(first, at - first + name.size()).contains(name);
 }
 
 // The bytes with which the text spells the end of the secret, after a cut has taken its start.
@@ -83,13 +93,13 @@ void Secrets::insert(std::string_view value, std::string_view name) {
   }
 }
 
-void Secrets::keep_whole(std::string path) {
-  if (path.contains('/')) paths_.insert(std::move(path));
+void Secrets::keep_whole(std::string name) {
+  names_.insert(std::move(name));
 }
 
 void Secrets::add(const Secrets& more) {
   secrets_.insert_range(more.secrets_);
-  paths_.insert_range(more.paths_);
+  names_.insert_range(more.names_);
 }
 
 Secrets Secrets::with_spelling(std::string (*respell)(std::string_view)) const {
@@ -129,25 +139,17 @@ std::string Secrets::masked(std::string_view text) const {
     may_begin.set(static_cast<unsigned char>(secret.value.front()));
     if (!is_letter_or_digit(secret.value.front())) may_begin.set('\\').set('&').set('%');
   }
-  for (const std::string& path : paths_)
-    may_begin.set(static_cast<unsigned char>(path.front()));
   std::string result;
   std::size_t masked_until = 0;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const bool is_masked = at < masked_until;
     std::size_t secret_length = 0;
-    std::size_t path_length = 0;
     if (may_begin[static_cast<unsigned char>(text[at])] || text.substr(0, at).ends_with(kCutMark)) {
       for (const Secret& secret : secrets_)
         secret_length = std::max(secret_length, length_at(secret, text, at));
-      for (const std::string& path : paths_)
-        if (text.substr(at).starts_with(path)) path_length = std::max(path_length, path.size());
     }
-    if (!is_masked && path_length > secret_length) {
-      result += text.substr(at, path_length);
-      at += path_length - 1;
-      continue;
-    }
+    const auto has_it = [&](const auto& name) { return is_within(name, text, at, secret_length); };
+    if (secret_length > 0 && std::ranges::any_of(names_, has_it)) secret_length = 0;
     // Secrets may overlap, and then share one mask.
     if (!is_masked) result += secret_length > 0 ? kMask : text.substr(at, 1);
     masked_until = std::max(masked_until, at + secret_length);

@@ -30,8 +30,8 @@ class Secrets {
   // For a script, a configuration file or a request: "--password=x", "Authorization: Bearer x".
   void add_credentials_in(std::string_view text);
 
-  // The path is never masked, although a secret, such as the name of a project, may be in it.
-  void keep_whole(std::string path);
+  // A path or an id is never masked, although a secret, such as a project's name, may be in it.
+  void keep_whole(std::string name);
   void add(const Secrets& more);
   // These secrets, and each as `respell` changes it.
   Secrets with_spelling(std::string (*respell)(std::string_view)) const;
@@ -56,7 +56,7 @@ class Secrets {
   static std::size_t length_at(const Secret& secret, std::string_view text, std::size_t at);
 
   std::set<Secret> secrets_;
-  std::set<std::string> paths_;
+  std::set<std::string> names_;
 };
 
 // Whether this word of a command is a script. One may begin with an assignment, and is then no

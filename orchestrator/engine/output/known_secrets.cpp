@@ -17,6 +17,8 @@
 #include "node/hosts/program/environment.h"
 #include "node/output/crash_identity.h"
 #include "node/protocol/server_spec.h"
+#include "orchestrator/catalog/check_traits.h"
+#include "orchestrator/catalog/rule.h"
 #include "orchestrator/engine/output/masked_json.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/evidence/look_up.h"
@@ -113,8 +115,16 @@ void add_secrets_of_stored_steps(const std::filesystem::path& folder, report::Se
 void keep_path_whole(const std::filesystem::path& path, report::Secrets& secrets) {
   std::error_code missing;
   if (!std::filesystem::exists(path, missing)) return;
-  secrets.keep_whole(path);
+  if (path.native().contains('/')) secrets.keep_whole(path);
   secrets.keep_whole(std::filesystem::absolute(path, missing).lexically_normal());
+}
+
+// A mask in leader_completeness would even tell the reader that the password is "leader".
+void keep_ids_whole(report::Secrets& secrets) {
+  for (const checks::CheckTraits& check : checks::kCheckTraits)
+    secrets.keep_whole(std::string(check.name));
+  for (const checks::Rule* rule : checks::all_rules())
+    secrets.keep_whole(std::string(rule->id));
 }
 
 // The identity of a crash quotes the server, with N in place of each number.
@@ -255,6 +265,7 @@ void prepare_masking(const std::vector<std::string>& arguments) {
         argument.substr(argument.starts_with("--") ? argument.find('=') + 1 : 0);
     keep_path_whole(value.substr(0, value.find(':')), paths);
   }
+  keep_ids_whole(paths);
   learn_secrets(paths);
   if (!report::is_in_ci()) return;
   // Reading a private run makes this command's output private, so only its readers may do that.

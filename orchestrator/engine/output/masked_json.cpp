@@ -15,9 +15,9 @@ constexpr auto kFieldsOfData = std::to_array<std::string_view>(
 
 // Programs compare the values of these fields with squall's own words.
 constexpr auto kFieldsOfWords = std::to_array<std::string_view>(
-    {"cat",   "check", "cluster", "delta", "event",   "excuse",  "fault", "faults", "group",
-     "id",    "kinds", "name",    "node",  "op",      "outcome", "role",  "rule",   "rules",
-     "state", "topic", "type",    "types", "verdict", "what",    "who"});
+    {"cat",   "check", "cluster", "delta", "event", "evidence", "excuse",  "fault", "faults",
+     "group", "id",    "kinds",   "name",  "node",  "op",       "outcome", "role",  "rule",
+     "rules", "state", "topic",   "type",  "types", "verdict",  "what",    "who"});
 
 bool is_word_of_squall(std::string_view text) {
   return text.find_first_not_of("abcdefghijklmnopqrstuvwxyz_.") == text.npos;

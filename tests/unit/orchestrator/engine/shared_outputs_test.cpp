@@ -97,6 +97,15 @@ TEST(SharedOutputs, no_encoding_hides_a_password_from_the_masking) {
   }
 }
 
+TEST(SharedOutputs, a_password_that_is_a_part_of_an_id_leaves_that_whole) {
+  prepare_masking({});
+  report::Secrets secrets;
+  secrets.add_variable("DB_PASSWORD", "leader");
+  learn_secrets(secrets);
+  EXPECT_EQ(for_sharing("leader_completeness, liveness.leader_resigns, admin_leader"),
+            "leader_completeness, liveness.leader_resigns, admin_REDACTED");
+}
+
 TEST(SharedOutputs, a_password_that_is_a_word_of_the_markup_leaves_that_whole) {
   report::Secrets secrets;
   for (const char* password : {"failure", "leader", "123456", "nodes/n1"})
