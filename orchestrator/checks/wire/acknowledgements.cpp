@@ -34,6 +34,7 @@ class Acknowledgements final : public WireCheck {
   struct Follower {
     std::map<std::uint64_t, std::uint64_t> arrived;  // the highest index, by the term of the entry
     std::set<std::uint64_t> led_by_others;
+    std::uint64_t led_by_itself = 0;   // the latest such term
     std::uint64_t snapshot_index = 0;  // a snapshot is not stored in the log's files
     std::deque<Unsynced> unsynced;     // oldest first
     Position acknowledged;             // the highest index, in the term of the newest leader
@@ -43,6 +44,7 @@ class Acknowledgements final : public WireCheck {
     const node::WireMessage& message = step.message;
     Follower& follower = followers_.of(step);
     if (step.wire.is_sent) {
+      if (message.replicates()) follower.led_by_itself = message.term;
       judge_reply(step, follower);
     } else if (message.replicates()) {
       on_request(step, follower);
@@ -96,7 +98,8 @@ class Acknowledgements final : public WireCheck {
       if (at.index <= follower.arrived[at.term]) return;
       follower.arrived[at.term] = at.index;
       // The server may have created other entries itself, as a leader or when it bootstrapped.
-      if (!follower.led_by_others.contains(at.term)) return;
+      // That a term has had both leaders is for election_safety to judge.
+      if (!follower.led_by_others.contains(at.term) || at.term == follower.led_by_itself) return;
       // It does not store a rival of a committed entry, and may answer with its commit index. That
       // a leader sends one is for leader_completeness to judge.
       const bool is_already_committed = at.index <= step.before.commit_index;

@@ -48,6 +48,15 @@ TEST(OnTheWire, the_ack_of_a_committed_index_needs_no_sync) {
   }
 }
 
+TEST(OnTheWire, a_second_leader_of_a_term_may_have_written_the_entry_itself) {
+  for (const bool has_led : {true, false}) {
+    Story s;
+    if (has_led) s.pass(2, 3, append(1, 1, 1, 1, {{1, "b"}}));
+    acknowledge_at_once(s);
+    EXPECT_EQ(std::ranges::count(s.broken(), *kEarly.begin()), has_led ? 0 : 1);
+  }
+}
+
 TEST(OnTheWire, only_the_first_copy_of_an_entry_needs_a_sync) {
   breaks(kEarly, [](Story& s, bool is_wrong) {
     s.pass(1, 2, append(1, 1, 1, 1, {{1, "b"}}));
