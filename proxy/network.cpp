@@ -32,6 +32,7 @@ bool is_cut_for(RuleSet& rules, const Envelope& packet, Time now) {
   };
   Envelope forth = packet;
   forth.carried = {};
+  set_carriage(forth, Carriage::plain);
   Envelope back = forth;
   std::swap(back.src, back.dst);
   std::swap(back.ports.src, back.ports.dst);
@@ -79,16 +80,16 @@ Decision Network::on_message(const Envelope& envelope, std::uint64_t bytes, Time
     outcomes->in_flight.add(bytes);
   }
   ++in_flight_;
-  const bool meets_rules =
+  const bool is_between_servers =
       carriage == Carriage::plain || carriage == Carriage::retransmitted_remains;
-  if (!watches_.empty() && meets_rules) show_to_watches(envelope, now);
+  if (!watches_.empty() && is_between_servers) show_to_watches(envelope, now);
 
   decision.dropped = unreachable(envelope, decision.flight.receiver);
   if (decision.dropped) {
     drop(decision.flight, *decision.dropped, {}, now);
     return decision;
   }
-  if (!meets_rules) {
+  if (carriage == Carriage::remains) {
     log_.forwarded(decision.flight, now);
     return decision;
   }

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "proxy/wire/carriage.h"
 #include "raft/random.h"
 
 namespace proxy {
@@ -148,7 +149,14 @@ const std::vector<RuleSet::Touch>& RuleSet::judge(const Envelope& envelope, std:
   bool dropped = false;
   bool held = false;
   bool damaged = false;
+  const Carriage carriage = carriage_of(envelope);
+  const bool is_of_driver =
+      carriage == Carriage::request_of_driver || carriage == Carriage::of_driver;
   for (const Candidate& candidate : candidates({envelope.src, envelope.dst})) {
+    // A delay that names a port is aimed at whoever uses it, and makes no driver wait for ever.
+    const bool is_delay_at_port =
+        std::holds_alternative<Delay>(candidate.rule->fault) && candidate.rule->selection.port != 0;
+    if (is_of_driver && !is_delay_at_port) continue;
     const bool is_by_content =
         envelope.ports != Ports{} && candidate.rule->selection.reads_content();
     const bool is_selected =

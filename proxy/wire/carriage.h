@@ -16,10 +16,10 @@ enum class Carriage : std::uint8_t {
   // Such a segment, which that host sends to itself in the name of the dead node. The rules apply.
   retransmitted_remains,
   // A driver runs in its node's network, but the faults between nodes are not aimed at it. This
-  // is its SYN or its data for another node. It arrives at once, unless the link is cut: then the
-  // connection is refused, so that the driver turns to a node on its own side.
+  // is its SYN or its data for another node. Only a delay that names its port applies. If the link
+  // is cut, the connection is refused, so that the driver turns to a node on its own side.
   request_of_driver,
-  // Any other packet of such a connection. It bypasses the rules.
+  // Any other packet of such a connection. Only such a delay applies.
   of_driver,
 };
 
