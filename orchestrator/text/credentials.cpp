@@ -3,9 +3,11 @@
 // Where a text has several readings, such as `token=a&b` in a URL or in a file, each one is added.
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <string>
 #include <vector>
 
+#include "orchestrator/text/nested_values.h"
 #include "orchestrator/text/secrets.h"
 #include "orchestrator/text/spelling.h"
 #include "proxy/wire/numbers.h"
@@ -34,14 +36,9 @@ std::string_view name_before(std::string_view text) {
   return {other.base(), text.end()};
 }
 
-std::string_view trimmed(std::string_view text, std::string_view characters = kBlanks) {
-  text = text.substr(0, text.find_last_not_of(characters) + 1);
-  return text.substr(std::min(text.find_first_not_of(characters), text.size()));
-}
-
 bool names_credential(std::string_view name) {
-  constexpr std::array kParts{"passw",      "passphrase", "secret",   "token",
-                              "credential", "cookie",     "authoriz", "license"};
+  constexpr std::array kParts{"passw",  "passphrase", "secret",  "token",      "credential",
+                              "cookie", "authoriz",   "license", "identified", "_keys"};
   constexpr std::array kEndings{"key", "pass", "pw", "_pwd", "-pwd", "pin", "auth", "salt"};
   const std::string lower = squall::lower_case(name);
   return std::ranges::any_of(kParts, [&](const char* one) { return lower.contains(one); }) ||
@@ -110,20 +107,6 @@ bool is_reference(std::string_view word, std::string_view script) {
     return false;
   return word.starts_with("$(") || (word.starts_with("${") && word.ends_with('}')) ||
          has_only(word.substr(1), "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_");
-}
-
-// Removes a quoted text from the front, and returns what is between its quotes.
-std::string take_quoted(std::string_view& text) {
-  const char quote = text.front();
-  std::string content;
-  for (text.remove_prefix(1); !text.empty() && text.front() != quote; text.remove_prefix(1)) {
-    const bool escapes = quote == '"' && text.size() > 1 && text.front() == '\\' &&
-                         std::string_view("\"\\$`/").contains(text[1]);
-    if (escapes) text.remove_prefix(1);
-    content += text.front();
-  }
-  if (!text.empty()) text.remove_prefix(1);
-  return content;
 }
 
 std::vector<std::string> shell_words(std::string_view line) {
@@ -305,6 +288,16 @@ void Secrets::add_assignments_in(std::string_view line) {
 }
 
 void Secrets::add_credentials_in(std::string_view text) {
+  for (const auto run :
+       text | std::views::chunk_by([](char a, char b) { return is_of_name(a) && is_of_name(b); })) {
+    const std::string_view name(run);
+    if (!names_credential(name)) continue;
+    for (const NestedValue& value : values_below(name, text)) {
+      if (is_reference(value.text, text)) continue;
+      if (!value.has_own_name) add_credential(name, value.text);
+      if (value.has_own_name && !has_only_settings(value.text)) insert(value.text, "");
+    }
+  }
   for (const std::string_view line : squall::split_at_any(text, "\n")) {
     add_assignments_in(line);
     add_words(shell_words(line), line);

@@ -98,7 +98,8 @@ void add_end_of_escape(std::string_view escape, std::string_view text, std::size
   if (!text.substr(at).starts_with('\\') && !text.substr(at).starts_with('&')) return;
   for (const char wanted : escape) {
     at = text.find_first_not_of('\\', at);
-    if (at == text.npos || std::tolower(static_cast<unsigned char>(text[at++])) != wanted) return;
+    if (at == text.npos || std::tolower(static_cast<unsigned char>(text[at])) != wanted) return;
+    ++at;
   }
   ends.insert(at);
 }

@@ -104,6 +104,36 @@ TEST(Secrets, the_password_of_a_login_is_masked) {
             "root:REDACTED REDACTED REDACTED 100000:100000");
 }
 
+TEST(Secrets, a_file_may_have_the_value_below_its_name) {
+  for (const char* file :
+       {"<password>Zq&amp;7Zq</password>", "<password kind='a'>\n  <![CDATA[Zq&7Zq]]>\n</password>",
+        R"(<property name="password" value="Zq&amp;7Zq"/>)",
+        "<name>db.password</name>\n<value>Zq&amp;7Zq</value>",
+        "- name: DB_PASSWORD\n  value: 'Zq&7Zq'", "- name: DB_PASSWORD\n  value: Zq&7Zq\n",
+        "secret: |\n  first\n  Zq&7Zq\n", "api_key: >-\n  Zq&7Zq\n", "password:\n  Zq&7Zq\n",
+        "tokens:\n- first\n- \"Zq&7Zq\"\n", "token: [first, Zq&7Zq]", "password: !!str Zq&7Zq",
+        "{\"api_key\":\n  \"Zq&7Zq\"}", R"({"api_keys": ["first", "Zq&7Zq"]})",
+        "password = \"\"\"\nZq&7Zq\n\"\"\"", "password => \"Zq&7Zq\"",
+        "CREATE USER u PASSWORD 'Zq&7Zq';", "CREATE USER u IDENTIFIED BY 'Zq&7Zq';"}) {
+    Secrets secrets;
+    secrets.add_credentials_in(file);
+    EXPECT_EQ(secrets.masked("no Zq&7Zq"), "no REDACTED") << file;
+  }
+}
+
+TEST(Secrets, a_map_below_such_a_name_keeps_its_settings) {
+  for (const char* file :
+       {"auth:\n  method: simple\n  alice: Zq7-Zq7-Zq7\nnext: Other-Value\n",
+        R"({"auth": {"method": "simple", "alice": "Zq7-Zq7-Zq7"}, "next": "Other-Value"})",
+        "<auth><method>simple</method><alice>Zq7-Zq7-Zq7</alice></auth><a>Other-Value</a>"}) {
+    Secrets secrets;
+    secrets.add_credentials_in(file);
+    EXPECT_EQ(secrets.masked("method simple Zq7-Zq7-Zq7 Other-Value"),
+              "method simple REDACTED Other-Value")
+        << file;
+  }
+}
+
 TEST(Secrets, credentials_are_found_in_commands_and_files) {
   Secrets secrets;
   secrets.add_credentials_in(
