@@ -89,6 +89,19 @@ class Outages(Verdicts):
             self.assertEqual(self.broken(), {"expectations.unmet"})
         self.limit(PASS, "{fault: kill, target: follower, restart_after: 50ms}", "outage")
 
+    def test_an_open_election_does_not_count_with_a_part_of_its_length(self):
+        self.simulate_steps(
+            PASS, "squall-node", "wait_for: {leader: stable}, {fault: kill, target: leader}",
+            "thresholds: {election_duration: ['min > 50ms']}")
+
+    def test_a_time_without_requests_is_no_outage(self):
+        limit = "mark: m, sleep: 2s, expect: {outage: {since: m, at_most: 500ms}}"
+        for exit_code, before in (UNKNOWN, "clients: pause"), (FAIL, "{fault: kill, target: all}"):
+            self.simulate_steps(exit_code, "squall-node", f"sleep: 1s, {before}, {limit}",
+                                "workload: {clients: 4}")
+        self.simulate_steps(UNKNOWN, "squall-node", "sleep: 1s",
+                            "thresholds: {outage: ['max < 50ms']}")
+
     def test_a_wait_at_a_follower_proves_no_outage(self):
         for fault in "fault: pause, target", "fault: partition, isolate":
             for target, verdicts in ("follower", (PASS, UNKNOWN)), ("leader", (FAIL,)):

@@ -105,6 +105,7 @@ std::string clause(const scenario::GapCondition& c, const BoundCondition&) {
 ConditionResult judge(const scenario::GapCondition& c, const Facts& facts) {
   const RunContext& run = *facts.bound.run;
   const Measurements::Gaps gaps = run.measurements().gaps({run.moment(c.since)->at, run.now()});
+  if (gaps.seen.empty()) return undecided("no client has sent a request in that time");
   const raft::Duration seen = percentile_of(gaps.seen, 100);
   const raft::Duration possible = percentile_of(gaps.possible, 100);
   ConditionResult result = judge_period(seen, c);

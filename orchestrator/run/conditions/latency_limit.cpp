@@ -17,11 +17,6 @@
 namespace run {
 namespace {
 
-bool is_upper_limit(const scenario::Threshold& limit) {
-  return limit.comparison == scenario::Threshold::Comparison::less ||
-         limit.comparison == scenario::Threshold::Comparison::at_most;
-}
-
 bool is_time_within(const scenario::Threshold& limit, std::optional<raft::Duration> time) {
   return is_met(
       limit, time ? static_cast<double>(time->count()) : std::numeric_limits<double>::infinity());
@@ -66,6 +61,11 @@ void cite(const replay::Latencies::Stall& stall, raft::Time start, ConditionResu
 }
 
 }  // namespace
+
+bool is_upper_limit(const scenario::Threshold& limit) {
+  return limit.comparison == scenario::Threshold::Comparison::less ||
+         limit.comparison == scenario::Threshold::Comparison::at_most;
+}
 
 ConditionResult judge_latency(const scenario::Threshold& limit, replay::Interval due,
                               const RunContext& run) {

@@ -14,6 +14,8 @@
 
 namespace run {
 
+bool is_upper_limit(const scenario::Threshold& limit);
+
 // Of the operations that came due within the interval, and after the start-up.
 ConditionResult judge_latency(const scenario::Threshold& limit, replay::Interval due,
                               const RunContext& run);

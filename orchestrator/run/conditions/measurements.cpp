@@ -127,10 +127,7 @@ Measurements::Gaps Measurements::gaps(replay::Interval within,
     add(of);
     std::ranges::for_each(service_.by_node(of), add);
   }
-  if (all.seen.empty() && !was_asked) {
-    if (!selects_all) return {};
-    return {{within.to - within.from}, {within.to - within.from}};
-  }
+  if (all.seen.empty() && !was_asked) return {};
   if (threshold.statistic != scenario::Threshold::Statistic::max) {
     all.seen = notable_lengths(std::move(of_all_classes.seen));
     all.possible = notable_lengths(std::move(of_all_classes.possible));

@@ -64,8 +64,8 @@ StepResult judge_throughput(const scenario::Threshold& threshold, raft::Time beg
   auto value = static_cast<double>(context.measurements().successes(began));
   if (threshold.statistic == scenario::Threshold::Statistic::rate && value > 0)
     value /= squall::in_seconds(context.now() - began);
-  const StepResult result{is_met(threshold, value), expectation_text("throughput", threshold),
-                          fmt::format("it is {:.6g}", value)};
+  StepResult result{is_met(threshold, value), expectation_text("throughput", threshold),
+                    fmt::format("it is {:.6g}", value)};
   const raft::Duration time = context.now() - began;
   const raft::Duration held = std::min(context.view().held_since(began), time - raft::Duration(1));
   if (result.met || held <= raft::Duration{}) return result;
@@ -119,28 +119,33 @@ std::vector<StepResult> TimeThresholds::judge_after_steps(const RunContext& cont
   const raft::Time begun_by =
       context.now() +
       (context.view().has_quorum() ? replay::Incidents::kLogDelay : raft::Duration{});
+  std::vector<StepResult> outcomes;
+  // What is still open counts with a part of its length. That can refute only an upper bound.
+  const auto begin_to_judge = [&](bool may_fail_now, Judge judge) {
+    StepResult so_far = judge(context);
+    const bool is_missed = !so_far.met && so_far.about == Expectation::About::time;
+    if (may_fail_now && is_missed) return outcomes.push_back(std::move(so_far));
+    open_.push_back(std::move(judge));
+  };
+  const std::vector<replay::Interval> elections = context.measurements().elections(context.now());
+  const bool is_electing = !elections.empty() && elections.back().to == context.now();
   for (const scenario::Threshold& threshold : all.election_duration) {
-    open_.emplace_back([&threshold, begun_by](const RunContext& then) {
+    begin_to_judge(!is_electing, [&threshold, begun_by](const RunContext& then) {
       return judge_elections(threshold, begun_by, then);
     });
   }
   for (const auto& [name, limits] :
        {std::pair("outage", &all.outage), {"availability_gap", &all.availability_gap}}) {
     for (const scenario::Threshold& threshold : *limits) {
-      open_.emplace_back([&threshold, name](const RunContext& then) {
-        return judge_outages(name, threshold, then.moment("")->at, then);
-      });
+      const bool is_maximum = threshold.statistic == scenario::Threshold::Statistic::max;
+      begin_to_judge(is_maximum && is_upper_limit(threshold),
+                     [&threshold, name](const RunContext& then) {
+                       return judge_outages(name, threshold, then.moment("")->at, then);
+                     });
     }
   }
-  std::vector<StepResult> outcomes;
   for (const scenario::Threshold& threshold : all.throughput)
     outcomes.push_back(judge_throughput(threshold, context.moment("")->at, context));
-  std::erase_if(open_, [&](const Judge& judge) {
-    StepResult so_far = judge(context);
-    const bool is_missed = !so_far.met && so_far.about == Expectation::About::time;
-    if (is_missed) outcomes.push_back(std::move(so_far));
-    return is_missed;
-  });
   return with_spans(std::move(outcomes), context);
 }
 
