@@ -29,7 +29,7 @@ struct Reply {
   Tree fields{Tree::Kind::map};
   bool had_line_break = false;
   bool names_own_lead = false;  // it names its sender as the leader
-  bool is_unframed = false;  // only the close ended it, so a dying server may have cut it short
+  bool is_unframed = false;     // only the close ended it, so a dying server may have cut it short
 };
 
 // A condition is a map of which all must hold, or a list of such maps. Returns the map that holds.

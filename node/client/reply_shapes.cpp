@@ -422,7 +422,7 @@ bool ReplyShapes::fits(std::string_view request, Meaning meaning, const Tree& le
 }
 
 std::string condition_for(const Reply& reply, const std::vector<std::string>& codes) {
-  const std::string condition = condition_on(leaves_of(reply), codes);
+  std::string condition = condition_on(leaves_of(reply), codes);
   if (!condition.empty()) return condition;
   return fmt::format("{{$text: {}}}",
                      json_of(Tree::of_text(reply.text().substr(0, kMaxQuotedText))));
