@@ -41,10 +41,12 @@ bool may_be_code(std::string_view word) {
 
 // These change with the value, the node or the leader, none of which the survey varies.
 bool names_a_measure(std::string_view path) {
-  constexpr std::array kEndings{"size",  "bytes",  "length", "len",     "keys",    "total",
-                                "ttl",   "epoch",  "view",   "ballot",  "round",   "generation",
-                                "shard", "group",  "port",   "pid",     "from",    "src",
-                                "peer",  "sender", "member", "replica", "applied", "uptime"};
+  constexpr std::array kEndings{
+      "size", "bytes",  "length",      "len",        "keys",      "total",   "ttl",      "epoch",
+      "view", "ballot", "round",       "generation", "shard",     "group",   "port",     "pid",
+      "from", "src",    "peer",        "sender",     "member",    "replica", "applied",  "uptime",
+      "term", "index",  "idx",         "commit",     "committed", "offset",  "position", "lsn",
+      "xid",  "era",    "incarnation", "lease",      "session"};
   const std::string letters = rpc::letters_of(rpc::leaf_of(path));
   const auto ends_it = [&letters](const char* ending) { return letters.ends_with(ending); };
   return rpc::names_a_quantity(path) ||
