@@ -203,7 +203,10 @@ bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::T
     flow.expected = segment.end;
   flow.has_peer_fin = flow.has_peer_fin || segment.has(Segment::kFin);
   if (segment.has(Segment::kFin)) flow.peer_fin_end = segment.end;
-  if (segment.has(Segment::kRst) || (flow.has_own_fin && flow.has_peer_fin && flow.waiting.empty()))
+  // The kernel stays connected after an inexact RST, and must still hear of the peer's end.
+  const bool is_reset =
+      segment.has(Segment::kRst) && (!flow.is_open || segment.seq == flow.expected);
+  if (is_reset || (flow.has_own_fin && flow.has_peer_fin && flow.waiting.empty()))
     flows_.erase(found);
   return true;
 }
@@ -293,6 +296,12 @@ void Flows::on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint1
   for (auto& [key, flow] : flows_) {
     const bool is_meant = own_port == 0 ? key.peer == peer.value && flow.is_open
                                         : key == Key{peer.value, own_port, peer_port};
+    // A packet of the next process may overtake the news that the last one has ended.
+    if (is_meant && own_port == 0 && flow.remains && !flow.is_reset && !flow.is_orphan) {
+      flow.is_orphan = true;
+      play_remains(key, flow, now, added, /*is_timeout=*/false);
+      continue;
+    }
     const bool has_only_acknowledged = flow.is_orphan && flow.waiting.empty();
     // A dead node's reset of one connection comes before the news that it has closed all.
     const bool has_data_first = flow.remains && (flow.is_orphan || own_port != 0);
