@@ -341,7 +341,7 @@ struct Operation {
   std::uint64_t attempts = 1;              // of an outcome: how often the client sent the request
   std::optional<raft::Time> due;           // invoke by a workload with a rate; not after `at`
   std::vector<Arrivals> unsent;            // of an outcome: they waited for it, and are never sent
-  // Of an outcome: until then it waited at a follower that a fault had paused or cut off.
+  // Until then, the request waited at a follower that a fault had paused or cut off.
   std::optional<raft::Time> stuck_until;
 
   const char* verb() const { return deletes ? "delete" : node::name_of(op); }

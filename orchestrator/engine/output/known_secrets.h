@@ -19,11 +19,11 @@ void add_secrets_of_kind(const std::string& source, std::string_view text,
 // The folder has no value of an inherited variable, so that is taken from this process.
 report::Secrets secrets_of_run(const std::filesystem::path& folder);
 
-// Those of all scenarios that this command has prepared (prepare_kinds), and of the steps that
+// The secrets of all scenarios that this command has prepared (prepare_kinds), and of steps that
 // their tests have taken in any worker.
 const report::Secrets& secrets_of_command();
 void learn_secrets(const report::Secrets& more);
-// Those in its tests and its `run` steps. Call it before the scenario's workers start.
+// Learns the secrets in its tests and `run` steps. Call it before the scenario's workers start.
 void learn_secrets_of_commands(const scenario::Scenario& scenario);
 // For the text of a step that a test takes. Returns whether it has any.
 bool learn_secrets_of_step(std::string_view step);

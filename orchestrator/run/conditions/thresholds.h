@@ -15,7 +15,7 @@ namespace run {
 class TimeThresholds {
  public:
   std::vector<StepResult> judge_after_steps(const RunContext& context);
-  // Those that were not decided then.
+  // Judges the thresholds that were not decided then.
   std::vector<StepResult> judge_after_finish(const RunContext& context);
 
  private:

@@ -71,7 +71,7 @@ class Flows {
   // For the SYN of each connection, at both ends: whether a driver has sent it. See
   // proxy::Carriage::request_of_driver.
   void note_opener(const Packet& syn, bool is_driver);
-  // Of a packet that this node sends.
+  // The packet is one that this node sends.
   proxy::Carriage carriage_of(const Packet& packet) const;
   // Whether this node sends the SYN for the first time. Ask before on_sent().
   bool is_new_syn(const Packet& packet) const;
