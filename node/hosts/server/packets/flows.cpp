@@ -231,7 +231,7 @@ void Flows::retransmit(raft::Time now, Added& added) {
       play_remains(key, flow, now, added, /*is_timeout=*/true);
       continue;
     }
-    // No link delays a driver's SYN, so the other node is paused or its machine is down.
+    // The other node is paused, down or far away, so the driver had better try another one.
     if (!flow.is_open && !flow.is_reset && drivers_.contains(key))
       reset_own_end(key, flow, now, added);
     // The kernel drops a FIN for which it has no room, and would then wait for ever.
