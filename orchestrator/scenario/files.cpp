@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 bool is_kept_run(const fs::path& folder) {
   std::error_code none;
   if (!fs::exists(folder / "scenario.yaml", none)) return false;
-  return fs::exists(folder / "faults.jsonl", none) || fs::exists(folder / "result.json", none) ||
+  return fs::exists(folder / "faults.jsonl", none) ||
          ::fnmatch("2[0-9][0-9][0-9]*T*Z-[0-9]*", folder.filename().c_str(), 0) == 0;
 }
 

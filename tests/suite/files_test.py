@@ -55,6 +55,8 @@ class KeptRuns(InFolder):
     def test_a_users_scenario_may_have_the_name_of_a_copy(self):
         os.makedirs("runs/mine")
         os.rename("t.yaml", "runs/mine/scenario.yaml")
+        with open("runs/mine/result.json", "w"):
+            pass
         self.squall(FAIL, *RUN, ".")
 
 
