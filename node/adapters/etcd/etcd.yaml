@@ -6,7 +6,7 @@
 name: etcd
 description: etcd, unmodified, with linearizable reads
 speaks: ip
-package: etcd-server
+package: [etcd-server, etcd-client]
 version_command: [etcd, --version]
 inherits: [ETCD_UNSUPPORTED_ARCH]
 warns_about: [RENEWALS, "ETCD_*", GOFAIL_FAILPOINTS, GOMAXPROCS, GOGC, GOMEMLIMIT, GODEBUG, GOTRACEBACK, LD_PRELOAD, LD_LIBRARY_PATH]
@@ -137,7 +137,6 @@ actions:
   snapshot: {request: snapshot}
   step_down: {request: step_down, target: leader}
   drain: {signal: SIGTERM, stops: true}
-  # `backup` and `restore` need the package etcd-client.
   backup:
     command: [etcdctl, "--endpoints=http://{address}:2379", snapshot, save, "{shared}/etcd.backup"]
     weight: 0

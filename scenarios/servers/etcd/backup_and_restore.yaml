@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# It needs etcdctl, from the package etcd-client.
+# Its actions run etcdctl.
 version: 1
 name: etcd backup and restore
 description: A cluster is restored from a backup, then forced down to one member, and grows again.
