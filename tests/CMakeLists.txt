@@ -29,9 +29,9 @@ function(compile_test name optimized)
 endfunction()
 
 # Adds a GoogleTest program, and each of its cases as a test:
-#   squall_test(NAME [OPTIMIZED] LIBRARIES ... SOURCES ...)
+#   squall_test(NAME [OPTIMIZED] [TIER tier] [LOAD load] LIBRARIES ... SOURCES ...)
 function(squall_test name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "OPTIMIZED" "" "LIBRARIES;SOURCES")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "OPTIMIZED" "TIER;LOAD" "LIBRARIES;SOURCES")
   if(NOT arg_SOURCES OR arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "squall_test(${name}): SOURCES are needed, "
       "and nothing is meant by '${arg_UNPARSED_ARGUMENTS}'")
@@ -40,7 +40,7 @@ function(squall_test name)
   target_link_libraries(${name} PRIVATE
     squall_options ${arg_LIBRARIES} GTest::gmock GTest::gtest_main)
   compile_test(${name} ${arg_OPTIMIZED})
-  squall_gtest_cases(${name})
+  squall_gtest_cases(${name} "${arg_TIER}" "${arg_LOAD}")
 endfunction()
 
 # Adds sources that several test programs share; each links NAME.

@@ -225,10 +225,14 @@ Command declare_step(CLI::App& step) {
 
 Command declare_test(CLI::App& test) {
   auto options = std::make_shared<commands::TestOptions>();
-  test.add_flag("--all", options->all,
-                "also run the slow tests: sanitizers, mutants, the page in a browser");
+  CLI::Option* all = test.add_flag(
+      "--all", options->all, "also run the slow tests: sanitizers, mutants, the page in a browser");
+  test.add_option("--part", options->part,
+                  "run one part of --all, or with `slice` those that CI runs for this commit")
+      ->type_name("NAME")
+      ->excludes(all);
   test.prefix_command();
-  test.footer("Further arguments go to ctest: squall test -R election, or -L AREA");
+  test.footer("Further arguments go to ctest: squall test -R election, or -L FOLDER");
   return [options, &test] {
     options->ctest = test.remaining();
     return commands::test(*options);

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// `squall test`: runs this build's tests with ctest.
+// `squall test`: runs this build's tests. CONTRIBUTING.md describes the tiers and their parts.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace commands {
 
 struct TestOptions {
-  bool all = false;                // also the tests of the tier `all`, see CONTRIBUTING.md
+  bool all = false;
+  std::optional<std::string> part;
   std::vector<std::string> ctest;  // further arguments for ctest
 };
 
-// Returns ctest's exit code.
+// Returns the exit code of tests/tiers/run_tests.py.
 int test(const TestOptions& options);
 
 }  // namespace commands

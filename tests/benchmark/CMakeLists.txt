@@ -32,7 +32,7 @@ target_link_libraries(benchmark PRIVATE
 add_dependencies(benchmark squall-node squall-proxy)
 
 # A short run on processes. It tests the program, not the speed.
-squall_command_test(benchmark.programs $<TARGET_FILE:benchmark>
+squall_command_test(benchmark.programs TIER all LOAD busy $<TARGET_FILE:benchmark>
   --repetitions 1 --warm-up 0.1 --seconds 0.5
   --payloads 64 --pairs 1 --proxy-seconds 0.05 --without-delays --idle-seconds 60 --loaded-seconds 1
   --seeds 2 --minutes 2

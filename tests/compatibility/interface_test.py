@@ -7,7 +7,7 @@ import subprocess
 
 import interface
 from interface import FAIL, PASS
-from kit import needs_namespaces
+from kit import mark, needs_namespaces
 from stored import (EIGHTH, FIFTH, FOURTH, RELEASES, ROOT, SECOND, SEVENTH, SIXTH, SQUALL, THIRD,
                     Case)
 
@@ -37,6 +37,7 @@ def layout_program(header):
     return f'#include <stdio.h>\n#include <squall_kind.h>\nint main(void) {{\n{prints}}}\n'
 
 
+@mark(tier="all")
 class CommandLine(Case):
     def test_the_shipped_scenarios_and_grammars_are_valid(self):
         seen = set()
@@ -83,11 +84,13 @@ class Kinds(Case):
         (self.folder / "crash.yaml").write_text(CRASH)
         self.squall(PASS, f"run --simulate --kind {SECOND}/kind/single.yaml crash.yaml")
 
+    @mark(tier="all")
     def test_the_kind_file_of_a_program_is_valid(self):
         (self.folder / "crash.yaml").write_text(
             f"{CRASH}cluster: {{nodes: 3, kind: {SECOND}/kind/raft.yaml}}\n")
         self.squall(PASS, "validate crash.yaml")
 
+    @mark(tier="all")
     def test_the_kind_files_of_servers_are_valid(self):
         for kind in ("server/toy", "adapters/etcd", "adapters/nats", "adapters/ovsdb"):
             (self.folder / "crash.yaml").write_text(
@@ -113,6 +116,7 @@ class Kinds(Case):
         self.squall(PASS, f"validate --kind {SEVENTH}/toy/toy.yaml "
                           f"{SEVENTH}/queues/administration.yaml")
 
+    @mark(tier="all")
     def test_the_header_keeps_its_constants_and_its_layout(self):
         old = self.folder / SECOND / "kind"
         (self.folder / "layout.c").write_text(layout_program((old / "squall_kind.h").read_text()))
@@ -129,10 +133,12 @@ class Kinds(Case):
 class Servers(Case):
     releases = [THIRD, SIXTH]
 
+    @mark(tier="all", load="busy")
     def test_the_kind_file_and_the_driver_pass_each_step(self):
         steps = self.squall(PASS, f"kinds --verify {THIRD}/server/toy.yaml")
         self.assertIn("joins it again", steps)
 
+    @mark(load="busy")
     def test_the_scenarios_keep_their_verdicts(self):
         self.squall(PASS, f"run {THIRD}/server/faults.yaml")
         self.assertIn("With SYNC=no", self.squall(FAIL, f"run {THIRD}/server/lost_write.yaml"))
@@ -168,6 +174,7 @@ class OwnRafts(Case):
         self.assertLessEqual(*({check["name"] for check in checks if check["verdict"] == verdict}
                                for checks in (stored, now)))
 
+    @mark(tier="all")
     def test_the_example(self):
         self.keeps_its_verdict("surveyed_passing")
 
@@ -179,6 +186,7 @@ class OwnRafts(Case):
         self.keeps_its_verdict("client_http")
         self.keeps_its_verdict("client_redis")
 
+    @mark(tier="all")
     def test_the_shipped_kinds_and_the_faults_of_addresses_are_valid(self):
         kinds = [str(self.name_of(file)) for file in self.folder.glob(f"{EIGHTH}/adapters/*/*.yaml")
                  if file.parent.name != "traces"]  # which holds no kind

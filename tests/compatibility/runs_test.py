@@ -10,6 +10,7 @@ import urllib.request
 
 from interface import (EIGHTH_RUNS, FAIL, NINTH_RUNS, OPERATED_RUNS, PASS, SEVENTH_RUNS, SIXTH_RUNS,
                        UNKNOWN, USAGE, WORKLOAD_RUNS)
+from kit import mark
 from stored import (EIGHTH, FIFTH, FIRST, FOURTH, HERE, NINTH, RELEASES, SECOND, SEVENTH, SIXTH,
                     SQUALL, THIRD, Case)
 
@@ -77,6 +78,7 @@ def served(runs):
             server.terminate()
 
 
+@mark(tier="all")
 class Whole(Case):
     def setUp(self):
         super().setUp()
@@ -87,6 +89,7 @@ class Whole(Case):
         for run, before in zip(self.runs, self.before):
             self.assertTrue(contents(run) == before, f"{run} was changed")
 
+    @mark(tier="default")
     def test_check_gives_the_stored_verdicts(self):
         for run in self.runs:
             stored = result_of(run)
@@ -101,6 +104,7 @@ class Whole(Case):
                     self.assertEqual(verdicts(now), expected)
                     self.assertEqual(now["numbers"], stored["numbers"])
 
+    @mark(tier="default")
     def test_liveness_does_not_judge_slow_nodes_of_format_1(self):
         for release, verdict in [(FIRST, "not_applicable"), (SECOND, "pass")]:
             run = self.name_of(self.run_of(release, "backlog"))

@@ -11,7 +11,7 @@ import signal
 import subprocess
 import unittest.mock
 
-from kit import HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces
+from kit import HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, mark, needs_namespaces
 
 TICKER = pathlib.Path(SQUALL).parent.parent / "tests/debugging/ticker"
 TOY = ROOT / "tests/servers/toy"
@@ -86,6 +86,7 @@ class Commands(DebugCase):
         self.assertGreater(float(re.search(r"ran until ([\d.]+) s", output)[1]), stop + 0.01)
 
 
+@mark(tier="all")
 class Mistakes(DebugCase):
     def test_bad_requests_are_refused_before_the_replay(self):
         self.debug(USAGE, says="runs/latest is not the folder of a run")
@@ -100,6 +101,7 @@ class Mistakes(DebugCase):
             self.assertNotIn("Replaying", self.debug(USAGE, *arguments.split(), says=message))
         self.debug(127, "--at", "0.2", "--", "no-such-program", says="cannot run no-such-program")
 
+    @mark(load="waits")
     def test_a_run_in_real_time_has_no_replay(self):
         self.squall(PASS, "run", self.scenario("squall-node"))
         self.debug(USAGE, says="ran in real time, so it cannot be replayed")
@@ -123,6 +125,7 @@ class Mistakes(DebugCase):
         self.assertNotIn("at the stop", output)
 
 
+@mark(tier="all")
 class Stops(DebugCase):
     def test_time_moves_only_for_a_command_that_waits_for_a_server(self):
         self.record()
@@ -136,6 +139,7 @@ class Stops(DebugCase):
                    says=r"n1 is down. n1 1\d$")
         self.debug(PASS, *at, "--node", "n2", *ask("127.0.0.1", 1), says="n2 is paused.*no answer")
 
+    @mark(load="waits")
     def test_a_signal_ends_everything(self):
         self.record()
         deaf = ["sh", "-c", "trap '' INT TERM; echo up; cat"]
@@ -152,6 +156,7 @@ class Stops(DebugCase):
                 self.assertEqual(list(self.folder.glob("squall-debug-*")), [])
 
 
+@mark(tier="all")
 @needs("gdb")
 class Gdb(DebugCase):
     AT = ["--at", "0.75", "--node", "n2", "--process", "ticker"]
@@ -204,6 +209,7 @@ class Gdb(DebugCase):
                    "--gdb", says="n2 has no process at that moment")
 
 
+@mark(tier="all")
 class Terminal(DebugCase):
     def start(self, *arguments):
         self.pid, self.terminal = pty.fork()
@@ -254,6 +260,7 @@ class Unprivileged(DebugCase):
             env={"PATH": os.environ["PATH"], "HOME": str(self.folder)}, cwd=self.folder, text=True,
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
+    @mark(tier="all")
     def test_nothing_needs_root(self):
         self.folder.chmod(0o777)
         if self.as_nobody("unshare", "--map-root-user", "--net", "cksum", TOY / "driver.py", TICKER

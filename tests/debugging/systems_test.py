@@ -8,7 +8,7 @@ import sys
 import unittest.mock
 
 from debug_test import TOY, DebugCase, batch, needs
-from kit import FAIL, PASS, ROOT, SQUALL, USAGE
+from kit import FAIL, PASS, ROOT, SQUALL, USAGE, mark
 
 sys.path.insert(0, str(ROOT / "tests/lab"))
 from course import lay_out  # noqa: E402
@@ -27,6 +27,7 @@ def needs_kind(name):
     return unittest.skipUnless(re.search(rf"(?m)^{name}: .*\n +runs +on ", listed), f"needs {name}")
 
 
+@mark(tier="all")
 class SavedStacks(DebugCase):
     def hang(self, verdict, seconds, steps, *flags):
         server = self.folder / self.write("hangs.py", HANGS % seconds)
@@ -43,6 +44,7 @@ class SavedStacks(DebugCase):
                          self.saved())
         self.assertNotIn("no_crash", self.checks("fail"))
 
+    @mark(load="waits")
     @needs("gdb")
     def test_a_cluster_that_does_not_converge_in_either_time(self):
         for flags in ["--simulate"], []:
@@ -65,10 +67,12 @@ class SavedStacks(DebugCase):
         return self.squall(FAIL, "run", *flags,
                            self.scenario(kind.name, gets, "finish: {timeout: 3s}"))
 
+    @mark(load="waits")
     @needs_kind("etcd")
     def test_a_stripped_go_server_in_real_time(self):
         self.check_saved(self.lose_driver("etcd"), r"raftNode.* at \S+/raft.go:\d+")
 
+    @mark(load="waits")
     @needs_kind("zookeeper")
     def test_a_jvm_in_either_time(self):
         for flags in ["--simulate"], []:
@@ -95,6 +99,7 @@ class SavedStacks(DebugCase):
             (self.folder / "bin/gdb").symlink_to(shutil.which("false"))
 
 
+@mark(tier="all")
 @needs("gdb")
 class InProcess(DebugCase):
     ELECTIONS = "elect: n1, sleep: 300ms, {fault: kill, target: n1}, elect: n3, sleep: 300ms"
@@ -126,6 +131,7 @@ class InProcess(DebugCase):
         self.debug(PASS, *batch("continue"), says=r"no_crash.*SIGSEGV.* request \(.*single.c:\d+")
 
 
+@mark(tier="all")
 @needs("go")
 class Lab(DebugCase):
     def fail_with(self, changes, scenario):
@@ -154,6 +160,7 @@ class Lab(DebugCase):
 @needs_kind("etcd")
 @needs("etcdctl")
 class Chapter(DebugCase):
+    @mark(tier="all")
     def test_the_commands_lead_to_the_lines_of_etcd_that_the_chapter_shows(self):
         section = (ROOT / "docs/debugging.md").read_text().split("\n## ")[-1]
         run, *looks = re.findall(r"(?m)^\$ (.*)\n((?:[^$`].*\n)*)", section)

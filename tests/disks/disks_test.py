@@ -5,7 +5,7 @@ import pathlib
 import subprocess
 
 from kit import (FAIL, HARNESS_ERROR, HERE as KINDS, PASS, ROOT, SQUALL, UNKNOWN, USAGE,
-                 WITH_OWN_MOUNTS, Case, needs_mounts, needs_namespaces, needs_tracing)
+                 WITH_OWN_MOUNTS, Case, mark, needs_mounts, needs_namespaces, needs_tracing)
 
 HERE = pathlib.Path(__file__).resolve().parent
 SOME_ENTRIES = "agree: {nodes: 3, times: 5}"
@@ -70,6 +70,7 @@ class Verdicts(Case):
                                      "snapshot_threshold: 4")
             self.squall(PASS, "run", "--simulate", scenario, says=says)
 
+    @mark(tier="all")
     def test_a_node_gets_the_error_that_the_scenario_names(self):
         for errno in ("EIO", "ENOSPC", "EROFS", "EDQUOT"):
             self.simulate(PASS, f"{{fault: disk_error, target: n2, calls: sync, file: wal, "
@@ -79,6 +80,7 @@ class Verdicts(Case):
         self.simulate(USAGE, "{fault: disk_error, target: n2, calls: sync, errno: EPERM}",
                       "one of EIO, ENOSPC, EROFS, EDQUOT")
 
+    @mark(tier="all")
     def test_the_timeline_names_each_fault_that_silences_a_leader(self):
         for fault in ("pause", "freeze_timers", "slow_disk"):
             steps = ("wait_for: {leader: stable}, "
@@ -97,6 +99,7 @@ class Verdicts(Case):
 
 
 class Sweeps(Case):
+    @mark(tier="all")
     def test_every_call_is_a_point_and_is_reached(self):
         steps = "{fault: kill, target: n1, restart_after: 0ms}, " + SOME_ENTRIES
         scenario = self.scenario("squall-node", steps, "", "snapshot_threshold: 4")
@@ -113,6 +116,7 @@ class Sweeps(Case):
         self.squall(FAIL, "sweep", "--simulate", scenario, says="Without any power loss")
 
 
+@mark(load="waits")
 @needs_tracing
 class Programs(Case):
     OUTAGE = ("wait_for: {leader: stable}, sleep: 300ms, "
@@ -125,6 +129,7 @@ class Programs(Case):
     def test_a_python_node_survives_a_power_loss(self):
         self.squall(PASS, "run", self.scenario(self.python_raft("os.fdatasync"), self.OUTAGE))
 
+    @mark(tier="all")
     def test_without_its_sync_it_loses_writes(self):
         self.squall(FAIL, "run", self.scenario(self.python_raft("id"), self.OUTAGE),
                     says="to `n\\d.journal` were not synced, and the power loss removed them")
@@ -134,6 +139,7 @@ class Programs(Case):
         self.squall(PASS, "logs", "--why", f"{put['client']}/{put['request']}",
                     says="took data from n1 n2 n3")
 
+    @mark(tier="all")
     def test_a_program_may_die_of_an_error(self):
         steps = ("wait_for: {leader: stable}, {fault: disk_error, target: n1, calls: sync}, "
                  "sleep: 1s")
@@ -141,6 +147,7 @@ class Programs(Case):
                     says="n1 ended on its failing disk")
 
 
+@mark(tier="all", load="waits")
 @needs_namespaces
 class Servers(Case):
     OUTAGE = "{fault: power_loss, target: all, restart_after: 0ms%s}, get: {key: x, value: b}"
@@ -196,12 +203,14 @@ class Servers(Case):
             self.assertIn("machine's own disk", " ".join(done.stderr.split()))
 
 
+@mark(tier="all")
 class Mutants(Case):
     def mutant(self, name, *arguments):
         build = pathlib.Path(SQUALL).parent.parent
         return subprocess.run([ROOT / "tests/mutants/gallery", "--build", build, "run", name,
                                *arguments], cwd=self.folder, text=True, capture_output=True)
 
+    @mark(load="busy")
     def test_the_real_file_layer_needs_each_of_its_syncs(self):
         for patch, scenario in (("no_fdatasync", "power_loss"),
                                 ("no_fsync_of_the_folder", "snapshot_then_power_loss")):

@@ -77,6 +77,7 @@ TEST_F(Conservation, recounts_the_drops_of_a_capped_log) {
   EXPECT_FALSE(holds(lines_));
 }
 
+// Tier: default.
 TEST(LogNetwork, all_lifts_the_cap) {
   const std::string keys = "cluster: {nodes: 9, heartbeat_interval: 1ms}\nsteps: [sleep: 7s]\n";
   const auto caps = [](const Simulation& run) {

@@ -65,6 +65,7 @@ TEST_P(NetworkScenario, shows_an_effect_beyond_the_count_of_its_fault) {
   EXPECT_TRUE(std::ranges::any_of(rules(), fails_without));
 }
 
+// Tier: all.
 INSTANTIATE_TEST_SUITE_P(Shipped, NetworkScenario,
                          testing::ValuesIn(scenario::scenario_files({SQUALL_SOURCE_DIR
                                                                      "/scenarios/network"})),

@@ -7,13 +7,13 @@ squall_command_test(format.unwind_tables ${CMAKE_CURRENT_SOURCE_DIR}/unwind_tabl
 
 # A target must not find a header of a folder that it may not know; `finds_header` shows that the
 # same compiler call finds one that it may.
-function(compile_include target header)
+function(compile_include target header)  # further words wrap the compiler
   string(MAKE_C_IDENTIFIER ${target}_${header} name)
   set(source ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
   file(CONFIGURE OUTPUT ${source} CONTENT "#include \"${header}\"\n" @ONLY)
   set(folders $<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>)
-  squall_command_test(arrows.${name} ${CMAKE_CXX_COMPILER} -std=c++23 -fsyntax-only
-    "-I$<JOIN:${folders},\t-I>" ${source} PROPERTIES ${ARGN})
+  squall_command_test(arrows.${name} TIER all ${ARGN} ${CMAKE_CXX_COMPILER} -std=c++23 -fsyntax-only
+    "-I$<JOIN:${folders},\t-I>" ${source})
 endfunction()
 function(finds_header target header)
   compile_include(${target} ${header})
@@ -23,7 +23,7 @@ function(must_not_know target header)
     message(FATAL_ERROR "${header} does not exist: name another header of its folder")
   endif()
   compile_include(${target} ${header}
-    PASS_REGULAR_EXPRESSION "${header}.*(No such file|file not found)")
+    sh -c [["$@" 2>&1 | grep -E "$0.*(No such file|file not found)"]] ${header})
 endfunction()
 
 finds_header(raft raft/types.h)

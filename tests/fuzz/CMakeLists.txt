@@ -23,14 +23,14 @@ function(fuzz_target name)
     target_link_options(${program} PRIVATE -fsanitize=fuzzer)
     set(found ${CMAKE_BINARY_DIR}/found/${name})
     file(MAKE_DIRECTORY ${found})
-    squall_command_test(fuzz.corpus.${name} $<TARGET_FILE:${program}> -runs=0 ${corpus})
-    squall_command_test(fuzz.search.${name} $<TARGET_FILE:${program}>
+    squall_command_test(fuzz.corpus.${name} TIER quick $<TARGET_FILE:${program}> -runs=0 ${corpus})
+    squall_command_test(fuzz.search.${name} TIER all $<TARGET_FILE:${program}> -seed={seed}
       -max_total_time=20 -max_len=${arg_MAX_LENGTH} -timeout=200 -entropic=0
       -artifact_prefix=${found}- -print_final_stats=1 ${found} ${corpus})
   else()
     target_link_libraries(${program} PRIVATE fuzz_replay)
     squall_optimize(-Og ${program})
-    squall_command_test(fuzz.corpus.${name} $<TARGET_FILE:${program}> ${corpus})
+    squall_command_test(fuzz.corpus.${name} TIER quick $<TARGET_FILE:${program}> ${corpus})
   endif()
 endfunction()
 

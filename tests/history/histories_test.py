@@ -4,7 +4,7 @@ import json
 import resource
 import subprocess
 
-from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE, Case
+from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE, Case, mark
 
 
 def put(key, value, revision, conditions=(), failed=False, **answer):
@@ -157,6 +157,7 @@ class Events(Case):
         self.judge(PASS, "{:index 1 :process 0 :type :ok :f :write :value 1}\n"
                          "{:index 0 :process 0 :type :invoke :f :write :value 1}\n")
 
+    @mark(tier="all")
     def test_a_wrong_counter_fits_a_screen(self):
         adds = "[0 :invoke :add 1] [0 :ok :add 1]\n" * 20000
         reads = "".join(f"[1 :invoke :read nil] [1 :ok :read {n}]\n" for n in (20001, 20000))

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-squall_test(process_cluster_test
+squall_test(process_cluster_test TIER all LOAD waits
   LIBRARIES cluster cluster_driver SOURCES process_cluster_test.cpp)
-squall_test(malformed_frames_test
+squall_test(malformed_frames_test TIER all LOAD waits
   LIBRARIES cluster cluster_driver cppzmq SOURCES malformed_frames_test.cpp)
 
 # A squall-node and a test program in which failing_recovery.cpp replaces node::recover().
@@ -10,7 +10,7 @@ set(failing ${CMAKE_CURRENT_BINARY_DIR}/failing)
 add_executable(failing_node ${PROJECT_SOURCE_DIR}/node/main.cpp failing_recovery.cpp)
 target_link_libraries(failing_node PRIVATE squall_options node_loop spdlog::spdlog)
 set_target_properties(failing_node PROPERTIES OUTPUT_NAME squall-node)
-squall_test(failing_nodes_test
+squall_test(failing_nodes_test TIER all LOAD waits
   LIBRARIES commands cluster_driver SOURCES failing_nodes_test.cpp failing_recovery.cpp)
 foreach(target failing_node failing_nodes_test)
   target_link_options(${target} PRIVATE "LINKER:--wrap=${recover}")

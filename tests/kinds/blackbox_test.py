@@ -5,7 +5,7 @@ import pathlib
 import re
 import sys
 
-from kit import FAIL, HERE, PASS, ROOT, SQUALL, USAGE, Case
+from kit import FAIL, HERE, PASS, ROOT, SQUALL, USAGE, Case, mark
 
 BLACKBOX = ROOT / "scenarios/blackbox"
 SERVER = pathlib.Path(SQUALL).parent.parent / "tests/kinds/figure2_server.so"
@@ -19,6 +19,7 @@ class Simulated(Case):
     def as_run(self, folder="runs/latest"):
         return (self.folder / folder / "scenario.yaml").read_text()
 
+    @mark(tier="all")
     def test_all_blackbox_scenarios_apply_to_a_slow_kind_that_states_nothing(self):
         kind = self.server(SLOW_SERVER)
         self.squall(PASS, "run", "--simulate", "--kind", kind, BLACKBOX, "--junit", "j.xml",
@@ -33,6 +34,7 @@ class Simulated(Case):
         self.squall(PASS, "soak", "--simulate", "--seeds", 1, "--kind", self.server(),
                     says="So the time scale is [12];")
 
+    @mark(tier="all")
     def test_without_a_failover_the_first_election_gives_the_scale(self):
         self.squall(PASS, "soak", "--simulate", "--seeds", 1, "--nodes", 2, "--kind",
                     self.server(SLOW_SERVER),
@@ -57,6 +59,7 @@ class Simulated(Case):
         self.squall(PASS, "run", "--simulate", self.write("again.yaml", first))
         self.assertEqual(self.as_run(), first)
 
+    @mark(tier="all")
     def test_soak_measures_the_scale_and_counts_operations_under_faults(self):
         output = self.squall(PASS, "soak", "--simulate", "--seeds", 30, "--kind",
                              self.server(SLOW_SERVER), says="grammar 'blackbox'.* time scale is")
@@ -68,6 +71,7 @@ class Simulated(Case):
                              "motifs: {m: {steps: [{fault: loss, percent: 100}, sleep: 1s]}}")
         self.squall(PASS, "soak", "--simulate", "--seeds", 2, grammar, says="warning: hardly any")
 
+    @mark(tier="all")
     def test_a_fault_finds_the_leader_without_reports(self):
         turn = "sleep: 1s, {fault: partition, isolate: leader, duration: 1s}, sleep: 1s"
         self.squall(PASS, "run", "--simulate",
@@ -87,6 +91,7 @@ class Simulated(Case):
         steps = "{mark: m, nodes: leader}, expect: {acknowledged: {by: m, since: m, at_least: 1}}"
         self.squall(USAGE, "validate", self.scenario(self.server(), steps), says="reports no roles")
 
+    @mark(tier="all")
     def test_a_kind_that_persists_nothing_is_not_killed(self):
         kind = self.server(persists=False)
         self.squall(USAGE, "run", "--simulate", "--kind", kind, BLACKBOX / "blackout.yaml",
@@ -99,6 +104,7 @@ class OnProcesses(Case):
         return self.kind(speaks="maelstrom", ignores=["all"],
                          command=[sys.executable, "-B", f"{HERE}/plain.py", *words])
 
+    @mark(tier="all", load="busy")
     def test_soak_catches_a_slow_node_that_truncates_without_a_conflict(self):
         self.squall(FAIL, "soak", "--seeds", 40, "--no-shrink", "--kind",
                     self.plain("2", "truncates"), says="So the time scale is")

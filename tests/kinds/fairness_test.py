@@ -6,7 +6,7 @@ import pathlib
 import subprocess
 import sys
 
-from kit import FAIL, HARNESS_ERROR, HERE, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case
+from kit import FAIL, HARNESS_ERROR, HERE, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, mark
 
 BUILD = pathlib.Path(SQUALL).parent.parent
 CALM = "sleep: 300ms", "workload: {clients: 3, rate: 50}"
@@ -14,6 +14,7 @@ TIMEOUTS = ["election_timeout", "heartbeat_interval"]
 SERVES = ["message_types", "log_indexes", "terms", "elect", "duplicates"]
 
 
+@mark(tier="all", load="waits")
 class Habits(Case):
     def node(self, habit, **keys):
         return self.kind(speaks="maelstrom", ignores=["all"],
@@ -120,6 +121,7 @@ class Figure2(Case):
         self.assertGreaterEqual(sum(r["exit_code"] == PASS for r in results), least, done.stderr)
 
 
+@mark(tier="all")
 class Figure2Libraries(Figure2):
     def library(self, speaks, *evidence):
         return self.kind(speaks=speaks, library=str(BUILD / f"tests/kinds/figure2_{speaks}.so"),
@@ -141,6 +143,7 @@ class Figure2Libraries(Figure2):
                     ROOT / "scenarios/network/halves.yaml", says="needs: check_quorum")
 
 
+@mark(tier="all", load="busy")
 class Figure2Programs(Figure2):
     """On processes a busy machine may leave a verdict unknown."""
 

@@ -17,6 +17,19 @@ NO_NAMESPACES = ("this machine refuses namespaces: start a container with --priv
                  "docs/install.md#permissions")
 
 
+def seed_of_commit():
+    """The first seed of a random test in the tier `all`, which ctest changes with each commit."""
+    return int(os.environ.get("SQUALL_TEST_SEED", 1))
+
+
+def mark(tier=None, load=None):
+    """Gives a case, or all cases of a class, another tier or load: see CONTRIBUTING.md."""
+    def marked(case):
+        case.squall_tier, case.squall_load = tier, load
+        return case
+    return marked
+
+
 def needs_namespaces(case):
     as_root = ["--map-root-user"] if os.getuid() else []
     allowed = subprocess.call(["unshare", "--net", *as_root, "true"],

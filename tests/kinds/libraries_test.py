@@ -3,12 +3,13 @@
 import os
 import subprocess
 
-from kit import FAIL, HARNESS_ERROR, HERE, PASS, ROOT, Case
+from kit import FAIL, HARNESS_ERROR, HERE, PASS, ROOT, Case, mark
 
 CRASHES = "repeat: {times: 12, steps: [sleep: 25ms, {fault: kill, target: n1}, restart: n1]}"
 BUSY = "workload: {rate: 2000, keys: 1, clients: 8, request_timeout: 10ms}"
 
 
+@mark(tier="all")
 class Simulated(Case):
     flags = ["--simulate"]
 
@@ -52,17 +53,20 @@ class Simulated(Case):
         self.play(FAIL, self.single("ON_REQUEST=static int broken;if(broken++)_exit(4);abort()"),
                   "sleep: 300ms", "workload: {rate: 0, clients: 50}")
 
+    @mark(tier="default")
     def test_a_forked_child_ends_at_once(self):
         self.play(PASS, self.single('ON_REQUEST=if(!fork())_exit(!puts("child")||fflush(0))'))
         self.assertNotIn("child", self.squall(PASS, "run", *self.flags, "s.yaml") + "".join(
             file.read_text() for file in self.folder.glob("runs/latest/nodes/*.stderr")))
 
+    @mark(tier="default")
     def test_a_mixed_cluster_conforms_step_by_step(self):
         self.play(PASS, "squall-node", "transfer: n3, sleep: 200ms, transfer: n1, sleep: 200ms",
                   "workload: {}", "node_settings: {n3: {kind: squall-raft}}")
         self.assertIn("conformance", self.checks("pass"))
 
 
+@mark(tier="all", load="busy")
 class OnProcesses(Simulated):
     flags = []
 
@@ -77,9 +81,11 @@ class OnProcesses(Simulated):
         self.assertRegex(self.checks("fail")["no_crash"], r"in request\(\)")
 
 
+@mark(tier="all")
 class WrongServers(Case):
     flags, single, play = Simulated.flags, Simulated.single, Simulated.play
 
+    @mark(tier="default")
     def test_without_the_barrier_a_crash_loses_an_acknowledged_write(self):
         self.play(FAIL, self.single("AFTER_WRITE="), CRASHES.replace("12", "200"), BUSY)
         self.assertIn("linearizable", self.checks("fail"))

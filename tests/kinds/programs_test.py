@@ -5,16 +5,18 @@ import select
 import subprocess
 import sys
 
-from kit import FAIL, HARNESS_ERROR, HERE, PASS, SQUALL, USAGE, Case
+from kit import FAIL, HARNESS_ERROR, HERE, PASS, SQUALL, USAGE, Case, mark
 
 INIT_OK = """read l; echo '{"dest":"c0","body":{"type":"init_ok"}}'; """
 SINGLE = f"exec {sys.executable} {HERE}/single.py"
 
 
+@mark(tier="all", load="waits")
 class Contract(Case):
     def shell(self, script):
         return self.kind(speaks="maelstrom", command=["sh", "-c", script])
 
+    @mark(tier="default")
     def test_a_plain_node_keeps_its_state_and_may_pass_requests_on(self):
         steps = "sleep: 300ms, {fault: kill, target: n1}, restart: n1, sleep: 300ms"
         self.squall(PASS, "run", self.scenario(self.shell(SINGLE), steps))
@@ -90,11 +92,13 @@ class Contract(Case):
 
 
 class Silence(Case):
+    @mark(tier="all", load="waits")
     def test_a_node_that_never_answers_init_is_a_harness_error(self):
         kind = self.kind(speaks="maelstrom", command=["tail", "-f", "/dev/null"])
         self.squall(HARNESS_ERROR, "run", self.scenario(kind), says="did not answer init")
 
 
+@mark(tier="all", load="waits")
 class WrongRafts(Case):
     def caught(self, bug, check, words, steps, rest=""):
         kind = self.kind(speaks="maelstrom", evidence=["roles", "applied"],
@@ -116,6 +120,7 @@ class WrongRafts(Case):
         self.caught("ForgetsItsLog", "state_machine_safety", "first entry that differs is 1",
                     "agree: {nodes: 3}, {fault: kill, target: all}, restart: all")
 
+    @mark(tier="default")
     def test_reads_on_a_stale_follower(self):
         self.caught("ReadsOnFollowers", "no_stale_read", "Later n. answered the read",
                     "{fault: partition, isolate: follower}, sleep: 10s",

@@ -5,7 +5,7 @@ import pathlib
 import re
 import unittest
 
-from kit import FAIL, HERE, PASS, ROOT, SQUALL, USAGE, Case
+from kit import FAIL, HERE, PASS, ROOT, SQUALL, USAGE, Case, mark
 
 SCENARIOS = ROOT / "scenarios"
 LAB = SCENARIOS / "lab"
@@ -15,6 +15,7 @@ needs_libraft = unittest.skipUnless(ADAPTER.exists(), "libraft 0.15 is not insta
 
 
 class OwnRaft(Case):
+    @mark(tier="all")
     def test_scenarios_and_random_runs_pass_behind_the_c_interface(self):
         suites = [SCENARIOS / name for name in ("membership", "reads", "snapshots", "transfer")]
         self.squall(PASS, "run", "--simulate", "--kind", "squall-raft", *suites)
@@ -46,6 +47,7 @@ class Libraft(Case):
         (self.folder / "mine.so").symlink_to(ADAPTER)
         self.squall(PASS, "run", "--simulate", "--kind", "mine.yaml", LAB / "re_election.yaml")
 
+    @mark(tier="all")
     def test_a_sole_voter_may_keep_its_term(self):
         self.squall(PASS, *SOAK, "libraft", "--nodes", 1, "--seeds", 15)
 
@@ -57,20 +59,24 @@ class Libraft(Case):
         self.squall(FAIL, "run", "--simulate", "--kind", "libraft", "lab/figure8",
                     says="commit_safety.old_term")
 
+    @mark(tier="all")
     def test_soak_finds_figure_8(self):
         self.squall(FAIL, *SOAK, "libraft", "--seeds", 50, "--checks", "commit_safety",
                     says="by counting its replicas")
 
+    @mark(tier="all")
     def test_soak_finds_acknowledgements_of_other_entries(self):
         # An earlier seed may fail to converge, after the damage of Figure 8.
         self.squall(FAIL, *SOAK, "libraft", "--seeds", 60, "--keep-going", "--checks",
                     "acknowledged_when_durable", says="by counting the copy on")
 
+    @mark(tier="all")
     def test_soak_finds_the_damage_without_reports(self):
         self.squall(FAIL, *SOAK, self.applied_only(), "--seeds", 1000, "--checks",
                     "state_machine_safety", says="first entry that differs")
 
 
+@mark(load="busy")
 class OnProcesses(Case):
     def test_a_rolling_upgrade_passes(self):
         self.squall(PASS, "run", HERE / "rolling_upgrade.yaml")
@@ -84,6 +90,7 @@ class OnProcesses(Case):
         self.squall(PASS, "run", "--kind", HERE / "raft.yaml", LAB / "persist1.yaml")
 
 
+@mark(tier="all", load="busy")
 class InPython(Case):
     def test_the_reference_node_passes_tests_of_the_lab(self):
         for name in "re_election", "fail_no_agree", "rejoin", "backup", "persist3":

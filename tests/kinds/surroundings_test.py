@@ -6,7 +6,7 @@ import select
 import subprocess
 import tempfile
 
-from kit import (FAIL, HARNESS_ERROR, HERE, PASS, SQUALL, USAGE, WITH_OWN_MOUNTS, Case,
+from kit import (FAIL, HARNESS_ERROR, HERE, PASS, SQUALL, USAGE, WITH_OWN_MOUNTS, Case, mark,
                  needs_mounts)
 
 # The last process is an orphan in a session of its own, and deaf to SIGTERM.
@@ -16,6 +16,7 @@ wait
 """
 
 
+@mark(tier="all", load="waits")
 class Killed(Case):
     def start(self, *arguments, **environment):
         squall = subprocess.Popen([SQUALL, *arguments], cwd=self.folder, stdout=subprocess.PIPE,
@@ -62,6 +63,7 @@ class Killed(Case):
         self.assertTrue((own / "file").exists())
 
 
+@mark(tier="all", load="waits")
 class Advice(Case):
     @needs_mounts
     def test_a_lack_of_space_is_stated_in_a_unit_that_shows_it(self):

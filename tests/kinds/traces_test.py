@@ -3,7 +3,7 @@
 import json
 import random
 
-from kit import FAIL, PASS, UNKNOWN, USAGE, Case
+from kit import FAIL, PASS, UNKNOWN, USAGE, Case, mark
 
 # event, node, role, term, vote, commit index, last index
 HEALTHY = """InitState 1 Follower 0 0 0 0; InitState 2 Follower 0 0 0 0
@@ -70,6 +70,7 @@ class Traces(Case):
         self.squall(UNKNOWN, "check", "--as", "etcd", torn, says="line 13 is not a JSON object")
         self.squall(UNKNOWN, "check", "--as", "etcd", self.write("empty", ""), says="event.nid")
 
+    @mark(tier="all")
     def test_a_planted_violation_never_passes(self):
         for seed in range(20):
             chance = random.Random(seed)
@@ -93,6 +94,7 @@ class Traces(Case):
                                      json.dumps({"log": wrong})])
             judge(UNKNOWN, lines[:at] + [damaged] + lines[at + 1:])
 
+    @mark(tier="all")
     def test_a_line_without_a_known_role_is_no_follower(self):
         second = line_of("BecomeLeader", 1, "Leader", 2, 1, 0, 2)
         for role in "", '"role": null, ', '"role": 2, ', '"role": "leader", ':

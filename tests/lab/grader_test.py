@@ -7,7 +7,7 @@ import subprocess
 import unittest.mock
 
 from course import lay_out
-from kit import FAIL, PASS, USAGE
+from kit import FAIL, PASS, USAGE, mark
 from lab_test import LAB, LabCase
 
 # A build takes longer than these runs. So one solution has all variants, and VARIANT selects one.
@@ -154,6 +154,7 @@ class VariantCase(LabCase):
         return (self.folder / "runs/latest/nodes/n1.jsonl").read_text()
 
 
+@mark(tier="all")
 class Grader(VariantCase):
     def test_the_verdicts_are_those_of_the_grader(self):
         self.variants_of(2025, ANNOTATES)
@@ -221,6 +222,7 @@ def go_root():
     return pathlib.Path(subprocess.check_output(["go", "env", "GOROOT"], text=True).strip())
 
 
+@mark(tier="all")
 class Editions(VariantCase):
     def test_the_tester_of_2021_ignores_what_it_has_passed(self):
         self.variants_of(2021)

@@ -3,7 +3,7 @@
 import json
 
 import kv_course
-from kit import FAIL, PASS, USAGE
+from kit import FAIL, PASS, USAGE, mark
 from kv_course import MISTAKES, NEW, OLD, lay_out
 from lab_test import LAB, LabCase
 from mistakes import MISTAKES as MISTAKES_OF_RAFT
@@ -39,7 +39,9 @@ class KvCase(LabCase):
         return [log.read_bytes() for log in logs]
 
 
+@mark(tier="all")
 class Services(KvCase):
+    @mark(load="busy")
     def test_both_editions_serve_their_clerks_and_repeat_their_runs(self):
         for year in (OLD, NEW):
             self.run_kv(PASS, LAB / "kv_one_partition.yaml", LAB / "kv_snapshot_rpc.yaml",
@@ -77,6 +79,7 @@ class Services(KvCase):
                     says="has func StartKVServer")
 
 
+@mark(tier="all")
 class Thorough(KvCase):
     def test_all_tests_of_the_key_value_lab_pass(self):
         tests = sorted(LAB.glob("kv_*.yaml"))
@@ -156,5 +159,6 @@ class Thorough(KvCase):
         history = (self.folder / "runs/latest/history.jsonl").read_text().splitlines()
         self.assertIn("info", {json.loads(line)["event"] for line in history})
 
+    @mark(load="busy")
     def test_the_race_detector_watches_the_servers(self):
         self.run_kv(PASS, LAB / "kv_one_partition.yaml", "--race")

@@ -6,7 +6,7 @@ import sys
 import unittest.mock
 
 from course import EDITIONS, SOURCE, lay_out
-from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, USAGE, Case
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, USAGE, Case, mark
 from mistakes import LEADS, MISTAKES
 
 LAB = ROOT / "scenarios/lab"
@@ -46,6 +46,7 @@ class LabCase(Case):
                            *more, says=says)
 
 
+@mark(tier="all")
 class Solutions(LabCase):
     def test_each_edition_restarts_from_its_persister(self):
         for year in EDITIONS:
@@ -53,6 +54,7 @@ class Solutions(LabCase):
             self.run_lab(PASS, scenario, "--simulate", year=year, says=f"of the edition[^,]*{year}")
         self.run_lab(USAGE, "kv_speed", year=2020, says="'needs: speed' does not apply")
 
+    @mark(load="busy")
     def test_it_builds_once_repeats_its_runs_and_leaves_the_folder_alone(self):
         folder = lay_out(self.folder / "my 2025")
         before = sorted(folder.parent.rglob("*"))
@@ -97,6 +99,7 @@ class Solutions(LabCase):
         self.assertFalse((self.folder / "cache").exists())
 
 
+@mark(tier="all")
 class UnusualSolutions(LabCase):
     def test_it_builds_with_gocache_in_place_of_home(self):
         with unittest.mock.patch.dict(os.environ):
@@ -138,6 +141,7 @@ panic(err) } }
         self.run_lab(USAGE, "count", says="example.invalid/ids.* `go mod download`")
 
 
+@mark(tier="all")
 class Failures(LabCase):
     def test_a_panic_has_its_message_and_line(self):
         self.run_lab(FAIL, "count", "--simulate", changes=[(LEADS, "\trf.log[7].Term++\n")],
@@ -164,6 +168,7 @@ class Failures(LabCase):
                     says="never delivers a request twice")
 
 
+@mark(tier="all")
 class Thorough(LabCase):
     def test_all_tests_of_the_raft_lab_pass(self):
         folder = lay_out(self.folder)
@@ -179,6 +184,7 @@ class Thorough(LabCase):
                      changes=[("time.Sleep(20 * time.Millisecond)", "")],
                      says="spins at /.*raft.go:\\d+.* without --simulate")
 
+    @mark(load="waits")
     def test_a_data_race_fails(self):
         unlocked = [("(int, bool) {\n\trf.mu.Lock()\n\tdefer rf.mu.Unlock()\n", "(int, bool) {\n")]
         for cluster in ([], ["--simulate"]):

@@ -4,7 +4,7 @@ import json
 import re
 
 from course import lay_out
-from kit import FAIL, HARNESS_ERROR, HERE as KINDS, PASS, Case
+from kit import FAIL, HARNESS_ERROR, HERE as KINDS, PASS, Case, mark
 from lab_test import LAB, LabCase
 from mistakes import MISTAKES
 
@@ -53,6 +53,7 @@ class ChangedRaft(Case):
         return self.scenario(kind, steps, rest)
 
 
+@mark(tier="all")
 class Standstill(ChangedRaft):
     def test_no_agreement_names_the_refused_rpc(self):
         scenario = self.changed(NEVER_STANDS, (APPENDS, REFUSES % "success=False"))
@@ -77,6 +78,7 @@ class Standstill(ChangedRaft):
         self.squall(PASS, "run", "--simulate", scenario)
 
 
+@mark(tier="all")
 class Mimicry(ChangedRaft):
     """A program's output decides no verdict, even if it reads like squall's own."""
 
@@ -97,6 +99,7 @@ class Mimicry(ChangedRaft):
         self.assertIn("no_crash", self.checks("fail"))
 
 
+@mark(tier="all")
 class ProgramLimits(ChangedRaft):
     def test_a_livelock_needs_no_message_ids(self):
         scenario = self.changed(NEVER_STANDS, (APPENDS, REFUSES % "retry=1"),
@@ -125,6 +128,7 @@ class ProgramLimits(ChangedRaft):
         self.assertNotIn("fails in", shrunk.read_text())
 
 
+@mark(tier="all")
 class LabLimits(LabCase):
     def lab(self, exit_code, command, changes, scenario, *more, says=""):
         folder = lay_out(self.folder, changes=changes)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Programs in virtual time, in any language."""
-from kit import FAIL, HARNESS_ERROR, HERE as KINDS, PASS, ROOT, USAGE, Case
+from kit import FAIL, HARNESS_ERROR, HERE as KINDS, PASS, ROOT, USAGE, Case, mark
 
 RAFT = KINDS / "raft.yaml"
 
@@ -13,6 +13,7 @@ class Lockstep(Case):
         kind = self.write("raft.yaml", RAFT.read_text())
         return self.scenario(kind, "agree: {nodes: 3, times: 3}")
 
+    @mark(tier="all")
     def test_a_seed_repeats_a_run_with_restarts(self):
         self.squall(PASS, "kinds", "--verify", RAFT, says="two runs with one seed are equal")
         self.squall(PASS, "run", "--simulate", "--kind", RAFT, ROOT / "scenarios/lab/persist1.yaml")
@@ -21,10 +22,12 @@ class Lockstep(Case):
         self.squall(PASS, "run", "--simulate",
                     self.changed_raft(", wake_us=int(node.deadline * 1e6) + 1", ""))
 
+    @mark(tier="all")
     def test_a_wake_up_in_the_past_does_not_stop_the_time(self):
         self.squall(PASS, "run", "--simulate",
                     self.changed_raft("wake_us=", "wake_us=-1 if now() < 0.005 else "))
 
+    @mark(tier="all")
     def test_applying_out_of_order_fails(self):
         scenario = self.changed_raft('log_index=index, term=entry["term"], ',
                                      "log_index=index + (index > 1), ")
@@ -32,6 +35,7 @@ class Lockstep(Case):
                              says="applied entry 3 right after entry 1")
         self.assertNotIn("reproduce", output)
 
+    @mark(tier="all")
     def test_a_crash_is_quoted(self):
         self.squall(FAIL, "run", "--simulate", self.changed_raft("self.votes.add(voter)", "{}[7]"),
                     says="no_crash.*KeyError: 7")

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Retries into a dead link, and the notes that follow a student's failure."""
 from course import lay_out
-from kit import FAIL, PASS
+from kit import FAIL, PASS, mark
 from kv_test import KvCase
 
 CALL = "\tok := rf.peers[peer].Call(method, args, &reply)\n"
@@ -24,6 +24,7 @@ DEAD_LINK = "wait_for: {leader: stable}, {fault: kill, target: leader+1}, sleep:
 WRONG_STEP = "put: {key: x, value: a}, get: {key: x, value: b}"
 
 
+@mark(tier="all")
 class Retries(KvCase):
     def run_lab(self, exit_code, changes, silence="22s", says=""):
         folder = lay_out(self.folder, changes=changes)
@@ -43,6 +44,7 @@ class Retries(KvCase):
         self.run_lab(PASS, FAST_HEARTBEATS, "14s")
 
 
+@mark(tier="all")
 class Notes(KvCase):
     def test_only_a_reply_with_values_is_called_used(self):
         for reply, is_used in [("new(Reply)", False), ('&Reply{Value: "x"}', True)]:

@@ -6,6 +6,8 @@ import re
 import subprocess
 import unittest
 
+from kit import mark
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PACKAGE = ROOT / "tests/language/editor"
 FIRST_LINE = f"# yaml-language-server: $schema={ROOT}/docs/scenario.schema.json\n"
@@ -56,6 +58,7 @@ class Editor(unittest.TestCase):
                            position={"line": len(lines) - 1, "character": len(lines[-1])})
         return {item["label"] for item in result["items"]}
 
+    @mark(tier="all")
     def test_it_offers_the_words_of_each_type_of_file(self):
         steps = (ROOT / "docs/reference/steps.md").read_text()
         row = re.search(r"\| `fault` \| one of (.*?) \|", steps)

@@ -72,6 +72,7 @@ TEST_P(LabCommits, are_as_many_as_in_the_lab) {
   EXPECT_NEAR(total / seeds, commands, commands * tolerance);
 }
 
+// Tier: all.
 INSTANTIATE_TEST_SUITE_P(Lab, LabCommits, testing::ValuesIn(kCommits));
 
 // The lab sleeps 30 s on average, and each of its 32 commands costs a leader.

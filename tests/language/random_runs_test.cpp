@@ -1,28 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // Random scenarios over the whole language, simulated: no safety check may fail, and nothing may
-// crash, hang, or end with exit code 3 or 4. SQUALL_SEEDS=FIRST-LAST runs other ones.
-#include <cstdlib>
+// crash, hang, or end with exit code 3 or 4.
+#include <cstdint>
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "tests/kit/seed.h"
 #include "tests/language/random_run.h"
 
 namespace language {
 namespace {
 
-// Several cases, so that ctest can run them at the same time.
-constexpr std::uint64_t kCases = 4;
+// Several cases, so that they spread over the cores and the parts.
+constexpr std::uint64_t kCases = 10;
+constexpr std::uint64_t kSeedsPerCase = 300;
 
 class RandomRuns : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(RandomRuns, find_no_fault_in_a_correct_node) {
-  std::uint64_t first = 1;
-  std::uint64_t last = 100;
-  if (const char* range = std::getenv("SQUALL_SEEDS")) {
-    ASSERT_EQ(std::sscanf(range, "%lu-%lu", &first, &last), 2) << "SQUALL_SEEDS=1-500";
-  }
-  for (std::uint64_t seed = first + GetParam(); seed <= last; seed += kCases) {
+  const std::uint64_t first = squall::seed_of_commit() + GetParam() * kSeedsPerCase;
+  for (std::uint64_t seed = first; seed < first + kSeedsPerCase; ++seed) {
     const std::string problem = run_random_scenario(seed);
     if (!problem.empty()) ADD_FAILURE() << problem;
   }
@@ -34,6 +32,7 @@ TEST(RareRuns, find_no_fault_in_a_correct_node) {
     EXPECT_EQ(run_random_scenario(seed), "");
 }
 
+// Tier: all.
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomRuns, testing::Range<std::uint64_t>(0, kCases));
 
 }  // namespace

@@ -8,6 +8,8 @@ import unittest
 import jsonschema
 import yaml
 
+from kit import mark
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SCHEMA = json.loads((ROOT / "docs/scenario.schema.json").read_text())
 VALIDATOR = jsonschema.Draft7Validator(SCHEMA)
@@ -21,6 +23,7 @@ class Schema(unittest.TestCase):
     def test_is_a_schema(self):
         jsonschema.Draft7Validator.check_schema(SCHEMA)
 
+    @mark(tier="all")
     def test_accepts_the_shipped_scenarios(self):
         files = {path: yaml.safe_load(path.read_text())
                  for folder in ["scenarios", "node/adapters", "docs/example"]

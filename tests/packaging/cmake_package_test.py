@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import xml.etree.ElementTree as ElementTree
 
-from kit import ROOT, SQUALL, Case, needs_namespaces
+from kit import ROOT, SQUALL, Case, mark, needs_namespaces
 
 FAILOVER = "Store.KeepsAWriteAcrossAFailover"
 NOT_JUDGED = """version: 1
@@ -49,6 +49,7 @@ class Package(Case):
         return ({test["name"]: test["outcome"] for test in result["tests"]},
                 (run / "history.jsonl").read_bytes() + (run / "network.jsonl").read_bytes())
 
+    @mark(load="busy")
     def test_the_example_passes_and_fails_on_a_server_that_loses_writes(self):
         self.call("cmake", "--install", pathlib.Path(SQUALL).parents[1], "--prefix", "prefix")
         shutil.copytree(ROOT / "docs/example", self.folder / "my project")

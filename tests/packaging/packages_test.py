@@ -8,6 +8,8 @@ import subprocess
 import tempfile
 import unittest
 
+from kit import mark
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CMAKE = '[ "$1" != --version ] || echo cmake version 4.4.0'
 STAND_INS = {
@@ -68,6 +70,7 @@ class Packages(unittest.TestCase):
         return ((self.home / "apt").read_text().partition(" install ")[2].split(),
                 sorted(path.name for path in self.home.glob("build/programs/usr/bin/*")))
 
+    @mark(tier="all")
     def test_a_service_is_unpacked_and_the_rest_is_installed(self):
         self.write("my kinds/mine.yaml", "speaks: ip\ncommand: [squall-test-db]\n"
                                          "package:\n  - db-server\n  - db-tools\nname: mine\n")
@@ -122,6 +125,7 @@ class Packages(unittest.TestCase):
             self.provided("ls")
             self.assertEqual((self.home / "build/CMakeCache.txt").exists(), is_kept)
 
+    @mark(load="waits")
     def test_a_signal_ends_the_build(self):
         os.mkfifo(self.home / "builds")
         self.write("bin/cmake", f'#!/bin/sh\n{CMAKE}\n[ "$1" != --build ] || sleep 1h >builds\n')

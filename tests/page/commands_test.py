@@ -14,7 +14,7 @@ import subprocess
 import tempfile
 import unittest
 
-from kit import SQUALL
+from kit import SQUALL, mark
 
 HERE = pathlib.Path(__file__).resolve().parent
 
@@ -47,6 +47,7 @@ class InFolder(unittest.TestCase):
             return response.status, response.read().decode()
 
 
+@mark(tier="all")
 class Exports(InFolder):
     def setUp(self):
         super().setUp()
@@ -61,6 +62,7 @@ class Exports(InFolder):
         rows = database.execute("SELECT fate, count(*) FROM messages GROUP BY fate")
         self.assertEqual(dict(rows), self.fates)
 
+    @mark(tier="default")
     def test_perfetto_has_a_flow_between_two_spans_for_each_delivery(self):
         phases = collections.defaultdict(list)
         for event in json.loads(self.squall("logs", "--format", "perfetto"))["traceEvents"]:
@@ -146,6 +148,7 @@ class Exports(InFolder):
         for sign in "X~H2!":
             self.assertIn(" append " + sign, "".join(lines))
 
+    @mark(tier="default")
     def test_why_warns_of_a_log_that_ends_early(self):
         self.assertNotIn("incomplete", self.squall("logs", "--why", "term=2"))
         os.truncate("runs/latest/nodes/n2.jsonl", 5000)
@@ -162,6 +165,7 @@ class Report(InFolder):
         self.assertEqual(data["result"]["verdict"], "fail")
         self.assertEqual(data["messages"]["count"], data["result"]["numbers"]["messages"])
 
+    @mark(tier="all")
     def test_a_run_without_result_and_with_a_damaged_log_has_a_page(self):
         self.squall("run", "--simulate", HERE / "stormy.yaml")
         self.assertFalse(os.path.exists("runs/latest/report.html"))
@@ -175,6 +179,7 @@ class Report(InFolder):
         self.squall("report", "--out", "nowhere/page.html", code=3)
 
 
+@mark(tier="all")
 class Suite(InFolder):
     def setUp(self):
         super().setUp()
@@ -212,6 +217,7 @@ class Suite(InFolder):
 
 
 class Serve(InFolder):
+    @mark(tier="all")
     def test_it_follows_a_result_that_changes(self):
         self.squall("run", "--simulate", "guide/one_vote_per_term", "--set", "description=a")
         self.start("serve")
@@ -261,6 +267,7 @@ class Serve(InFolder):
         self.assertEqual(self.ask("/runs.json", Cookie="x" * 8000)[0], 200)
 
 
+@mark(tier="all", load="waits")
 class Play(InFolder):
     def act(self, verb, argument="", status=200, **headers):
         answer = self.ask("/play/" + verb, argument, **headers)
@@ -281,6 +288,7 @@ class Play(InFolder):
         self.act("finish")
         return self.until(lambda state: state["verdict"])
 
+    @mark(load="busy")
     def test_the_saved_scenario_repeats_a_simulated_run(self):
         self.start("play", "--simulate")
         self.until(lambda state: "becomes leader" in str(state["data"]["events"]))

@@ -6,6 +6,7 @@
 namespace raft::property {
 namespace {
 
+// Tier: all.
 TEST(RandomScripts, keep_the_invariants_for_a_million_steps) {
   play_batch(1'000'000, 1'000'000);
 }

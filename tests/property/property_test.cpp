@@ -11,6 +11,7 @@
 namespace raft::property {
 namespace {
 
+// Tier: default.
 TEST(RandomScripts, keep_the_invariants_and_converge) {
   play_batch(1, 300'000);
 }

@@ -2,9 +2,9 @@
 # Each builds the preset of its name in a build directory of its own, and tests it.
 set(run ${CMAKE_CURRENT_SOURCE_DIR}/run.sh)
 foreach(preset asan tsan fuzz)
-  squall_command_test(sanitizers.${preset} ${run} ${preset} ${CMAKE_BINARY_DIR})
+  squall_command_test(sanitizers.${preset} PART ${preset} ${run} ${preset} ${CMAKE_BINARY_DIR})
 endforeach()
 foreach(preset asan tsan)
-  squall_command_test(sanitizers.${preset}_on_processes ${run} ${preset}_on_processes
-    ${CMAKE_BINARY_DIR} PROPERTIES DEPENDS sanitizers.${preset})
+  squall_command_test(sanitizers.${preset}_on_processes PART ${preset} LOAD alone
+    AFTER sanitizers.${preset} ${run} ${preset}_on_processes ${CMAKE_BINARY_DIR})
 endforeach()

@@ -1,19 +1,20 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # usage: run.sh asan|asan_on_processes|tsan|tsan_on_processes|fuzz BUILD_DIR
-# `ctest --preset asan` and `ctest --preset tsan` run more tests than the tier `all` has time for.
+# `ctest --preset asan` and `ctest --preset tsan` run more tests than these.
 set -eu
 preset=${1%%_*}
 build=$(realpath "$2")/$preset
 cd "$(dirname "$0")/../.."
 unset SQUALL_SLOTS_PER_CORE
 
-# At the lowest priority, the build also gets the time that the other tests leave idle.
 build() {
   cmake --preset "$preset" -B "$build" >/dev/null
-  nice -n 19 cmake --build "$build" --parallel "$(nproc)" --target "$@"
+  cmake --build "$build" --parallel "$(nproc)" --target "$@"
 }
-tests() { ctest --test-dir "$build" -C all --output-on-failure --no-tests=error "$@"; }
+tests() {
+  ctest --test-dir "$build" -C all --parallel "$(nproc)" --output-on-failure --no-tests=error "$@"
+}
 
 case $1 in
   asan)

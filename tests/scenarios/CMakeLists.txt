@@ -2,6 +2,7 @@
 # Every shipped scenario must pass, simulated and on processes. On processes they mostly wait, so
 # several run at once. The tier `default` runs only a sample on processes.
 set(long_suites blackbox guide lab production)
+set(slow_to_simulate disk/full_segment)
 set(with_many_parts situations/absence snapshots/catch_up)  # two of each run on processes
 set(short_paths absence/leader_with_a_tail-killed-a_term-as_candidate-restarts
   absence/voter_at_its_vote-paused-a_write-under_load-stays
@@ -26,7 +27,11 @@ foreach(file ${files})
   string(REPLACE ".yaml" "" name ${file})
   set(path ${CMAKE_SOURCE_DIR}/scenarios/${file})
   string(REGEX REPLACE "/.*" "" suite ${file})
-  scenario_test(scenario.simulated.${name} run --simulate ${path})
+  set(tier default)
+  if(name IN_LIST slow_to_simulate)
+    set(tier all)
+  endif()
+  scenario_test(scenario.simulated.${name} TIER ${tier} run --simulate ${path})
   if(name IN_LIST sample)
     list(APPEND sample_paths ${path})
   elseif(NOT suite IN_LIST long_suites AND NOT name IN_LIST with_many_parts)
@@ -37,13 +42,13 @@ set(jobs 4)
 if(SQUALL_SANITIZE)
   set(jobs 1)
 endif()
-scenario_test(scenario.processes.sample run ${sample_paths} --jobs ${jobs})
-scenario_test(scenario.processes.short run ${short_paths} --jobs ${jobs})
+scenario_test(scenario.processes.sample LOAD busy run ${sample_paths} --jobs ${jobs})
+scenario_test(scenario.processes.short TIER all LOAD busy run ${short_paths} --jobs ${jobs})
 foreach(suite ${long_suites})
   file(GLOB_RECURSE paths ${CMAKE_SOURCE_DIR}/scenarios/${suite}/*.yaml)
   # Debian 12's etcd sometimes fails it, and rightly so. tests/servers runs it on the toy server.
   list(FILTER paths EXCLUDE REGEX "/locks_paused_leader\\.yaml$")
-  scenario_test(scenario.processes.${suite} run ${paths} --jobs 4)
+  scenario_test(scenario.processes.${suite} TIER all LOAD busy run ${paths} --jobs 4)
 endforeach()
 
 foreach(name deaf_candidate leader_wakes_and_steps_down)
@@ -52,24 +57,33 @@ foreach(name deaf_candidate leader_wakes_and_steps_down)
 endforeach()
 
 scenario_test(soak.simulated soak --simulate --seed 1 --seeds 20)
-foreach(grammar gentle default brutal programs blackbox)
+foreach(grammar default programs blackbox)
   scenario_test(soak.${grammar}
     soak ${CMAKE_SOURCE_DIR}/scenarios/soak/${grammar}.yaml --simulate --seeds 21..50)
 endforeach()
-scenario_test(soak.processes soak --seed 1 --seeds 3 --jobs 3)
-squall_command_test(soak.campaigns ${CMAKE_CURRENT_SOURCE_DIR}/campaigns.sh $<TARGET_FILE:squall>)
+foreach(grammar gentle brutal)
+  scenario_test(soak.${grammar} TIER all
+    soak ${CMAKE_SOURCE_DIR}/scenarios/soak/${grammar}.yaml --simulate --seed {seed} --seeds 30)
+endforeach()
+scenario_test(soak.processes TIER all LOAD busy soak --seed {seed} --seeds 3 --jobs 3)
+squall_command_test(soak.campaigns TIER all
+  ${CMAKE_CURRENT_SOURCE_DIR}/campaigns.sh $<TARGET_FILE:squall>)
 squall_python_tests()
 if(NOT SQUALL_SANITIZE)
-  squall_command_test(soak.classics
+  squall_command_test(soak.classics TIER all
     ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py find classics --build ${CMAKE_BINARY_DIR})
-  squall_command_test(soak.shrinks_figure_8
+  squall_command_test(soak.shrinks_figure_8 TIER all
     ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py shrink old_term_committed_by_counting
     --without conformance --build ${CMAKE_BINARY_DIR})
-  squall_command_test(soak.same_in_memory ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py
+  squall_command_test(soak.same_in_memory TIER all
+    ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py
     same classics --seeds 6 --build ${CMAKE_BINARY_DIR})
-  squall_command_test(soak.long ${CMAKE_CURRENT_SOURCE_DIR}/watch_soak.py
-    $<TARGET_FILE:squall> ${CMAKE_CURRENT_BINARY_DIR}/long --simulate --jobs 1 --for 1m --seed 1001)
+  squall_command_test(soak.long TIER all ${CMAKE_CURRENT_SOURCE_DIR}/watch_soak.py
+    $<TARGET_FILE:squall> ${CMAKE_CURRENT_BINARY_DIR}/long
+    --simulate --jobs 1 --for 1m --seed {seed})
   # Some states need a long history, such as many changes of members before a wipe.
-  scenario_test(soak.long_seeds soak --simulate --length 60s --seeds 30 --no-shrink)
-  scenario_test(soak.c_interface soak --simulate --kind squall-raft --seeds 1000)
+  scenario_test(soak.long_seeds TIER all
+    soak --simulate --length 60s --seed {seed} --seeds 30 --no-shrink)
+  scenario_test(soak.c_interface TIER all
+    soak --simulate --kind squall-raft --seed {seed} --seeds 1000)
 endif()

@@ -14,7 +14,7 @@ from xml.etree import ElementTree
 
 import yaml
 
-from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, USAGE, Case, needs_namespaces
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, USAGE, Case, mark, needs_namespaces
 
 SOAK = ["soak", "--simulate", "--jobs", "1", "--no-shrink"]
 REPORTS = ["--junit", "soak.xml", "--markdown", "soak.md"]
@@ -43,6 +43,7 @@ class SoakCase(Case):
 
 
 class Reports(SoakCase):
+    @mark(tier="all")
     def test_each_seed_is_a_case_and_earlier_ones_share_a_case(self):
         soak = [*SOAK, self.grammar("sleep: 1ms", rest="scenario: {workload: {}}"), *REPORTS]
         self.squall(PASS, *soak, "--seeds", 2, "--details", says="seeds by workload: register 2")
@@ -57,11 +58,13 @@ class Reports(SoakCase):
         self.assertEqual(list(self.cases().values()), ["failure", "skipped"])
         self.assertRegex(self.markdown(), r"(?s)FAIL\n.*unfinished: shard 2.*2 seeds.*seeds: 1 3")
 
+    @mark(tier="all")
     def test_a_harness_error_is_an_error(self):
         self.squall(HARNESS_ERROR, *SOAK, *REPORTS, "--out", self.write("file", ""))
         self.assertEqual(self.cases(), {"the soak as a whole": "error"})
         self.assertIn("squall soak: HARNESS ERROR", self.markdown())
 
+    @mark(tier="all", load="waits")
     def test_a_signal_leaves_both_reports(self):
         self.write("soak.md", "of an earlier soak")
         command = [SQUALL, *SOAK, self.grammar("sleep: 1ms"), *REPORTS, "--json"]
@@ -85,6 +88,7 @@ class Reports(SoakCase):
         self.assertIn("EVIL", self.markdown())
         self.assertNotRegex(outside_blocks, "EVIL|`|\x1b")
 
+    @mark(tier="all")
     def test_wrong_paths_show_before_the_first_seed(self):
         grammar = self.grammar("sleep: 1ms")
         self.squall(USAGE, *SOAK, "--markdown", grammar, says="it is a grammar")
@@ -99,6 +103,7 @@ class Reports(SoakCase):
 
 
 class LeftOut(SoakCase):
+    @mark(tier="all")
     def test_no_step_has_the_fault_and_the_printed_command_remembers_that(self):
         grammar = self.grammar(
             "{fault: {one_of: [kill, power_loss]}, target: n1}", "{fault: pause, target: n1}",
@@ -137,6 +142,7 @@ class Signatures(SoakCase):
         self.assertIn(f"# Signature: {signature}\n", shrunk.read_text())
 
 
+@mark(tier="all", load="waits")
 class RealTime(SoakCase):
     SMALL = "scenario: {cluster: {nodes: 1}}"
 
@@ -203,6 +209,7 @@ class Workflow(WorkflowCase):
     def simulate(self, steps, options="", kind="squall-node"):
         return self.play(f"--simulate --seeds 2 {self.grammar(steps)} {options}", KIND=kind)
 
+    @mark(tier="all")
     def test_a_soak_that_passes(self):
         self.assertEqual(self.simulate("sleep: 1ms"), ([], ["soak.xml"]))
         self.assertIn("soak, seed 7000001", self.cases())
@@ -217,6 +224,7 @@ class Workflow(WorkflowCase):
         with tarfile.open(self.folder / "failed-runs.tar.gz") as runs:
             self.assertEqual(sum(name.endswith("/report.html") for name in runs.getnames()), 2)
 
+    @mark(tier="all")
     def test_a_soak_that_judges_nothing_fails_the_job(self):
         kind = self.kind(speaks="log", library="builtin")
         self.assertEqual(self.simulate("sleep: 1ms", "--checks conformance", kind)[0], ["Soak"])
@@ -225,6 +233,7 @@ class Workflow(WorkflowCase):
 
 @needs_namespaces
 class WorkflowWithEtcd(WorkflowCase):
+    @mark(tier="all", load="busy")
     def test_the_soak_judges_a_seed(self):
         failed, _ = self.play("--jobs 1", SOAK_FOR="1s")
         self.assertLessEqual(set(failed), {"Soak"})  # etcd has bugs, and the machine may be busy

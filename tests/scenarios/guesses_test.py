@@ -4,13 +4,15 @@ import json
 import os
 from unittest import mock
 
-from kit import FAIL, PASS, ROOT, UNKNOWN, USAGE, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, UNKNOWN, USAGE, Case, mark, needs_namespaces
 
 OWN = "squall-node"
 TOY = ROOT / "tests/servers/toy"
 
 
+@mark(tier="all")
 class Hints(Case):
+    @mark(tier="default")
     def test_an_unknown_flag_names_the_one_that_was_meant(self):
         for words, hint in {"soak --duration 1h": "--for or --length",
                             "run x --duration=1s": "mean --time-limit",
@@ -85,6 +87,7 @@ class Servers(Case):
         text = (TOY / "toy.yaml").read_text().replace("{here}", str(TOY))
         return self.write("kind.yaml", f"{text}{more}\n")
 
+    @mark(tier="all")
     def test_a_note_is_only_about_a_fault_that_has_begun(self):
         kind = self.toy("caveats: {partition: Early., pause: Late., one_way_partition: Late.}")
         steps = ("{fault: partition, isolate: follower}, heal: all, get: {key: x, value: no}, "

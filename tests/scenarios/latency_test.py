@@ -4,7 +4,7 @@ import math
 import random
 
 from daily import Daily
-from kit import FAIL, PASS, UNKNOWN
+from kit import FAIL, PASS, UNKNOWN, mark
 
 FREEZE = "{fault: pause, target: all, duration: 4s}"
 
@@ -81,6 +81,7 @@ class Figures(Daily):
     def test_equal_a_separate_calculation(self):
         self.compare(range(1, 13))
 
+    @mark(tier="all")
     def test_equal_it_in_200_runs(self):
         self.compare(range(100, 300))
 

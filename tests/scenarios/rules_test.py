@@ -10,7 +10,7 @@ import signal
 import subprocess
 
 from ci_test import REPORTS, SOAK, WRONG, SoakCase
-from kit import (FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, needs_namespaces)
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, mark, needs_namespaces
 
 UNMET = "expectations.unmet"
 STALE = ROOT / "tests/scenarios/must_fail/lease_on_a_late_clock.yaml"
@@ -52,6 +52,7 @@ class RulesCase(SoakCase):
 
 
 class Ids(RulesCase):
+    @mark(tier="all")
     def test_the_reference_has_exactly_the_ids_of_the_checks(self):
         page = (ROOT / "docs/reference/rules.md").read_text()
         listed = re.findall(r"(?m)^\| `(.*?)` \| \S", page)
@@ -81,6 +82,7 @@ class Crashes(RulesCase):
         self.squall(PASS, "merge", "runs", "--known-file", "known.txt", says=r"\(6 known\)")
         self.squall(FAIL, "merge", "runs")
 
+    @mark(tier="all", load="waits")
     def test_a_crash_of_the_host_accuses_no_program(self):
         ready = self.folder / "ready"
         os.mkfifo(ready)
@@ -100,6 +102,7 @@ class Crashes(RulesCase):
         self.squall(2, "check", folder, says="own host ended with")
 
 
+@mark(tier="all")
 class Known(RulesCase):
     def test_it_is_counted_but_neither_stops_the_soak_nor_is_shrunk(self):
         soak = ["soak", "--simulate", "--jobs", 1, self.grammar(WRONG), "--seeds", 3]
@@ -127,6 +130,7 @@ class Known(RulesCase):
                     says="0 of 2 passed, 2 known failures.*matched the known rule 'no_crash.hung'")
         self.assertEqual(list(self.cases().values()), ["skipped"] * 2)
 
+    @mark(tier="default")
     def test_mistakes_are_refused(self):
         for option, value, says in (("--known", "no_crash.crashd", "mean 'no_crash.crashed'"),
                                     ("--known", "", "no rule has the id ''"),
@@ -137,6 +141,7 @@ class Known(RulesCase):
 
 
 class SlowSeeds(RulesCase):
+    @mark(tier="all")
     def test_it_is_named_holds_nothing_back_and_ends_unfinished(self):
         rest = "scenario: {cluster: {nodes: 1}, workload: {}, time_limit: 24h}"
         # Which motif a seed draws is learnt from a quick grammar of the same form.
@@ -156,6 +161,7 @@ class SlowSeeds(RulesCase):
 
 
 class Repetition(RulesCase):
+    @mark(tier="all")
     @needs_namespaces
     def test_an_equal_history_without_the_failure_does_not_reproduce(self):
         once = self.folder / "crashed"
@@ -174,6 +180,7 @@ class Repetition(RulesCase):
             scenario.write_text(f"# Signature: {old}\n{steps}")
             self.squall(FAIL, "confirm", "--simulate", "--failed", "1/1", scenario, says=says)
 
+    @mark(tier="all")
     def test_the_printed_command_says_whether_disk_faults_are_drawn(self):
         grammar = self.grammar("{fault: slow_disk, target: n1, latency: 1ms}", "sleep: 1ms",
                                rest=f"scenario: {{cluster: {{nodes: 1}}}}\nlast: [{WRONG}]")
@@ -186,6 +193,7 @@ class Repetition(RulesCase):
             self.assertNotIn("slow_disk", scenario.read_text())
 
 
+@mark(tier="all")
 class Flags(RulesCase):
     def test_an_option_is_not_the_value_of_another(self):
         for words in ("soak --markdown --keep-going", "soak --out --seeds=1", "soak --kind --json",
@@ -199,6 +207,7 @@ class Flags(RulesCase):
                     says="## squall soak: PASS")
         self.assertFalse((self.folder / "-").exists())
 
+    @mark(tier="default")
     def test_the_hint_for_a_time_is_in_seconds(self):
         for words in ("soak --for", "soak --shrink-for", "run x --time-limit"):
             self.squall(USAGE, *words.split(), 600, says="needs a unit: 600s")

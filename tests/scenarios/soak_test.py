@@ -8,7 +8,7 @@ import select
 import signal
 import subprocess
 
-from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, mark
 
 SOAK = ["soak", "--simulate", "--jobs", "1"]
 FAILING = [*SOAK, ROOT / "tests/scenarios/late_clock_grammar.yaml"]
@@ -39,6 +39,7 @@ class Terminal(Case):
 
 
 class Signals(Case):
+    @mark(load="waits")
     def test_a_failure_is_reported_if_the_signal_comes_while_its_files_are_written(self):
         grammar = self.write("g.yaml", """
             grammar: late
@@ -54,10 +55,12 @@ class Signals(Case):
         self.assertEqual(soak.returncode, 143)
 
 
+@mark(tier="all")
 class Grammars(Case):
     def grammar(self, steps, rest=""):
         return self.write("g.yaml", f"grammar: g\nmotifs: {{a: {{steps: [{steps}]}}}}\n{rest}\n")
 
+    @mark(tier="default")
     def test_a_kind_does_not_hide_a_misspelt_key(self):
         file = self.grammar("{fault: kill, targt: n1}", "scenario: {cluster: {kind: squall-raft}}")
         self.squall(USAGE, "validate", file, says="targ")
@@ -79,6 +82,7 @@ class Grammars(Case):
         kind = self.kind(speaks="maelstrom", command=["cat"])
         self.squall(USAGE, "soak", "--kind", kind, "--faults", "membership", says="none of these")
 
+    @mark(tier="default")
     def test_a_list_of_one_node_is_a_minority(self):
         self.squall(PASS, *SOAK, self.grammar("{fault: kill, target: [n1]}"), "--seeds", 1,
                     says="[3-6] restarts")
@@ -101,6 +105,7 @@ class Campaigns(Case):
         self.squall(PASS, *SOAK, "--seeds", 2, "--shard", "2/2")
         self.squall(USAGE, "merge", "runs", says="number of shards or seeds")
 
+    @mark(tier="all")
     def test_a_failure_survives_a_new_soak_and_a_damaged_file(self):
         self.squall(FAIL, *FAILING, "--no-shrink")
         self.squall(FAIL, *FAILING, "--no-shrink")
@@ -121,11 +126,13 @@ class Campaigns(Case):
     def test_a_wrong_path_shows_before_the_first_seed(self):
         self.assertNotIn("seed", self.squall(HARNESS_ERROR, *FAILING, "--coverage", "."))
 
+    @mark(tier="all")
     def test_an_unknown_verdict_has_a_reason(self):
         kind = self.kind(speaks="log", library="builtin")
         self.squall(UNKNOWN, *SOAK, "--kind", kind, "--checks", "conformance", "--seeds", 1,
                     says="none of the chosen checks applies")
 
+    @mark(tier="all")
     def test_resume_shrinks_and_later_commands_stay_in_the_simulator(self):
         briefly = "--shrink-for", "1ms", "--confirm", 0
         self.squall(FAIL, *FAILING, "--no-shrink")

@@ -5,12 +5,13 @@ import signal
 import subprocess
 
 from daily import Daily
-from kit import PASS, SQUALL, USAGE
+from kit import PASS, SQUALL, USAGE, mark
 
 SOAK = ["soak", "--simulate", "--jobs", "1"]
 SLOW = "cluster.election_timeout={min: 1s, max: 2s}"
 
 
+@mark(tier="all")
 class Settings(Daily):
     def settings_of_all_nodes(self):
         starts = [event for log in self.folder.glob("runs/soak/*/nodes/n*.jsonl")
@@ -25,6 +26,7 @@ class Settings(Daily):
         self.assertEqual({(one["election_timeout_min_us"], one["leader_stickiness"])
                           for one in self.settings_of_all_nodes()}, {(1_000_000, False)})
 
+    @mark(tier="default")
     def test_a_limit_is_not_stretched_for_a_slow_kind(self):
         kind = self.kind(speaks="log", library="builtin", time_scale=2)
         self.squall(None, *SOAK, "--seeds", 1, "--keep", "always", "--kind", kind,
@@ -78,6 +80,7 @@ class Settings(Daily):
             self.assertGreater(self.file_of_run("result.json")[0]["restarts"]["snapshot"], 0)
             self.squall(PASS, "validate", "runs/latest/scenario.yaml")
 
+    @mark(tier="default")
     def test_down_for_sets_all_downtimes(self):
         times = self.downtimes("--faults", "kill,terminate", "--rate", 2, "--down-for", "20s..30s")
         self.assertTrue(len(times) > 5 and all(20 <= time <= 30.1 for time in times), times)
@@ -92,6 +95,7 @@ class Settings(Daily):
         self.squall(PASS, "logs", "--tail", 1)
 
 
+@mark(tier="all")
 class Interruption(Daily):
     def interrupt(self, has_begun, *words):
         with subprocess.Popen([SQUALL, *SOAK, "--json", *words], cwd=self.folder, text=True,

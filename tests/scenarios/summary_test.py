@@ -8,7 +8,7 @@ import random
 import re
 import subprocess
 
-from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case
+from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, mark
 
 BACKGROUND = [
     {"fault": "delay", "latency": "5ms"},
@@ -136,6 +136,7 @@ class Limits(Case):
         self.assertGreater(result["longest_outage"]["seconds"], 3)
 
 
+@mark(tier="all")
 class NamedFaults(Case):
     SOAK = ["soak", "--simulate", "--jobs", "1", "--no-shrink", "--json"]
 

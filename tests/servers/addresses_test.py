@@ -2,7 +2,7 @@
 """Nodes move, and names go wrong. Each fault passes on the toy, and fails on one of its plants."""
 import json
 
-from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
+from kit import FAIL, PASS, UNKNOWN, USAGE, mark, needs_namespaces
 from server_kit import ONLY_CRASHES, TOY, ToyCase, needs_own_root
 
 LOAD = "workload: {rate: 10}\nfinish: {timeout: 5s}\n"
@@ -20,6 +20,7 @@ threading.Thread(target=look, daemon=True).start()
 """
 
 
+@mark(tier="all")
 @needs_namespaces
 @needs_own_root
 class Addresses(ToyCase):
@@ -42,6 +43,7 @@ class Addresses(ToyCase):
                 self.rules_of(PASS, steps, rest=rest)
                 self.assertIn(check, self.rules_of(FAIL, steps, plant, rest))
 
+    @mark(load="busy")
     def test_what_a_lookup_gives_in_either_time(self):
         def sees(answer):
             return f"wait_for: {{event: {{type: printed, by: n1, text: 'n2 is {answer}'}}}}"
@@ -58,6 +60,7 @@ class Addresses(ToyCase):
         for mode in (["--simulate"], []):
             self.squall(PASS, "run", *mode, scenario)
 
+    @mark(tier="default")
     def test_a_fault_that_meets_no_lookup_is_no_pass(self):
         steps = "{fault: resolver, target: all, lookups: fail}, sleep: 1s"
         self.squall(UNKNOWN, "run", "--simulate", self.scenario(str(TOY), steps, LOAD))

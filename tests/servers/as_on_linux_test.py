@@ -10,7 +10,7 @@ import shutil
 import subprocess
 import unittest
 
-from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, mark
 from server_kit import HERE, ClockCase, Operations
 
 PROGRAMS = pathlib.Path(SQUALL).parent.parent / "tests/servers"
@@ -43,15 +43,18 @@ class DifferentialCase(ClockCase):
         self.assertEqual(self.said(), self.natively())
 
 
+@mark(tier="all")
 class Differential(DifferentialCase):
     def test_in_the_simulator(self):
         self.simulate("runs")
         self.assertEqual(self.said(), self.natively())
 
+    @mark(load="waits")
     def test_after_a_clock_jump(self):
         self.check_under("jump: -1h")
 
 
+@mark(tier="all")
 class MoreDifferential(DifferentialCase):
     def test_a_trace_repeats_and_does_not_change_the_run(self):
         for out, traces in (("plain", "false"), ("a", "true"), ("b", "true")):
@@ -61,10 +64,12 @@ class MoreDifferential(DifferentialCase):
         self.assertEqual(one.splitlines(), other.splitlines())
         self.assertRegex(one, r'(?m)^\d+ \d+ openat\(-100, "locked", \d+\) = \d+$')
 
+    @mark(load="waits")
     def test_on_a_fast_clock(self):
         self.check_under("jump: -1h, rate: 2")
 
 
+@mark(tier="all")
 class Limits(Operations):
     LINGER = ("/usr/bin/python3 -SBc 'import socket, struct; socket.socket().setsockopt("
               "socket.SOL_SOCKET, socket.SO_LINGER, struct.pack(\"2i\", 1, %d))'")
@@ -94,6 +99,7 @@ class Limits(Operations):
         late = f"(sleep 0.5; echo ERROR: AddressSanitizer; sleep 0.3; {self.LINGER % 5}) & true"
         self.run_toy(FAIL, late, "sleep: 2s")
 
+    @mark(tier="default")
     def test_a_restarted_server_has_a_new_pid(self):
         self.run_toy(PASS, "test -e pid && kill -0 $(cat pid) && exit 1; echo $$ >pid",
                      "{fault: kill, target: all, restart_after: 100ms}, sleep: 1s")
@@ -105,11 +111,13 @@ class Limits(Operations):
         self.assertEqual(self.said(), {"status": "0"})
         self.assertIn("not_deterministic", self.result())
 
+    @mark(tier="default")
     def test_a_stop_is_named(self):
         self.run_toy(HARNESS_ERROR, "kill -STOP $$",
                      says=r"thread \d+ \(sh\) .* SIGSTOP.* no verdict")
 
 
+@mark(tier="all")
 class IdleNode(Operations):
     """It has no peer, no client and no status to report, so squall sets no timer for it."""
 
@@ -129,6 +137,7 @@ class IdleNode(Operations):
                   says="did not end in time")
 
 
+@mark(tier="all")
 @unittest.skipUnless(shutil.which("go"), "needs Go")
 class GoRuntime(ClockCase):
     """The simulator lets the runtime's sysmon thread doze."""
@@ -162,6 +171,7 @@ class GoRuntime(ClockCase):
 
 
 class LocalConnections(Operations):
+    @mark(tier="all")
     def test_they_carry_no_timestamps_of_the_real_clock(self):
         """With them, the size of a large read differs between two runs of a seed."""
         self.write("ask.py", """
@@ -175,6 +185,7 @@ print("stamped", [end.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 8)[5] & 1 
         self.assertIn("stamped [0, 0]", (self.folder / "runs/latest/nodes/n1.jsonl").read_text())
 
 
+@mark(tier="all")
 class EndlessSpin(Operations):
     def test_virtual_time_goes_on_beside_it(self):
         spinning = self.toy_with(before="(while :; do :; done) & true")
@@ -188,6 +199,7 @@ class EndlessSpin(Operations):
 
 
 class Chaos(ClockCase):
+    @mark(tier="all")
     def test_some_seeds_find_a_race_that_needs_starvation(self):
         for flaw in ("late_helper", "stall"):
             self.waiting("0", "run_program", FLAWS, flaw)
@@ -213,10 +225,12 @@ class Sanitizers(Operations):
                 self.simulate(FAIL if report else PASS, kind, "sleep: 100ms", "",
                               report and f"forbidden_output.*{report}")
 
+    @mark(tier="all")
     def test_address_and_undefined_behaviour(self):
         self.check("address,undefined", {"leak": "LeakSanitizer", "overrun": "heap-buffer-overflow",
                                          "overflow": "signed integer overflow"})
 
+    @mark(tier="all")
     def test_threads(self):
         self.check("thread", {"race": "ThreadSanitizer: data race"})
 
@@ -227,6 +241,7 @@ class Sanitizers(Operations):
         self.simulate(PASS, self.toy_with(before=lines), "sleep: 100ms", "")
 
 
+@mark(tier="all")
 class StartDate(Operations):
     def date_of_run(self):
         first = json.loads((self.folder / "runs/latest/faults.jsonl").read_text().splitlines()[0])
@@ -258,6 +273,7 @@ class StartDate(Operations):
                           "expected now, or a date")
         self.squall(USAGE, "soak", "--start-date", "soon", says="expected now, or a date")
 
+    @mark(tier="default")
     @unittest.skipUnless(shutil.which("openssl"), "openssl is not installed")
     def test_a_complaint_about_a_certificate_names_the_setting(self):
         command = "openssl req -x509 -newkey ed25519 -nodes -subj /CN=n1 -keyout k.pem -out c.pem"

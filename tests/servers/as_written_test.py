@@ -5,16 +5,19 @@ import re
 
 import designs_test
 from designs_test import FAILOVER, OLDER_LOG, setups
-from kit import HARNESS_ERROR, PASS, UNKNOWN, USAGE
+from kit import HARNESS_ERROR, PASS, UNKNOWN, USAGE, mark
 from server_kit import needs_own_root
 
 UP_TO_DATE = "conformance.up_to_date"
 
 
+@mark(tier="all")
 class Addresses(designs_test.Designs):
+    @mark(tier="default")
     def test_peers_on_localhost_are_judged(self):
         self.tells_apart("SETUP=loopback,from_zero", "ignores_logs", UP_TO_DATE, OLDER_LOG)
 
+    @mark(load="busy")
     def test_they_meet_on_processes_too(self):
         self.squall(PASS, "run", "--kind", self.kind_of("SETUP=loopback DESIGN=forward"), FAILOVER)
         self.assertIn("commit_safety", self.checks("pass"))
@@ -33,6 +36,7 @@ class Addresses(designs_test.Designs):
     def test_nodes_join_the_first_one(self):
         self.passes("SETUP=joins,local_reads", FAILOVER, "commit_safety.no_quorum")
 
+    @mark(load="busy")
     @needs_own_root
     def test_the_lines_for_dead_ends_can_be_pasted(self):
         """--verify has no JSON, so the lines are taken from its text."""
@@ -54,6 +58,7 @@ class Sizes(designs_test.Designs):
                     scenario)
         return len(list(self.folder.glob("runs/latest/nodes/n*.jsonl*")))
 
+    @mark(tier="all")
     @needs_own_root
     def test_a_scenario_has_the_fixed_size_if_it_allows_that(self):
         self.assertEqual(self.nodes_of(USAGE, "cluster: {nodes: 3}"), 0)
@@ -66,7 +71,9 @@ class Sizes(designs_test.Designs):
         self.squall(USAGE, "validate", self.kind(**keys))
 
 
+@mark(tier="all")
 class HalfDone(designs_test.Designs):
+    @mark(tier="default")
     def test_votes_are_judged_without_a_disk(self):
         self.tells_apart("DESIGN=no_disk", "ignores_logs", UP_TO_DATE, OLDER_LOG)
 

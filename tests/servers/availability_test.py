@@ -2,7 +2,7 @@
 """Who owes service, and when. Each broken store has a correct one beside it."""
 import json
 
-from kit import FAIL, PASS, UNKNOWN
+from kit import FAIL, PASS, UNKNOWN, mark
 from server_kit import HeartbeatCase
 
 LEADER_DIES = "sleep: 1s, {fault: kill, target: leader}, sleep: 14s"
@@ -11,6 +11,7 @@ WATCH = "workload: {type: watch, keys: 1, rate: 20}"
 SLOW_ACTION = "run: {action: compact, target: all, timeout: 900ms, may_fail: true}"
 
 
+@mark(tier="all")
 class Failover(HeartbeatCase):
     def longest_outage(self):
         result = json.loads((self.folder / "runs/latest/result.json").read_text())
@@ -36,6 +37,7 @@ class Failover(HeartbeatCase):
                   says=r"longest outage: 1\d\.\d s")
 
 
+@mark(tier="all")
 class Outages(HeartbeatCase):
     def test_a_measured_failover_is_a_promise(self):
         def run(verdict, mode, scale):
@@ -103,6 +105,7 @@ class Outages(HeartbeatCase):
         self.squall(FAIL, *soak, self.store("NeverCatchesUp"), says="convergence.member_behind")
 
 
+@mark(tier="all")
 class Rejoining(HeartbeatCase):
     def test_a_member_serves_and_catches_up(self):
         steps = "sleep: 2s, " + self.RESTART

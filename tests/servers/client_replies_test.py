@@ -2,7 +2,7 @@
 """What a kind's `client` makes of odd replies and connections, on a store of one node."""
 import json
 
-from kit import FAIL, PASS, UNKNOWN, USAGE, Case, needs_namespaces
+from kit import FAIL, PASS, UNKNOWN, USAGE, Case, mark, needs_namespaces
 from server_kit import PYTHON
 
 # It speaks HTTP and lines. A test replaces the functions before `serve`.
@@ -182,6 +182,7 @@ def write(key, value):
     seen.append(key)
     return {done}"""
 
+    @mark(tier="all")
     def test_another_number_or_id_is_no_success(self):
         # The last two differ from a success only in a detail, so they could hide a lost write.
         for done, error, verdict in (('{"result": 1}', '{"result": 4}', PASS),
@@ -212,6 +213,7 @@ class Spellings(Store):
         self.write(kind, (self.folder / kind).read_text().replace('"WORD"', word))
         return self.scenario(kind, "put: {key: x, value: a}", "", "nodes: 1")
 
+    @mark(tier="all")
     def test_a_boolean_may_have_capitals_unless_it_has_quotes(self):
         for word, verdict in ("True", PASS), ("[7, TRUE]", PASS), ('"True"', UNKNOWN):
             with self.subTest(word):

@@ -4,11 +4,12 @@ import json
 import re
 
 import designs_test
-from kit import FAIL, PASS, USAGE
+from kit import FAIL, PASS, USAGE, mark
 
 setups = designs_test.setups
 
 
+@mark(tier="all")
 class StateMachine(designs_test.Designs):
     def test_a_deleted_key_stays_deleted(self):
         self.tells_apart("CLIENT=http KIND=deletes", "restore_merges", "linearizable.no_order",
@@ -43,6 +44,7 @@ class StateMachine(designs_test.Designs):
 
 
 class Parts(designs_test.Designs):
+    @mark(tier="all")
     def test_the_chosen_combinations_find_what_only_some_show(self):
         for bug, file in ("empty_log_sends_nothing", "catch_up"), ("small_snapshots", "large"):
             with self.subTest(bug):
@@ -54,6 +56,7 @@ class Parts(designs_test.Designs):
         self.passes("PEERS=lines", "large_entries/five_of_850kb")
 
 
+@mark(tier="all")
 class WeakKind(designs_test.Designs):
     def lines_of_verify(self, keys):
         """--verify has no JSON. Each line that it names, and whether a run has borne it out."""

@@ -3,9 +3,10 @@
 import json
 import shutil
 
-from kit import FAIL, PASS, ROOT, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, Case, mark, needs_namespaces
 
 
+@mark(load="waits")
 @needs_namespaces
 class Account(Case):
     def setUp(self):
@@ -33,6 +34,7 @@ class Account(Case):
         self.assertNotIn("acknowledged_writes_survive", self.checks("pass"))
         self.assertEqual(self.lines("logs", "--why", "clerk/2").count(" not synced"), 1)
 
+    @mark(tier="all")
     def test_an_operation_names_its_node_whatever_its_outcome(self):
         steps = ("wait_for: {leader: stable}, {fault: kill, target: n1}, "
                  "put: {key: x, at: n2, retry: false, may_fail: true, timeout: 1s}")
@@ -44,6 +46,7 @@ class Account(Case):
         operations = json.loads(self.lines("report", "--json"))["operations"]
         self.assertEqual((operations["sent_to"][0], operations["node"][0]), (2, 0))
 
+    @mark(tier="all")
     def test_a_server_without_terms_is_shown_without(self):
         server = (self.folder / "server.py").read_text()
         self.write("server.py", server.replace('"term":', '"no term":'))

@@ -8,13 +8,14 @@ from unittest import mock
 
 import designs_test
 from designs_test import FAILOVER, NO_LEADER, OLDER_LOG, setups
-from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE
+from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE, mark
 
 EARLY_ACK = "acknowledged_when_durable.early_ack"
 VOLATILE_VOTE = "election_safety.vote_not_durable"
 AT_THE_REPLY = "blackbox/power_loss_at_the_reply"
 
 
+@mark(tier="all")
 class Syncs(designs_test.Designs):
     def test_a_sync_must_cover_a_later_write(self):
         self.passes("PEERS=lines", NO_LEADER, EARLY_ACK)
@@ -33,6 +34,7 @@ class Syncs(designs_test.Designs):
         self.tells_apart("DESIGN=state_file", "no_folder_sync", VOLATILE_VOTE, NO_LEADER)
         self.breaks(VOLATILE_VOTE, "DESIGN=state_file SETUP=loopback BUG=no_folder_sync", NO_LEADER)
 
+    @mark(tier="default")
     def test_a_power_loss_shows_a_forgotten_vote_without_the_wire(self):
         for bug in ("", "no_folder_sync"):
             keys = setups.kind(f"DESIGN=state_file BUG={bug}")
@@ -41,6 +43,7 @@ class Syncs(designs_test.Designs):
                         "blackbox/power_loss_at_the_vote")
 
 
+@mark(tier="all")
 class Experiments(designs_test.Designs):
     def judged_by_experiment(self, setup):
         self.simulate(PASS, setup, "blackbox/power_loss")
@@ -68,6 +71,7 @@ class Experiments(designs_test.Designs):
             self.assertEqual(self.judged_by_experiment(f"DESIGN=state_file,recovers_temp{more}"),
                              [VOLATILE_VOTE])
 
+    @mark(tier="default")
     def test_without_the_experiment_it_asks(self):
         keys = setups.kind("DESIGN=state_file,recovers_temp,lease")
         self.squall(UNKNOWN, "run", "--simulate", "--kind", self.kind(**keys), NO_LEADER,
@@ -76,6 +80,7 @@ class Experiments(designs_test.Designs):
         self.squall(PASS, "run", "--simulate", "--kind", self.kind(**keys), NO_LEADER)
 
 
+@mark(tier="all")
 class RoutineViolations(designs_test.Designs):
     def test_a_misreading_without_harm_is_a_question(self):
         for bug, verdict in ("", UNKNOWN), ("early_reply", FAIL):
@@ -97,6 +102,7 @@ class RoutineViolations(designs_test.Designs):
         self.breaks(EARLY_ACK, "BUG=no_sync", "guide/lab_2b_replication")
 
 
+@mark(tier="all")
 class Meanings(designs_test.Designs):
     def test_a_union_in_an_envelope(self):
         self.passes("DESIGN=pre_vote HABIT=envelope", FAILOVER, "election_safety.two_votes")
@@ -136,6 +142,7 @@ class MeaninglessNames(designs_test.Designs):
         self.squall(USAGE, "run", "--simulate", "--kind",
                     self.kind_of("HABIT=numbered,zeros BUG=ignores_logs"), OLDER_LOG)
 
+    @mark(tier="all")
     def test_values_show_the_outcomes(self):
         self.tells_apart("PEERS=http DESIGN=pre_vote,heartbeat_rpc HABIT=numbered,reject,zeros",
                          "no_sync", EARLY_ACK, NO_LEADER)
@@ -143,10 +150,12 @@ class MeaninglessNames(designs_test.Designs):
     def test_a_snapshot_may_spoil_the_first_control_run(self):
         self.passes("SNAPSHOT=20 DESIGN=no_noop,redirect HABIT=numbered KIND=no_status", OLDER_LOG)
 
+    @mark(tier="all")
     def test_a_term_is_no_id_and_may_arrive_late(self):
         self.passes("PEERS=http_query HABIT=numbered SETUP=loopback,from_zero", OLDER_LOG)
         self.passes("PEERS=one_shot HABIT=numbered,warm_up", OLDER_LOG)
 
+    @mark(tier="all")
     def test_a_denied_pre_vote_shows_the_flag_of_a_vote(self):
         self.passes("PEERS=length_prefix DESIGN=pre_vote HABIT=numbered", OLDER_LOG)
         mapping = self.recorded_mapping()["mapping"]
@@ -163,6 +172,7 @@ class MeaninglessNames(designs_test.Designs):
         keys["wire"]["mapping"] = {"append_entries": {"commit_index": "none"}}
         self.squall(UNKNOWN, "run", "--simulate", "--kind", self.kind(**keys), "lab/fail_agree")
 
+    @mark(tier="all")
     def test_appends_resume_after_a_snapshot(self):
         for setup in ("DESIGN=chunks,pipeline", "DESIGN=backoff KIND=no_status"):
             self.passes(f"{setup} HABIT=numbered", "snapshots/restart_after_installing")
@@ -172,6 +182,7 @@ class MeaninglessNames(designs_test.Designs):
                       "snapshots/overtaken_snapshot")
 
 
+@mark(tier="all")
 class KeptSurveys(designs_test.Designs):
     def setUp(self):
         super().setUp()
@@ -223,6 +234,7 @@ class KeptSurveys(designs_test.Designs):
         self.assertTrue(self.surveys("{here}/start"))
 
 
+@mark(tier="all")
 class AsTheyAre(designs_test.Designs):
     def test_a_fixed_cluster_of_five(self):
         for scenario in (OLDER_LOG, "guide/shorter_log_of_the_same_term"):
@@ -248,6 +260,7 @@ class AsTheyAre(designs_test.Designs):
         self.squall(PASS, "run", "--simulate", "--repeat", "3", "--kind", kind, AT_THE_REPLY,
                     "blackbox/write_without_a_quorum", says="6 of 6 passed")
 
+    @mark(tier="default")
     def test_the_guide_without_the_wire(self):
         for bug in ("", "ignores_logs"):
             keys = setups.kind(f"BUG={bug}")
@@ -260,6 +273,7 @@ class AsTheyAre(designs_test.Designs):
         self.passes("CLIENT=http DESIGN=pre_vote,forward HABIT=warm_up KIND=no_status SETUP=joins"
                     " LATE=copies", "blackbox/halves")
 
+    @mark(tier="default")
     def test_local_reads_without_a_no_op(self):
         self.passes("DESIGN=no_noop SETUP=local_reads", OLDER_LOG)
 

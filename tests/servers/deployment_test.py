@@ -7,7 +7,7 @@ import socket
 import subprocess
 import unittest
 
-from kit import FAIL, HARNESS_ERROR, PASS, SQUALL, UNKNOWN, Case, needs_namespaces
+from kit import FAIL, HARNESS_ERROR, PASS, SQUALL, UNKNOWN, Case, mark, needs_namespaces
 from server_kit import DRIVER
 
 PYTHON = ["/usr/bin/python3", "-SB"]
@@ -74,8 +74,10 @@ class Deployment(Case):
         return [pid for at, pid in map(str.split, lines) if start < int(at) < end]
 
 
+@mark(load="waits")
 @needs_namespaces
 class Processes(Deployment):
+    @mark(tier="all")
     def test_a_fault_hits_only_the_process_that_it_names(self):
         self.play(both(), "{fault: kill, target: n1, process: guard, id: k}, sleep: 100ms, "
                           "heal: all, {mark: healed}, sleep: 100ms, restart: n1, "
@@ -92,6 +94,7 @@ class Processes(Deployment):
         self.assertEqual(self.printed(), ["db: up"] + ["guard: up"] * 3)
         self.squall(PASS, "check", "runs/latest")
 
+    @mark(tier="all")
     def test_a_crash_names_its_process(self):
         self.play(both("fragile"), "put: {key: last, may_fail: true}, sleep: 30s", FAIL,
                   "with exit code 1: the process guard: out of luck")
@@ -105,6 +108,7 @@ class Processes(Deployment):
         self.assertRegex(lost, "`a.*`b|`b.*`a")
 
 
+@mark(tier="all", load="waits")
 @needs_namespaces
 class MoreProcesses(Deployment):
     def test_each_process_waits_for_the_one_before(self):
@@ -123,6 +127,7 @@ class MoreProcesses(Deployment):
                   "{fault: terminate, target: n1, process: guard, restart_after: 0ms}, "
                   "restart: all", FAIL, "no_crash.hung.* its process guard")
 
+    @mark(load="computes")
     def test_an_abort_on_sigterm_is_a_crash_of_that_process(self):
         for aim in ", process: guard", "":
             self.play(both("aborts"), f"{{fault: terminate, target: n1{aim}}}", FAIL,
@@ -140,6 +145,7 @@ class MoreProcesses(Deployment):
                           "sleep: 300ms", nodes=2)
         self.assertEqual(self.printed("n1"), ["db: up", "guard: up"])
 
+    @mark(load="computes")
     def test_corrupt_file_keeps_to_the_data_files(self):
         keys = script("mkdir -p d; for f in d/1.wal a b c e f g; do echo data > $f; done")
         self.play(keys | {"data_files": ["d/*.wal"]}, "{fault: corrupt_file, target: n1}")
@@ -147,6 +153,7 @@ class MoreProcesses(Deployment):
                          ["d/1.wal"])
 
 
+@mark(tier="all", load="waits")
 @needs_namespaces
 class Founding(Deployment):
     def test_the_first_step_waits_for_one_initiation_and_for_each_node(self):
@@ -166,6 +173,7 @@ class Founding(Deployment):
                   exit_code=HARNESS_ERROR, says="`initiate` ended with exit code 4.*no quorum")
 
 
+@mark(tier="all", load="waits")
 @needs_namespaces
 class FailedFoundings(Deployment):
     def test_an_initiation_that_hangs_is_quoted(self):
@@ -187,6 +195,7 @@ class FailedFoundings(Deployment):
 
 @needs_namespaces
 class Identity(Deployment):
+    @mark(tier="all", load="waits")
     def test_each_node_has_a_name_that_all_resolve(self):
         if " / " not in pathlib.Path("/proc/self/mounts").read_text():
             self.skipTest("a chroot has no host names")
@@ -197,6 +206,7 @@ class Identity(Deployment):
                          [["n2"], ["10.77.0.1", "n1"], ["10.77.0.2", "n2"], ["up"]])
         self.assertEqual((socket.gethostname(), pathlib.Path("/etc/hosts").read_text()), before)
 
+    @mark(tier="all", load="waits")
     def test_a_server_that_refuses_root_owns_its_files_in_a_private_folder(self):
         self.folder = self.folder / "a b"
         self.folder.mkdir(mode=0o700)

@@ -7,7 +7,7 @@ import shutil
 import sys
 import unittest
 
-from kit import FAIL, PASS, ROOT, UNKNOWN, USAGE, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, UNKNOWN, USAGE, Case, mark, needs_namespaces
 
 sys.path.insert(0, str(ROOT / "tests/servers/designs"))
 import setups  # noqa: E402
@@ -62,6 +62,7 @@ class Designs(Case):
         self.breaks(rule, f"{setup} BUG={bug}", scenario)
 
 
+@mark(tier="all")
 class Transports(Designs):
     def is_decoded(self, setup, framing, encoding):
         self.passes(setup, OLDER_LOG, judged="conformance.up_to_date")
@@ -72,19 +73,24 @@ class Transports(Designs):
         self.breaks("conformance.up_to_date", f"{setup} BUG=ignores_logs", OLDER_LOG)
         self.assertRegex(self.checks("fail")["conformance"], "(?i)granted: true.*last_?log_?term")
 
+    @mark(tier="default")
     def test_lines_with_json(self):
         self.is_decoded("PEERS=lines CLIENT=http", "lines", "json")
 
+    @mark(tier="default")
     def test_net_rpc_with_gob(self):
         self.is_decoded("PEERS=gob", "net_rpc", "gob")
 
+    @mark(tier="default")
     def test_a_stream_of_gob(self):
         self.is_decoded("PEERS=gob_stream", "stream", "gob")
 
+    @mark(tier="default")
     def test_votes_in_the_query(self):
         self.is_decoded("PEERS=http_query HABIT=upgrade,head CLIENT=http VALUE=keyed", "http",
                         "json")
 
+    @mark(tier="default")
     def test_each_message_of_a_batch_counts(self):
         for style in setups.BATCHES:
             self.passes(f"PEERS=posts BATCH={style} DESIGN=pipeline", FAILOVER,
@@ -122,6 +128,7 @@ steps:
         self.assertNotEqual(self.exit_code("run", "--simulate", "--kind", self.kind_of(""),
                                            self.write("s.yaml", steps % "9ms")), PASS)
 
+    @mark(tier="default")
     def test_0_is_an_id(self):
         self.passes("PEERS=jsonrpc", FIRST_CALL, "commit_safety.no_quorum")
         self.breaks("commit_safety.no_quorum", "PEERS=jsonrpc BUG=failure_is_ack", WARMING_UP)
@@ -151,6 +158,7 @@ steps:
         self.assertRegex(self.checks("fail")["conformance"], r"last_log_index: [1-9]")
 
 
+@mark(tier="all")
 class Replies(Designs):
     AS_FIRST_WRITTEN = "CLIENT=http DESIGN=redirect KIND=no_refused,no_cas"
 
@@ -158,6 +166,7 @@ class Replies(Designs):
         self.tells_apart(f"{self.AS_FIRST_WRITTEN} LATE={style}", "timeout_is_success",
                          "linearizable", FAILOVER)
 
+    @mark(tier="default")
     def test_202_is_not_written(self):
         self.is_not_written("202")
 
@@ -205,11 +214,13 @@ steps:
                          "linearizable", FAILOVER)
 
 
+@mark(tier="all")
 class Behaviour(Designs):
     def test_msync_makes_durable_only_if_it_waits(self):
         self.tells_apart("DESIGN=mmap", "no_sync", "acknowledged_when_durable.early_ack",
                          NO_LEADER)
 
+    @mark(tier="default")
     def test_without_a_client_the_wire_shows_the_leader(self):
         keys = setups.kind("PEERS=lines")
         del keys["client"]
@@ -248,6 +259,7 @@ class Situations(Designs):
         self.breaks("conformance.match_index", "PEERS=lines BUG=acks_stale_tail",
                     "guide/conflict_removes_the_tail")
 
+    @mark(tier="all")
     def test_a_snapshot_that_the_kind_ignores_is_no_mismatch(self):
         keys = setups.kind("PEERS=lines SNAPSHOT=20")
         keys["wire"]["ignore"] = ["InstallSnapshot*"]
@@ -260,6 +272,7 @@ class Situations(Designs):
         states = {entry["rule"]: entry["state"] for entry in ledger}
         self.assertEqual(states["conformance.previous_entry"], "suspended")
 
+    @mark(tier="all")
     def test_each_finds_the_bug_that_it_names(self):
         paths = [path for path in sorted(ROOT.glob("scenarios/*/*.yaml"))
                  if "# Fails with the bug: " in path.read_text()]
@@ -272,10 +285,12 @@ class Situations(Designs):
                 self.simulate(FAIL, f"{design} BUG={bug}", path)
 
 
+@mark(tier="all")
 class Handlers(Designs):
     """Each bug needs a message that meets a state which it was not sent for."""
     ONE_WAY = "PEERS=posts BATCH=lines SNAPSHOT=20"
 
+    @mark(tier="default")
     def test_an_acknowledgement_of_an_earlier_term(self):
         self.tells_apart(self.ONE_WAY, "counts_old_ack", "commit_safety.no_quorum",
                          "guide/acknowledgement_from_an_old_term")
@@ -329,6 +344,7 @@ steps:
         self.assertNotIn("acknowledged_writes_survive", self.checks("fail"))
 
 
+@mark(tier="all")
 class Verify(Designs):
     def test_a_proposed_wire_can_be_pasted(self):
         keys = setups.kind("PEERS=jsonrpc")

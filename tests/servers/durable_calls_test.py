@@ -2,7 +2,7 @@
 """Every call by which Linux makes data durable counts, and no other: syncing_node.py has them."""
 import json
 
-from kit import FAIL, PASS
+from kit import FAIL, PASS, mark
 from server_kit import HERE, PYTHON, Operations
 from syncing_node import DURABLE, HALF_SEEN, PORT, VOLATILE
 
@@ -46,16 +46,19 @@ class Simulated(Operations):
         self.assertEqual(self.store(PASS, DURABLE), (DURABLE.keys(), DURABLE.keys()))
         self.assertEqual(self.check("acknowledged_when_durable")["verdict"], "pass")
 
+    @mark(tier="all")
     def test_other_calls_are_caught(self):
         self.assertEqual(self.store(FAIL, VOLATILE), (set(), set()))
         self.assertEqual(self.check("acknowledged_when_durable")["rules"],
                          ["acknowledged_when_durable.early_ack"])
 
+    @mark(tier="all")
     def test_hidden_effects_favour_the_node(self):
         self.assertEqual(self.store(FAIL, HALF_SEEN, may_not_match=True),
                          ({"msync_of_other_part", "aio_append_o_dsync"},
                           {"aio_append", "aio_append_o_dsync"}))
 
 
+@mark(tier="all", load="waits")
 class OnProcesses(Simulated):
     FLAGS = []

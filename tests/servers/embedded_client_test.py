@@ -4,7 +4,7 @@ import json
 import resource
 import subprocess
 
-from kit import FAIL, PASS, SQUALL, Case, needs_namespaces
+from kit import FAIL, PASS, SQUALL, Case, mark, needs_namespaces
 
 # Each line is a request. With WAITS it answers reads only once that many are open.
 SERVER = """
@@ -65,6 +65,7 @@ asyncio.run(main())
 """
 
 
+@mark(tier="all")
 @needs_namespaces
 class EmbeddedClient(Case):
     def alone(self, steps, server=SERVER, **variables):
@@ -81,6 +82,7 @@ class EmbeddedClient(Case):
         reads = ", ".join(f"get: {{client: r{n}, key: {key}, timeout: 9s}}" for n in range(count))
         return f"parallel: [{reads}]"
 
+    @mark(tier="default")
     def test_the_node_has_no_process_for_it(self):
         for processes, verdict in (0, PASS), (1, FAIL):
             scenario = self.alone(f"get: {{key: processes, value: clients{processes}}}")

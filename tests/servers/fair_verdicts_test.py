@@ -8,7 +8,7 @@ import subprocess
 import unittest
 
 import designs_test
-from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, Case, mark, needs_namespaces
 from server_kit import HERE, ONLY_CRASHES, PYTHON
 
 CHANGING_RAFT = [*PYTHON, str(HERE / "changing_raft.py")]
@@ -122,6 +122,7 @@ class Crashes(Verdicts):
 
 
 class LongRuns(Verdicts):
+    @mark(tier="all")
     def test_a_different_entry_at_an_old_index_fails(self):
         self.write("node.py", REPLAYS)
         for wrong, exit_code in (0, PASS), (5, FAIL):
@@ -136,6 +137,7 @@ class LongRuns(Verdicts):
         self.assertEqual(self.broken(), {"state_machine_safety.entries_differ"})
 
 
+@mark(tier="all")
 @needs_namespaces
 class ChangingRaft(Verdicts):
     def raft(self, variables=None, **keys):
@@ -166,6 +168,7 @@ class ChangingRaft(Verdicts):
     def test_an_old_leader_may_forward_a_read_after_a_transfer(self):
         self.built_in(PASS, "production/lease_after_a_transfer")
 
+    @mark(tier="default")
     def test_a_cluster_has_its_time_to_converge_without_a_status(self):
         """Its followers refuse clients, and only their messages show that they follow."""
         self.write("decoder.py", DECODER)

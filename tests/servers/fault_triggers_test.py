@@ -3,7 +3,7 @@
 import json
 import unittest
 
-from kit import HARNESS_ERROR, PASS, USAGE
+from kit import HARNESS_ERROR, PASS, USAGE, mark
 from server_kit import ClockCase
 
 EARLY = "while_starting: [{fault: power_loss, target: n2, after: {call: create}}]"
@@ -14,6 +14,7 @@ class Strikes(ClockCase):
         lines = (self.folder / "runs/latest" / file).read_text().splitlines()
         return [line for line in map(json.loads, lines) if line["event"] == event]
 
+    @mark(tier="all")
     def test_a_server_is_struck_as_it_starts_and_at_a_line(self):
         steps = (EARLY + ", sleep: 300ms, {fault: kill, target: leader}, "
                  "{when: {event: {type: printed, text: Became Candidate}, as: eager}, "
@@ -28,6 +29,7 @@ class Strikes(ClockCase):
                  if "became candidate" in line["text"]]
         self.assertTrue(any(0 <= wait < 2000 for wait in waits), waits)
 
+    @mark(tier="all")
     def test_any_fault_strikes_at_a_disk_call(self):
         steps = ("{when: {event: {type: disk_call, text: .snap}, as: busy}, "
                  "fault: partition, isolate: busy, duration: 200ms}, sleep: 300ms")
@@ -40,6 +42,7 @@ class Strikes(ClockCase):
         self.assertIn(cut["mono_us"] - first["mono_us"], range(2000))
         self.assertLess(len(calls), 50, "only the first call of each sort is evidence")
 
+    @mark(load="waits")
     def test_a_node_survives_the_loss_of_its_first_files(self):
         for cluster in ([], ["--simulate"]):
             self.squall(PASS, "run", *cluster,
@@ -54,6 +57,7 @@ class Strikes(ClockCase):
         self.squall(HARNESS_ERROR, "run", "--simulate", self.scenario(kind, steps),
                     says="no such flag")
 
+    @mark(tier="all")
     def test_mistakes_are_named(self):
         for kind, steps, says in [
                 ("etcd", "sleep: 1s, " + EARLY, "only the first step"),

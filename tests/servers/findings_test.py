@@ -4,7 +4,7 @@ import os
 import shutil
 import subprocess
 
-from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, SQUALL, Case, mark, needs_namespaces
 from server_kit import HAS_OWN_ROOT, HERE, SERVERS, ClockCase, needs_debians_etcd
 
 # What squall says of each finding, so that another failure does not pass for it.
@@ -52,6 +52,7 @@ SIGNS = {
 NEWER_OPTIONS = {"compressed_tail": " SYNC=always COMPRESSION=s2"}
 
 
+@mark(tier="all")
 class Shipped(ClockCase):
     """Has a case for each scenario in scenarios/servers."""
 
@@ -82,6 +83,7 @@ for shipped in SERVERS.glob("*/*.yaml"):
             lambda case, path=shipped: case.play(path))
 
 
+@mark(tier="all")
 class Variants(ClockCase):
     def finds(self, check, *arguments):
         self.squall(FAIL, "run", "--simulate", *arguments)
@@ -111,14 +113,17 @@ class Variants(ClockCase):
         self.finds("no_stale_read", HERE / "generated_stale_read.yaml")
 
 
+@mark(tier="all", load="waits")
 @needs_namespaces
 class InRealTime(Case):
     """Each shipped kind works outside the simulator too. None of these depends on luck."""
 
+    @mark(tier="default")
     def test_etcd_survives_a_power_loss(self):
         self.squall(PASS, "run", SERVERS / "etcd/power_loss.yaml")
         self.assertIn("linearizable", self.checks("pass"))
 
+    @mark(load="busy")
     def test_etcd_changes_members_and_hands_over(self):
         self.squall(PASS, "run", SERVERS / "etcd/members.yaml")
 
@@ -134,6 +139,7 @@ class InRealTime(Case):
         self.squall(FAIL, "run", SERVERS / "ovsdb/full_disk.yaml")
         self.assertIn("no_crash", self.checks("fail"))
 
+    @mark(load="busy")
     def test_the_other_kinds_serve(self):
         for kind in ("dqlite", "redis-sentinel", "zookeeper"):
             with self.subTest(kind):

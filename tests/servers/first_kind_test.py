@@ -6,7 +6,7 @@ import pathlib
 import shutil
 import tempfile
 
-from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
+from kit import FAIL, PASS, UNKNOWN, USAGE, mark, needs_namespaces
 from server_kit import ONLY_CRASHES, CounterCase, needs_own_root
 
 RESTART = "{fault: kill, target: n1, restart_after: 100ms}, sleep: 1s"
@@ -24,6 +24,7 @@ class WithoutDriver(FirstKindCase):
         self.simulate(PASS, RESTART, "does not check for lost writes")
         self.assertIn("linearizable", self.checks("not_applicable"))
 
+    @mark(tier="all")
     def test_nodes_that_never_talk_pass_only_with_clients(self):
         def judge(verdict, kind, nodes=3):
             scenario = self.scenario(kind, RESTART, ONLY_CRASHES, f"nodes: {nodes}")
@@ -37,6 +38,7 @@ class WithoutDriver(FirstKindCase):
         self.assertIsNone(judge(PASS, self.counter()))
         self.assertTrue(judge(PASS, self.server()))  # its drivers share a folder
 
+    @mark(tier="all")
     def test_a_crash_after_the_last_restart_fails(self):
         self.simulate(FAIL, "{fault: kill, target: n1}", "no_crash.crashed",
                       before="[ ! -e began ] || (sleep 1; kill -ABRT $$) & touch began")
@@ -45,11 +47,13 @@ class WithoutDriver(FirstKindCase):
         self.simulate(USAGE, "put: {key: a, value: b}", "has no driver")
         self.simulate(USAGE, "sleep: 1s", "'evidence' needs a 'driver'", evidence=["leader"])
 
+    @mark(tier="all")
     def test_the_default_soak_injects_faults(self):
         self.squall(PASS, "soak", "--simulate", "--kind", self.counter(), "--seeds", 2,
                     says=r"2 passed.* [1-9]\d* faults.*does not check for lost writes")
 
 
+@mark(tier="all")
 @needs_namespaces
 class ServiceHabits(FirstKindCase):
     """From its second start on, the server ends after a second, up to LIMIT times."""
@@ -65,6 +69,7 @@ class ServiceHabits(FirstKindCase):
         self.ends(PASS, limit=2)
         self.assertIn("exited_by_design", self.text_of("nodes/n1.jsonl"))
 
+    @mark(tier="default")
     def test_any_other_exit_fails(self):
         self.ends(FAIL, "no_crash.crashed", words="corrupt log")
         self.ends(FAIL, "no_crash.crashed", code=2, words="panic: no quorum\n\ngoroutine 1 "
@@ -83,10 +88,12 @@ class ServiceHabits(FirstKindCase):
         self.simulate(UNKNOWN, RESTART, "`after_start` ended with exit code 1.*File exists",
                       after_start=["mkdir", "{state}/once"])
 
+    @mark(tier="default")
     def test_a_placeholder_that_cannot_work_is_rejected(self):
         self.simulate(USAGE, RESTART, "works only in 'final_check'", formed=["ls", "{states}"])
 
 
+@mark(tier="all", load="waits")
 @needs_namespaces
 @needs_own_root
 class PrivateDirs(FirstKindCase):
@@ -134,14 +141,17 @@ class PrivateDirs(FirstKindCase):
                            self.counter(before=f"echo >{shared}", private_dirs=["/var/tmp"]))
         self.assertNotIn("private_dirs", said)
 
+    @mark(load="computes")
     def test_bad_folders_are_rejected(self):
         for dirs, says in ((["data"], "absolute path"), (["/"], "absolute path"),
                            (["/proc/x"], "outside /dev"), (["/a", "/a/b/"], "within another")):
             self.simulate(USAGE, RESTART, says, private_dirs=dirs)
 
 
+@mark(tier="all")
 @needs_namespaces
 class VerifyHints(FirstKindCase):
+    @mark(load="waits")
     def test_each_action_is_tried(self):
         kind = self.counter(actions={"fine": {"command": ["true"]},
                                      "typo": {"command": ["sh", "-c", "echo bad flag; exit 1"]}})

@@ -11,7 +11,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from kit import FAIL, HARNESS_ERROR, PASS, SQUALL, USAGE, Case, needs_namespaces
+from kit import FAIL, HARNESS_ERROR, PASS, SQUALL, USAGE, Case, mark, needs_namespaces
 from server_kit import DRIVER
 
 PYTHON = ["/usr/bin/python3", "-SB"]
@@ -60,10 +60,12 @@ class Server(Case):
         return {line.split("=")[0] for line in lines} - {"PWD", "SHLVL", "_", "TMPDIR"}
 
 
+@mark(tier="all")
 @needs_namespaces
 class Variables(Server):
     FIXED = {"PATH", "HOME", "LANG", "TZ"}
 
+    @mark(load="waits")
     def test_each_command_gets_only_the_fixed_and_the_listed_variables(self):
         driver = "env >{here}/driver; exec /usr/bin/python3 -SB {here}/driver.py {here}"
         kind = self.server("env >{here}/server; " + SERVES, driver=shell(driver),
@@ -80,6 +82,7 @@ class Variables(Server):
                 self.assertRegex((self.folder / command).read_text(), "HOME=.*/nodes/n1\n")
                 (self.folder / command).unlink()
 
+    @mark(load="waits")
     def test_so_does_a_program(self):
         kind = self.program("env >{here}/node; exec sleep 600", inherits=["LISTED"])
         for mode in MODES:
@@ -88,6 +91,7 @@ class Variables(Server):
             self.assertEqual(self.names_in("node") - {"SQUALL_SEED"}, self.FIXED | {"LISTED"})
             (self.folder / "node").unlink()
 
+    @mark(tier="default")
     def test_a_kind_without_a_list_inherits_nothing(self):
         self.write("db.sh", 'env >"$1"; : "${IN_SCRIPT-}"; ' + SERVES + "\n" + "#" * 128)
         kind = self.server(command=["sh", "{here}/db.sh", "{here}/server"])
@@ -107,6 +111,7 @@ class Variables(Server):
             self.play(kind, "--simulate", "--log-level", "debug")
         self.assertEqual((self.kept("nodes/n1.jsonl"), self.kept("provenance.json")), first)
 
+    @mark(tier="default")
     def test_an_ignored_variable_is_named_once_without_its_value(self):
         kind = self.server(inherits=["DB_OK"], warns_about=["DB_*"],
                            options={"READS=local": {"description": "stale"}})
@@ -132,6 +137,7 @@ class Variables(Server):
             self.squall(USAGE, "validate", self.server(**keys), says=says)
 
 
+@mark(tier="all")
 @needs_namespaces
 class KeptRuns(Server):
     def setUp(self):
@@ -185,6 +191,7 @@ class KeptRuns(Server):
             self.assertIn(difference, said)
         self.assertNotIn("DB_SAME", said)
 
+    @mark(tier="default")
     def test_a_kind_that_inherits_all_notices_any_new_variable(self):
         self.keys["inherits"] = ["*"]
         self.keep()
@@ -192,6 +199,7 @@ class KeptRuns(Server):
             self.assertIn("only this run has: OTHER", self.again())
         self.squall(PASS, "run", "moved/scenario.yaml", says="was simulated, and this one lacks")
 
+    @mark(tier="default")
     def test_a_damaged_record_is_not_taken_for_equal(self):
         self.keep()
         (self.folder / "moved/provenance.json").write_text('{"kinds": 1')
@@ -219,6 +227,7 @@ class KeptRuns(Server):
             self.assertIn('"system":"mine"', self.kept("faults.jsonl"))
 
 
+@mark(tier="all", load="waits")
 @needs_namespaces
 class SharedMemory(Server):
     def setUp(self):
@@ -259,6 +268,7 @@ class SharedMemory(Server):
         self.assert_isolated()
 
 
+@mark(tier="all", load="waits")
 @needs_namespaces
 class Crashes(Server):
     def assert_crash(self, kind, mode, how, exit_code, signal):
@@ -302,6 +312,7 @@ class Verify(Server):
             self.assertTrue(pathlib.Path(folder, "result.json").exists())
         return len(folders)
 
+    @mark(tier="all", load="waits")
     def test_it_goes_on_after_a_failure_and_keeps_its_run(self):
         # Its peers need traffic for the partition. It ends at a restart, and in the simulator.
         self.write("server.py", f"""

@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import unittest
 
-from kit import FAIL, ROOT, needs_namespaces
+from kit import FAIL, ROOT, mark, needs_namespaces
 from server_kit import ToyCase
 
 # The server writes the same files into its state folder and into the test's folder.
@@ -37,6 +37,7 @@ def files_in(folder):
 @needs_namespaces
 @unittest.skipUnless(shutil.which("zstd"), "needs the program zstd")
 class KeptFolder(ToyCase):
+    @mark(tier="all", load="waits")
     def test_a_failed_run_is_small_and_loses_no_byte(self):
         served = "acknowledged: {by: all, since: m, after: 0ms"
         steps = (f"mark: m, repeat: {{until: {{{served}, at_least: 1}}}}, steps: [sleep: 10ms]}}, "

@@ -4,7 +4,7 @@ import json
 import signal
 import subprocess
 
-from kit import FAIL, PASS, SQUALL, USAGE, Case
+from kit import FAIL, PASS, SQUALL, USAGE, Case, mark
 from server_kit import TOY, ClockCase
 
 
@@ -12,6 +12,7 @@ def result_in(folder):
     return json.loads((folder / "runs/latest/result.json").read_text())
 
 
+@mark(tier="all")
 class LongSoak(Case):
     def test_one_cluster_runs_for_its_length_and_opens_at_any_time(self):
         self.squall(PASS, "soak", "--simulate", "--faults", "kill", "--length", "11m", "--rate", 3,
@@ -48,6 +49,7 @@ class LongSoak(Case):
 
 
 class InterruptedSoak(Case):
+    @mark(tier="all", load="waits")
     def test_sigterm_judges_what_ran_and_keeps_it(self):
         command = [SQUALL, "soak", "--faults", "kill", "--length", "1h", "--rate", "20"]
         with subprocess.Popen(command, cwd=self.folder, text=True, stdout=subprocess.PIPE,
@@ -67,6 +69,7 @@ class InterruptedSoak(Case):
         self.assertIn("linearizable", self.checks("pass"))
 
 
+@mark(tier="all")
 class LongHistory(ClockCase):
     """The checks of a server forget after 8,192 operations."""
     STORE = """import json, sys

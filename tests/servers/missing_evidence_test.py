@@ -6,7 +6,7 @@ import shutil
 import sys
 import unittest
 
-from kit import FAIL, HARNESS_ERROR, PASS, ROOT, UNKNOWN, USAGE, Case, needs_namespaces
+from kit import (FAIL, HARNESS_ERROR, PASS, ROOT, UNKNOWN, USAGE, Case, mark, needs_namespaces)
 
 sys.path.insert(0, str(ROOT / "tests/servers/designs"))
 import setups  # noqa: E402
@@ -64,6 +64,7 @@ MISTAKES = [
 class Mistakes(Server):
     SEED, ROUNDS = 1, 1
 
+    @mark(tier="all")
     def test_none_in_the_kind_lets_a_bug_pass(self):
         dice = random.Random(self.SEED)
         for mistake in MISTAKES * self.ROUNDS:
@@ -80,6 +81,7 @@ class ManyMistakes(Mistakes):
     SEED, ROUNDS = 2, 3
 
 
+@mark(tier="all")
 class Declared(Server):
     def test_a_correct_server_is_not_accused_of_its_kinds_mistake(self):
         kind = setups.kind("CLIENT=http DESIGN=forward")
@@ -90,6 +92,7 @@ class Declared(Server):
             with self.subTest(wrong):
                 self.is_unknown("declared_evidence", wrong)
 
+    @mark(tier="default")
     def test_a_run_that_ends_between_two_polls_has_asked_for_the_status(self):
         keys = setups.kind("DESIGN=slow_timers")
         del keys["wire"]
@@ -117,11 +120,13 @@ class Service(Server):
         self.play(PASS, setups.kind("DESIGN=forward,slow_backup,one_entry SNAPSHOT=2000"))
         self.breaks("convergence.member_behind", setups.kind(self.SKIPS))
 
+    @mark(tier="all")
     def test_a_later_election_hides_no_member_that_stayed_behind(self):
         steps = RESTART + ", sleep: 12s, {fault: blackout, restart_after: 100ms}, sleep: 1s"
         self.play(PASS, setups.kind("DESIGN=forward SNAPSHOT=2000"), steps)
         self.breaks("convergence.member_behind", setups.kind(self.SKIPS), steps)
 
+    @mark(tier="all")
     def test_a_silent_majority_passes_only_if_the_kind_needs_all_nodes(self):
         kind = setups.kind("DESIGN=forward KIND=no_status BUG=no_failover")
         del kind["wire"]
@@ -155,6 +160,7 @@ class Losses(Server):
         self.play(PASS, self.weak("no_sync"), steps)
         self.breaks("commit_safety.no_quorum", self.weak("no_sync,commits_alone"), steps)
 
+    @mark(tier="all")
     def test_one_followers_loss_excuses_no_stale_read_of_a_later_write(self):
         steps = ("put: {key: y, value: lost}, sleep: 1s, "
                  "{fault: power_loss, target: follower, loses: all, "
@@ -165,6 +171,7 @@ class Losses(Server):
             del keys["wire"]
             self.play(verdict, keys, steps)
 
+    @mark(tier="all")
     def test_a_loss_excuses_nothing_while_its_node_is_down(self):
         steps = ("put: {key: x, value: old}, {fault: partition, id: cut, isolate: leader}, "
                  "sleep: 2s, put: {key: x, value: new}, "

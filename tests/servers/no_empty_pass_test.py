@@ -7,7 +7,7 @@ import random
 import re
 import subprocess
 
-from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, Case, mark, needs_namespaces
 
 HERE = pathlib.Path(__file__).resolve().parent
 PYTHON = ["/usr/bin/python3", "-SB"]
@@ -41,6 +41,7 @@ class Habits(Case):
         return subprocess.run([SQUALL, "run", *self.FLAGS, file], cwd=self.folder, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
+    @mark(tier="all", load="busy")
     def test_no_correct_combination_fails_and_no_wrong_one_passes(self):
         draw, cases = random.Random(self.SEED), []
         for way in WAYS_TO_SYNC * self.ROUNDS:
@@ -55,12 +56,14 @@ class Habits(Case):
                 self.assertEqual(run.returncode, right, run.stdout)
 
 
+@mark(load="computes")
 class ManyHabits(Habits):
     SEED = 2
     ROUNDS = 3
     FLAGS = ["--simulate"]
 
 
+@mark(tier="all")
 @needs_namespaces
 class OneNode(Case):
     def run_steps(self, exit_code, habits, steps, rest="", says=""):
@@ -108,6 +111,7 @@ class OneNode(Case):
         self.run_steps(UNKNOWN, [], "put: {key: x}, {fault: pause, target: n1}",
                        says="add a `sleep`")
 
+    @mark(tier="default")
     def test_a_refused_cas_of_an_absent_key_is_judged(self):
         create = 'cas: {key: x, from: "", to: a}, cas: {key: x, from: "", to: b}'
         self.run_steps(FAIL, ["never_creates"], create)
@@ -134,10 +138,12 @@ class SharedStore(Case):
                            says=says)
 
 
+@mark(tier="all")
 @needs_namespaces
 class Forming(SharedStore):
     SOON = {"text": "up", "serves_within": "1500ms"}
 
+    @mark(tier="default")
     def test_the_faults_wait_for_the_last_node(self):
         rule = ("'refuse' if node == 'n3' and age < 1.5 else "
                 "'forget' if node == 'n3' and min(silent) > 0.2 else 'serve'")
@@ -186,11 +192,13 @@ class RepeatedPuts(SharedStore):
         rule = "{'1': 0.7, '2': 'forget'}.get(op.get('value') if op['key'] == 'x' else 0, 'serve')"
         self.run_steps(FAIL, rule, self.STEPS, "")
 
+    @mark(tier="all")
     def test_a_node_that_is_down_gets_no_copy(self):
         steps = "{fault: kill, target: all, restart_after: 0ms}, " + self.STEPS
         self.run_steps(FAIL, "'forget' if op.get('value') == '2' and op['key'] == 'x' else 'serve'",
                        steps, "")
 
+    @mark(tier="all")
     def test_a_read_that_only_a_copy_explains_is_no_pass(self):
         rule = ("'serve' if op['key'] != 'x' else 'forget' if op.get('value') == '2' else "
                 "'ignore' if node == 'n1' and op['type'] == 'write' else 'serve'")
@@ -203,6 +211,7 @@ class RepeatedPuts(SharedStore):
 class TimeScale(SharedStore):
     CALM = "sleep: 1ms", "needs: [time_scale]"
 
+    @mark(tier="all", load="waits")
     def test_slow_answers_do_not_hide_a_failover(self):
         kind = self.cluster("'refuse' if any(0.05 < s < 1.2 for s in silent) else 0.3")
         output = self.squall(PASS, "run", self.scenario(kind, *self.CALM))
@@ -211,6 +220,7 @@ class TimeScale(SharedStore):
 
 @needs_namespaces
 class NoTimeScale(SharedStore):
+    @mark(tier="all", load="busy")
     def test_without_a_failover_squall_asks_and_keeps_the_run(self):
         kind = self.cluster("'refuse' if any(s > 0.3 for s in silent) else 'serve'")
         output = self.squall(UNKNOWN, "run", "--kind", kind,

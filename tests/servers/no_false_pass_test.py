@@ -3,7 +3,7 @@
 import json
 
 import designs_test
-from kit import PASS, USAGE, Case, needs_namespaces
+from kit import PASS, USAGE, Case, mark, needs_namespaces
 from server_kit import needs_debians_etcd
 
 STOPS = "DESIGN=exit_on_error"
@@ -23,7 +23,9 @@ steps:
 """
 
 
+@mark(tier="all")
 class FailedSync(designs_test.Designs):
+    @mark(tier="default")
     def test_a_node_that_has_lost_what_it_acknowledged_fails(self):
         self.tells_apart(STOPS, "trusts_the_cache", "no_crash", ONE_FAILED_SYNC)
 
@@ -54,6 +56,7 @@ class RoundedTimeouts(Case):
         self.compare(USAGE, "300ms", "329ms")
         self.compare(USAGE, "{min: 300ms, max: 1s}", "{min: 300ms, max: 3s}")
 
+    @mark(tier="all")
     def test_a_comparison_shows_the_real_timeout(self):
         scenario = self.scenario("etcd", "sleep: 1ms", "")
         said = self.lines("run", "--simulate", scenario, "--json", "--set",

@@ -7,7 +7,7 @@ import json
 import os
 import random
 
-from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
+from kit import FAIL, PASS, UNKNOWN, USAGE, mark, needs_namespaces
 from server_kit import HERE, PYTHON, ToyCase
 
 GRACE = 8  # of the default election timeout, in seconds
@@ -128,6 +128,7 @@ class Outages(ToyCase):
         self.play_schedule(Schedule(workload, ["acks"], length=14), FAIL)
         self.assertEqual(set(self.checks("fail")), {"liveness"})
 
+    @mark(tier="all")
     def test_a_threshold_names_a_class_or_a_queue(self):
         # Clients that are stuck in fetches would leave the other classes unobserved.
         schedule = Schedule({"type": "queue", "keys": 2, "rate": 40, "ttl": "200ms",

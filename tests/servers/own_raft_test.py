@@ -9,7 +9,7 @@ import shutil
 import signal
 import subprocess
 
-from kit import FAIL, HERE, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces
+from kit import FAIL, HERE, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, mark, needs_namespaces
 
 EXAMPLE = ROOT / "node/adapters/example"
 PROTO = str(EXAMPLE / "example.proto")
@@ -75,6 +75,7 @@ class Transports(OwnRaft):
     def test_grpc_with_protobuf(self):
         self.passes_and_shows_its_bug("example", "grpc", "protobuf")
 
+    @mark(tier="all")
     def test_the_example_reaches_figure_8(self):
         self.squall(PASS, "run", "--simulate", "--kind", "example", "guide/figure_8")
 
@@ -84,12 +85,14 @@ class Transports(OwnRaft):
     def test_http_with_protobuf(self):
         self.each("http", "protobuf", "redis")
 
+    @mark(tier="all")
     def test_http_with_msgpack(self):
         self.each("http", "msgpack", "frame")
 
     def test_a_length_prefix_with_msgpack(self):
         self.each("length_prefix", "msgpack", "line")
 
+    @mark(tier="all")
     def test_numbered_protobuf_is_asked_for_and_answered(self):
         kind = self.transport("length_prefix", "protobuf")
         self.squall(USAGE, "run", "--simulate", "--kind", kind, OLDER_LOG,
@@ -166,6 +169,7 @@ class BadInput(OwnRaft):
                             ({"http": "PUT /", "redis": ["SET"]}, "exactly one")]:
             self.refuses(says, client={"port": 1, "read": read, "write": write})
 
+    @mark(tier="all")
     def test_traffic_that_cannot_be_read(self):
         self.refuses("7001", wire={"port": 7002})
         self.refuses("gzip", "length_prefix", "json", environment={"QUIRK": "gzip"})
@@ -191,7 +195,9 @@ class BadInput(OwnRaft):
         self.assertLess(writes[1]["mono_us"] - writes[0]["mono_us"], 200_000)
 
 
+@mark(load="busy")
 class Verify(OwnRaft):
+    @mark(tier="all")
     def test_a_busy_thread_is_named_and_a_signal_ends_the_survey(self):
         kind = self.transport(wire=None, client=None, environment={"QUIRK": "spins"})
         with subprocess.Popen([SQUALL, "kinds", "--verify", kind], cwd=self.folder, text=True,
@@ -204,6 +210,7 @@ class Verify(OwnRaft):
         self.assertIn("Thread 2 (python3)", first_step)
         self.assertIn(verify.returncode, (128 + signal.SIGTERM, -signal.SIGTERM))
 
+    @mark(load="computes")
     def test_the_chapter_and_the_readme_have_the_kind_file_of_the_example(self):
         for page in ("README.md", "docs/your-raft.md"):
             shown = re.search("(?s)```yaml\n(name: example\n.*?)```", (ROOT / page).read_text())[1]
@@ -213,6 +220,7 @@ class Verify(OwnRaft):
         self.squall(FAIL, "run", "--simulate", "--kind", "example:BUG=longer_log_wins", OLDER_LOG)
         self.squall(PASS, "debug", "--", "sh", "-c", "hostname; ls", says="n3 journal")
 
+    @mark(tier="all")
     def test_the_server_is_blamed_for_its_own_bug(self):
         folder = shutil.copytree(EXAMPLE, self.folder / "mine")
         source = folder / "example_raft.py"

@@ -5,7 +5,7 @@ import shutil
 import subprocess
 import xml.etree.ElementTree as ElementTree
 
-from kit import FAIL, HERE, PASS, SQUALL, UNKNOWN, needs_namespaces
+from kit import FAIL, HERE, PASS, SQUALL, UNKNOWN, mark, needs_namespaces
 from server_kit import CounterCase
 
 GRAMMAR = """grammar: one restart
@@ -21,6 +21,7 @@ describe('store', () => { %s });
 """
 
 
+@mark(tier="all")
 @needs_namespaces
 class Suites(CounterCase):
     def setUp(self):
@@ -62,6 +63,7 @@ class Suites(CounterCase):
         self.finds_two_groups("go test ./...", "shop/checks.TestAnswersQuickly",
                               "shop/checks.TestKeepsWrites")
 
+    @mark(load="busy")
     def test_one_test_by_its_id_in_either_time(self):
         for mode in (["--simulate"], []):
             self.squall(PASS, "run", *mode, self.scenario("kind.yaml", "sleep: 10ms", ""),

@@ -3,7 +3,7 @@
 import json
 import xml.etree.ElementTree as ElementTree
 
-from kit import FAIL, HARNESS_ERROR, PASS, UNKNOWN, USAGE, needs_namespaces
+from kit import FAIL, HARNESS_ERROR, PASS, UNKNOWN, USAGE, mark, needs_namespaces
 from server_kit import CounterCase, needs_own_root
 
 KILL = "sleep: 1s, {fault: kill, target: n1, restart_after: 100ms, machine: up}, sleep: 1s"
@@ -50,6 +50,7 @@ class TestCommandCase(CounterCase):
         return [line["command"] for line in self.events("test") if line["what"] == "started"]
 
 
+@mark(tier="all")
 @needs_namespaces
 class Verdicts(TestCommandCase):
     def test_a_lost_write_fails_with_the_last_lines_and_a_correct_server_passes(self):
@@ -140,6 +141,7 @@ class Verdicts(TestCommandCase):
             self.squall(verdict, "run", "--simulate", self.scenario(self.counter(), steps, ""),
                         says="" if verdict == PASS else "sh succeeds.*lost 3")
 
+    @mark(load="waits")
     def test_a_missing_program_of_a_run_step_is_named_and_asserts_nothing(self):
         for mode in (["--simulate"], []):
             for keys, verdict in (("may_fail: true", PASS),
@@ -149,6 +151,7 @@ class Verdicts(TestCommandCase):
                             says="no-such-tool")
 
 
+@mark(tier="all")
 @needs_namespaces
 class Templates(TestCommandCase):
     def test_each_prefix_has_its_turn_and_helpers_have_none(self):
@@ -205,6 +208,7 @@ class Templates(TestCommandCase):
                           steps="sleep: 1s")
 
 
+@mark(tier="all")
 @needs_namespaces
 class OwnTestsFollowUp(TestCommandCase):
     def test_a_soak_finds_and_shrinks_the_failure_and_its_seed_repeats(self):
@@ -222,6 +226,7 @@ class OwnTestsFollowUp(TestCommandCase):
         self.counter()
         self.squall(PASS, "confirm", "--simulate", "--failed", "6/6", found / "shrunk.yaml")
 
+    @mark(load="waits")
     def test_in_real_time(self):
         test = self.script("count.sh", COUNTS)
         for forgets, verdict in ((False, PASS), (True, FAIL)):

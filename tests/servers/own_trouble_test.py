@@ -3,7 +3,7 @@
 import json
 import subprocess
 
-from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, USAGE, Case, needs_namespaces
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, USAGE, Case, mark, needs_namespaces
 
 FAILING = ROOT / "tests/scenarios/must_fail/lease_on_a_late_clock.yaml"
 ONLY_CRASHES = "checks: [no_crash]\nfinish: {converge: false}"
@@ -37,6 +37,7 @@ class Streams(Shell):
 
 
 class Memory(Shell):
+    @mark(tier="all")
     def test_a_correct_cluster_does_not_fail_when_squall_has_none(self):
         scenario = self.scenario("squall-node", "sleep: 10s",
                                  "workload: {type: register, rate: 200, value_size: 1000000}")
@@ -49,6 +50,7 @@ class Memory(Shell):
 
 
 class Stored(Case):
+    @mark(tier="all")
     def test_a_scenario_that_outgrows_the_limit_of_a_file_is_read_again(self):
         steps = ", ".join(f"put: {{key: k, value: v{number}}}" for number in range(7000))
         self.squall(PASS, "run", "--simulate", self.scenario("squall-node", steps, ""))

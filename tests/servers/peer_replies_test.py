@@ -2,7 +2,7 @@
 """A peer's reply counts only for what it shows. small_raft.py is the server."""
 import json
 
-from kit import FAIL, PASS, Case, needs_namespaces
+from kit import FAIL, PASS, Case, mark, needs_namespaces
 from server_kit import HERE, PYTHON
 
 NEEDS_SNAPSHOT = ("wait_for: {leader: stable, as: first}, "
@@ -32,6 +32,7 @@ class SmallRaft(Case):
                 for rule in check["rules"]]
 
 
+@mark(tier="all")
 class Snapshots(SmallRaft):
     def simulate(self, verdict, mode, steps, rest=""):
         scenario = self.scenario(self.small(MODE="snapshots," + mode), steps, rest)
@@ -56,6 +57,7 @@ class Snapshots(SmallRaft):
                 self.simulate(PASS, mode, CATCHES_UP, "points: [snapshot.installed]")
 
 
+@mark(tier="all")
 class NumberedVotes(SmallRaft):
     def passes(self, kind):
         self.squall(PASS, "run", "--simulate", "--kind", kind, RIVALS)

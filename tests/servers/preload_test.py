@@ -5,7 +5,7 @@ import signal
 import subprocess
 import unittest
 
-from kit import HARNESS_ERROR, PASS, SQUALL
+from kit import HARNESS_ERROR, PASS, SQUALL, mark
 from server_kit import DRIVER, ONLY_CRASHES, PYTHON, ClockCase, ToyCase
 
 # The module notes each of its imports outside the run.
@@ -31,6 +31,7 @@ print(json.dumps({
 STEPS = "put: {key: a, value: b}, {fault: kill, target: n1}, restart: n1, get: {key: a, value: b}"
 
 
+@mark(tier="all")
 class Preload(ClockCase, ToyCase):
     def prepare(self, helper=HELPER, option=("-Xsquall_preload",)):
         kind = self.server(driver=[*PYTHON, *option, "{here}/driver.py", "{here}", "{name}", ""],
@@ -49,6 +50,7 @@ class Preload(ClockCase, ToyCase):
     def imports(self):
         return len((self.folder / "helper.py.imports").read_text())
 
+    @mark(tier="default")
     def test_imports_once_and_gives_each_start_a_fresh_process(self):
         forked = self.reports()
         self.assertEqual(self.imports(), 1)

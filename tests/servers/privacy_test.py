@@ -11,7 +11,7 @@ import subprocess
 import xml.etree.ElementTree
 from unittest import mock
 
-from kit import FAIL, PASS, SQUALL, USAGE, Case, needs_namespaces
+from kit import FAIL, PASS, SQUALL, USAGE, Case, mark, needs_namespaces
 
 SERVES = "echo up; exec sleep 600"
 ONLY_CRASHES = "checks: [no_crash]\nfinish: {converge: false}"
@@ -54,6 +54,7 @@ class Sharing(Server):
                 texts.append(self.squall(PASS, "logs", f"copy{variable}"))
             self.assertEqual(["made-up-1" not in text for text in texts], [is_masked] * 4)
 
+    @mark(tier="all")
     def test_no_report_has_a_secret_that_the_server_prints(self):
         # With so many lines, the page packs its tables.
         script = ('echo up; seq 30000 | sed "s/$/ $IN_FILE/"; '
@@ -132,6 +133,7 @@ class Sharing(Server):
         with mock.patch.dict(os.environ, CI="true"):
             self.assertEqual(self.lines("run", "--list", "my-kv-store"), "my-kv-store/s.yaml\n")
 
+    @mark(tier="all")
     def test_a_soak_resumes_with_the_secret_that_its_record_masks(self):
         kind = self.server(client=ON_FILES) + ":API_TOKEN=Made-Up-1"
         self.squall(None, "soak", "--simulate", "--kind", kind, "--faults", "pause", "--seeds", 2,
@@ -149,6 +151,7 @@ class Sharing(Server):
         whole.unlink()
         self.squall(USAGE, "soak", "--resume", says="masked")
 
+    @mark(tier="all")
     def test_no_command_line_has_a_header(self):
         client = ON_FILES | {"headers": {"Authorization": "Bearer in-header"}}
         scenario = self.alone(self.server(client=client), "put: {key: k}, sleep: 1m")
@@ -191,6 +194,7 @@ class Copies(Server):
 
 
 class Code(Server):
+    @mark(tier="all")
     def test_commands_that_read_execute_nothing(self):
         kind = self.server(version_command=["sh", "-c", "touch {here}/ran; echo 1.2"],
                            thresholds={"--batch": {"values": [1, 2], "since": "1.0"}},

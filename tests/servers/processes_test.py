@@ -9,7 +9,7 @@ import signal
 import subprocess
 import unittest.mock
 
-from kit import FAIL, HARNESS_ERROR, PASS, SQUALL, UNKNOWN, USAGE, needs_namespaces
+from kit import FAIL, HARNESS_ERROR, PASS, SQUALL, UNKNOWN, USAGE, mark, needs_namespaces
 from server_kit import ONLY_CRASHES, PYTHON, ToyCase
 
 # All drivers of a run keep the data in one folder.
@@ -26,6 +26,7 @@ if os.fork() == 0:
 TERMINATE = "{fault: terminate, target: n1}"
 
 
+@mark(load="waits")
 @needs_namespaces
 class Children(ToyCase):
     START = " ".join(PYTHON) + " '{here}/daemon.py' '{here}/ticks' >&2"
@@ -40,6 +41,7 @@ class Children(ToyCase):
         self.assertEqual([tick for tick in ticks if paused < tick < paused + 300_000], [])
         self.assertLess(ticks[-1], self.events("node_exited")[0]["mono_us"])
 
+    @mark(tier="all")
     def test_pause_and_kill_reach_the_daemon_of_a_server(self):
         script = f"{self.START}; exec {' '.join(PYTHON)} '{{here}}/server.py'"
         self.expect_faults_to_reach_the_daemon(self.server(command=["sh", "-c", script]))
@@ -47,6 +49,7 @@ class Children(ToyCase):
     def test_pause_and_kill_reach_the_daemon_of_a_program(self):
         self.expect_faults_to_reach_the_daemon(self.program(self.START))
 
+    @mark(load="computes")
     def test_a_paused_daemon_ends_with_a_killed_squall(self):
         self.write("daemon.py", DAEMON)
         os.mkfifo(self.folder / "ticks")
@@ -59,6 +62,7 @@ class Children(ToyCase):
                 squall.kill()
                 self.assertTrue(ticks.read())  # returns when no process has the pipe open
 
+    @mark(tier="all")
     def test_a_server_below_a_shell_may_finish_its_work(self):
         command = ["sh", "-c", " ".join(PYTHON) + " '{here}/server.py'; true"]
         code = "on_term(lambda: (wait(0.2), print('flushed'), sys.exit()))"
@@ -66,12 +70,14 @@ class Children(ToyCase):
         self.assertIn("flushed", self.text_of("nodes/n1.stderr"))
 
 
+@mark(tier="all", load="waits")
 @needs_namespaces
 class Ends(ToyCase):
     def test_the_exit_code_is_the_servers_own_and_no_crash(self):
         self.play(self.server("on_term(lambda: sys.exit('bye'))"), TERMINATE)
         self.assertEqual(self.first_exit(), (1, 0, "bye"))
 
+    @mark(tier="default")
     def test_an_abort_is_a_crash_with_the_lines_before_it(self):
         code = "on_term(lambda: (print('one\\ntwo\\nthree', flush=True), os.abort()))"
         self.play(self.server(code), TERMINATE, FAIL, "being stopped, with SIGABRT")
@@ -87,6 +93,7 @@ class Ends(ToyCase):
         self.play(self.program("trap '' TERM", stop_timeout="100ms"), TERMINATE, FAIL)
         self.assertEqual(self.first_exit()[:2], (-1, 9))
 
+    @mark(tier="default", load="computes")
     def test_a_driver_that_answers_twice_is_not_the_servers_failure(self):
         self.play(self.server(), "put: {key: twice, value: a}, sleep: 1m", HARNESS_ERROR,
                   "answers a request for the second time")
@@ -97,6 +104,7 @@ class Ends(ToyCase):
         self.play(self.server(), steps % "true", rest="")
 
 
+@mark(tier="all", load="waits")
 @needs_namespaces
 class SlowEnds(ToyCase):
     def test_a_server_may_take_longer_than_a_fault_takes_to_confirm(self):
@@ -119,8 +127,10 @@ steps:
         self.assertIn("before it had joined", self.text_of("nodes/n4.jsonl"))
 
 
+@mark(tier="all", load="waits")
 @needs_namespaces
 class Surroundings(ToyCase):
+    @mark(load="computes")
     def test_a_server_may_lock_its_folder(self):
         self.play(self.server("import fcntl\nfcntl.flock(os.open('.', 0), 2 | fcntl.LOCK_NB)"))
 
@@ -158,6 +168,7 @@ class Surroundings(ToyCase):
             self.play(f"'~/{kind}:~/new build/python --fast'")
         self.assertIn("new build/python ['--fast']", self.text_of("nodes/n1.stderr"))
 
+    @mark(tier="default", load="computes")
     def test_a_relative_path_gets_its_remedy(self):
         for keys in {"command": [*PYTHON, "server.py"]}, {"command": ["./server.py"]}:
             self.play(self.server(**keys), exit_code=HARNESS_ERROR, says='write "{here}/server.py"')
@@ -203,6 +214,7 @@ class KilledSquall(ToyCase):
             except OSError:
                 pass
 
+    @mark(load="waits")
     def test_no_process_of_a_supervised_node_stays(self):
         script = f"setsid {' '.join(PYTHON)} '{{here}}/server.py'; true"
         kind = self.server(command=["sh", "-c", script], promises={"clocks": ["rate"]})

@@ -5,7 +5,7 @@ import pathlib
 import subprocess
 import sys
 
-from kit import FAIL, PASS, ROOT, SQUALL
+from kit import FAIL, PASS, ROOT, SQUALL, mark
 from server_kit import HERE, ClockCase
 
 sys.path.insert(0, str(ROOT / "tests/mutants"))
@@ -46,6 +46,7 @@ steps:{STEPS}""")
         self.assertRegex(self.lines("logs", "--messages"), "sends to n3: install_snapshot")
 
 
+@mark(tier="all")
 class SlowTransfer(ClockCase):
     """A snapshot in tiny chunks outlasts the finish's timeout."""
 
@@ -79,6 +80,7 @@ finish: {timeout: 1500ms}
                          ["convergence.member_down"])
 
 
+@mark(tier="all")
 class WrongRaft(ClockCase):
     def test_the_soak_catches_a_mutant(self):
         done = subprocess.run(

@@ -5,7 +5,7 @@ import pathlib
 import re
 import sys
 
-from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, USAGE
+from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, USAGE, mark
 from server_kit import HERE, Operations
 
 sys.path.insert(0, str(ROOT / "tests/mutants"))
@@ -19,10 +19,12 @@ SCENARIOS = ROOT / "scenarios"
 UNREACHED = "{expect: {down: n1}, premise: true}"
 
 
+@mark(tier="all")
 class Words(Operations):
     def play(self, verdict, steps, kind=KIND, says=""):
         self.simulate(verdict, kind, steps, "seed: 1", says)
 
+    @mark(tier="default")
     def test_elect_agree_and_conditions(self):
         self.play(PASS, """
           elect: n1, agree: {nodes: 3}, {fault: partition, isolate: n1},
@@ -31,6 +33,7 @@ class Words(Operations):
           elect: n3, expect: {role: leader, of: n3}, mark: won, agree: {nodes: 2},
           expect: {term_unchanged: won}, expect: {messages: {type: request_vote, at_least: 1}}""")
 
+    @mark(tier="default")
     def test_a_scenario_for_one_server_runs_on_another_only_if_it_is_named(self):
         (self.folder / "all/servers/db").mkdir(parents=True)
         head = "version: 1\ntags: [db]\n"
@@ -56,6 +59,7 @@ class Words(Operations):
           {only_if: {entry: {commands: missed, in: n3}}, expect: {down: n1}},
           heal: lost, agree: {nodes: 3}, expect: {entry: {commands: missed, in: n3}}""")
 
+    @mark(tier="default")
     def test_a_stall_names_the_node_that_lags(self):
         self.play(FAIL, """
           elect: n1, agree: {nodes: 3},
@@ -64,6 +68,7 @@ class Words(Operations):
         clues = json.loads((self.folder / "runs/latest/result.json").read_text())["why"]
         self.assertIn(("lagging", "n3"), [(clue["clue"], clue.get("node")) for clue in clues])
 
+    @mark(tier="default")
     def test_logs_select_an_incarnation(self):
         self.play(PASS, "elect: n1, {fault: kill, target: n2}, restart: n2, agree: {nodes: 3}")
         printed = self.lines("logs", "--json", "--node", "n2.2")
@@ -83,10 +88,12 @@ class Words(Operations):
         self.play(USAGE, "agree: {nodes: 3}", KIND + " WIRE=off", says="`wire`")
 
 
+@mark(tier="all")
 class Points(Operations):
     def result(self):
         return json.loads((self.folder / "runs/latest/result.json").read_text())
 
+    @mark(tier="default")
     def test_a_pass_needs_its_points_on_both_kinds_of_evidence(self):
         for kind in (KIND, "squall-node"):
             self.simulate(UNKNOWN, kind, "agree: {nodes: 3}", "points: [log.shorter]")
@@ -129,7 +136,9 @@ class Points(Operations):
         self.assertIn("rule: election.won", coverage["reached"])
 
 
+@mark(tier="all")
 class Suite(Operations):
+    @mark(tier="default")
     def test_a_missed_premise_gets_three_seeds_and_no_pass(self):
         file = self.write("s.yaml", f"version: 1\nname: s\nsteps: [{UNREACHED}]")
         for flags, seeds in (([], [1, 2, 3]), (["--seed", 7], [7])):

@@ -4,13 +4,14 @@ import json
 import os
 import subprocess
 
-from kit import PASS, SQUALL, Case, needs_namespaces
+from kit import PASS, SQUALL, Case, mark, needs_namespaces
 from server_kit import SERVERS, ClockCase, ToyCase
 
 SERVED = ("mark: start, repeat: {duration: 20s, required: true, steps: [{sleep: 50ms}], "
           "until: {acknowledged: {by: all, since: start, at_least: 60}}}")
 
 
+@mark(tier="all", load="busy")
 @needs_namespaces
 class Workloads(Case):
     def serves(self, kind, *workloads):
@@ -27,6 +28,7 @@ class Workloads(Case):
         self.serves("ovsdb", "set", "transactions")
 
 
+@mark(tier="all")
 class Queues(ClockCase, ToyCase):
     def confirmed_changes(self, kind, **administration):
         load = {"type": "queue", "clients": 3, "rate": 30, "keys": 2, "ttl": "6s",
@@ -65,6 +67,7 @@ class Queues(ClockCase, ToyCase):
 class NatsSync(Case):
     SCENARIO = SERVERS / "nats/set_power_loss.yaml"
 
+    @mark(tier="all", load="busy")
     def test_the_option_loses_nothing_or_names_the_version_that_it_needs(self):
         done = subprocess.run([SQUALL, "run", "--simulate", "--kind", "nats:SYNC=always",
                                self.SCENARIO], cwd=self.folder, text=True, stdout=subprocess.PIPE,

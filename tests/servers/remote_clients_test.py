@@ -2,7 +2,7 @@
 """Clients hang up, sit beside one node, and reach their servers through the network."""
 import json
 
-from kit import FAIL, PASS, USAGE, needs_namespaces
+from kit import FAIL, PASS, USAGE, mark, needs_namespaces
 from server_kit import PYTHON, ToyCase
 
 # Its nodes share their files. With the plant, it dies of a client that has gone.
@@ -60,6 +60,7 @@ echo FOLLOWS; exit 1
 """
 
 
+@mark(tier="all")
 @needs_namespaces
 class RoamingClient(ToyCase):
     def play_under(self, exit_code, fault, plant="none", then="", mode=("--simulate",)):
@@ -87,6 +88,7 @@ class RoamingClient(ToyCase):
             with self.subTest(fault):
                 self.play_under(PASS, fault)
 
+    @mark(tier="default")
     def test_a_broken_server_still_fails(self):
         self.play_under(FAIL, "partition, isolate: n1", "forgets")
         self.assertIn("linearizable", self.checks("fail"))
@@ -96,10 +98,12 @@ class RoamingClient(ToyCase):
                         then="put: {key: x, value: far, at: n1, timeout: 1s, may_fail: true}, "
                              "get: {key: x, at: n3, value: one}, ")
 
+    @mark(load="busy")
     def test_on_processes(self):
         self.play_under(PASS, "partition, isolate: n1", mode=())
 
 
+@mark(tier="all")
 @needs_namespaces
 class RemoteClients(ToyCase):
     def play_on_store(self, exit_code, workload, steps, plant="none", mode=("--simulate",)):
@@ -132,12 +136,14 @@ class RemoteClients(ToyCase):
         history = map(json.loads, self.text_of("history.jsonl").splitlines())
         self.assertEqual({line["node"] for line in history if line.get("client") == "c2"}, {"n2"})
 
+    @mark(tier="default")
     def test_errors_are_those_that_a_real_client_would_see(self):
         no_errors = "sleep: 3s, expect: {errors: {at_most: 0}}"
         self.play_on_store(PASS, "abandon: 30", no_errors)
         self.play_on_store(FAIL, "at: [n1], mix: {read: 100}",
                            "{fault: kill, target: n1, restart_after: 1s}, " + no_errors)
 
+    @mark(load="busy")
     def test_remote_drivers_on_processes(self):
         self.play_on_store(PASS, "remote_drivers: true",
                            "{fault: delay, src: clients, latency: 1ms}, put: {key: a}", mode=())

@@ -6,7 +6,7 @@ import re
 import subprocess
 import unittest
 
-from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE
+from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE, mark
 from server_kit import TOY, Operations
 
 DIVERGENCES = ["entry_skipped", "healed_by_snapshot", "replayed_twice", "snapshot_drops_entry",
@@ -18,6 +18,7 @@ def toy(plant=""):
     return f"{TOY}:OPERATED=yes" + f" PLANT={plant}" * bool(plant)
 
 
+@mark(tier="all")
 class Replicas(Operations):
     def test_lag_is_no_violation(self):
         self.simulate(PASS, toy(), LAG)
@@ -41,6 +42,7 @@ class Replicas(Operations):
         picture = json.loads(self.lines("report", "--json"))["replicas"]
         self.assertEqual(picture["lanes"], ["n1", "n2", "n3"])
 
+    @mark(tier="default")
     def test_a_driver_that_reports_no_replica_does_not_pass(self):
         self.simulate(UNKNOWN, self.toy_with(evidence=["replicas"]), "sleep: 300ms",
                       says="no replicas were compared")
@@ -76,6 +78,7 @@ class Watches(Operations):
         for word in ("deleted", "compacted", "progress", "subscription"):
             self.assertIn(word, history)
 
+    @mark(tier="all")
     def test_each_wrong_watch_fails(self):
         for plant, rule in [("delete_lost_at_compaction", "watch.missing_event"),
                             ("early_progress", "watch.early_progress"),
@@ -91,6 +94,7 @@ class Watches(Operations):
             self.squall(USAGE, "validate", file, says=says)
 
 
+@mark(tier="all")
 class Maintenance(Operations):
     def test_a_command_is_logged_and_its_text_stays_text(self):
         self.simulate(PASS, toy(), "run: {command: [echo, '{name} $(id) <b>'], target: n3}")
@@ -150,6 +154,7 @@ class Maintenance(Operations):
             self.squall(USAGE, "validate", self.toy_with(**keys), says=says)
 
 
+@mark(tier="all")
 class ForbiddenOutput(Operations):
     RESTART = "sleep: 200ms, {fault: %s, target: n2, restart_after: 0ms}, sleep: 300ms"
 
@@ -182,6 +187,7 @@ class ForbiddenOutput(Operations):
         self.assertRegex(self.checks("fail")["forbidden_output"], "'one leader', at raft.go:7")
 
 
+@mark(tier="all")
 class EtcdOperated(Operations):
     def test_each_action_works_and_the_replicas_agree(self):
         self.simulate(PASS, "etcd", "sleep: 200ms, run: compact, run: defragment, run: snapshot, "
@@ -204,12 +210,14 @@ class EtcdOperated(Operations):
 
 
 class Sweep(Operations):
+    @mark(tier="all")
     def test_a_sweep_visits_the_disk_calls_of_an_action(self):
         self.scenario("etcd", "put: {key: x}, run: {action: defragment, target: n1}", "")
         self.assertIn("defragment", self.squall(PASS, "sweep", "--simulate", "s.yaml"))
 
 
 class Members(Operations):
+    @mark(tier="all")
     def test_a_member_leaves_and_joins_again(self):
         steps = ("sleep: 500ms, remove: n3, wait_for: {voters: [n1, n2]}, add: n3, "
                  "wait_for: {voters: [n1, n2, n3]}, {fault: kill, target: n1}, put: {key: x}")
@@ -219,6 +227,7 @@ class Members(Operations):
                 self.assertIn("state_machine_safety", self.checks("pass"))
 
 
+@mark(tier="all")
 class DefaultSoak(Operations):
     def soak(self, kind, seeds):
         return subprocess.run([SQUALL, "soak", "--simulate", "--kind", kind, "--no-shrink",

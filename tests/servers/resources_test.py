@@ -3,7 +3,7 @@
 import csv
 import json
 
-from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
+from kit import FAIL, PASS, UNKNOWN, USAGE, mark, needs_namespaces
 from server_kit import ONLY_CRASHES, ToyCase
 
 LEAK = """
@@ -25,12 +25,14 @@ for _ in range(3):
 """
 
 
+@mark(tier="all")
 @needs_namespaces
 class Resources(ToyCase):
     def leaking(self, time, threshold):
         return self.scenario(self.server(LEAK), f"sleep: {time}",
                              f"{ONLY_CRASHES}\nthresholds: {{{threshold}}}", "nodes: 1")
 
+    @mark(load="waits")
     def test_only_the_server_counts(self):
         for flags in [], ["--simulate"]:
             self.squall(PASS, "run", *flags, self.leaking("1100ms", "threads: [max <= 2]"))
@@ -58,6 +60,7 @@ class Resources(ToyCase):
         self.write("runs/latest/resources.csv", "".join([*rows[:4], "<b>,-1\n", *rows[4:]]))
         self.assertEqual(json.loads(self.lines("report", "--json"))["resources"]["count"], 3)
 
+    @mark(tier="default")
     def test_thresholds(self):
         for code, time, threshold, says in [
                 (FAIL, "5s", "descriptors: [growth < 5]", r"it is \d+ on n1"),

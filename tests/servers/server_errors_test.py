@@ -3,13 +3,14 @@
 import json
 import shutil
 
-from kit import FAIL, PASS, ROOT, UNKNOWN, USAGE, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, UNKNOWN, USAGE, Case, mark, needs_namespaces
 from toy.cases import kind
 
 REFUSES = 'return {"type": "error", "code": 11, "text": f"%s at offset {log.tell() + id(op)}"}'
 IS_WRITE = 'op["type"] == "write"'
 
 
+@mark(tier="all")
 @needs_namespaces
 class Errors(Case):
     def setUp(self):
@@ -45,6 +46,7 @@ class Errors(Case):
                                says="into 'x'.* was refused.*\"read-only at offset")
         self.assertNotIn("not_leader", said)
 
+    @mark(tier="default")
     def test_a_cluster_that_never_serves_quotes_the_driver(self):
         self.run_server(UNKNOWN, (IS_WRITE, REFUSES % "no licence"),
                         says=r'no write was acknowledged.*\d+ times; on n1\): "no licence at')
@@ -93,6 +95,7 @@ class Histories(Case):
     def copy_of_history(self):
         return shutil.copy(self.folder / "runs/latest/history.jsonl", self.folder)
 
+    @mark(tier="all")
     def test_each_workload_is_read(self):
         for workload, alone in [("set", PASS), ("transactions", PASS), ("locks", USAGE),
                                 ("watch", USAGE)]:
@@ -102,6 +105,7 @@ class Histories(Case):
             self.squall(alone, "check-history", self.copy_of_history(),
                         says="give the run's folder" * (alone == USAGE))
 
+    @mark(tier="all")
     def test_a_lost_element_fails_and_a_cut_history_is_unknown(self):
         self.run_toy(FAIL, "set", "set_lost")
         self.squall(FAIL, "check-history", "runs/latest", "--json", says='"anomalies":..."?name')

@@ -6,7 +6,7 @@ import re
 import shutil
 import subprocess
 
-from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, needs_mounts, needs_namespaces
+from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case, mark, needs_mounts, needs_namespaces
 from server_kit import needs_debians_etcd
 
 TOY = ROOT / "tests/servers/toy"
@@ -71,6 +71,7 @@ class RandomOffsets(Case):
             self.assertEqual(self.last_choices(f"{before}{{{last}, random_offset: 2}}"), chosen)
 
 
+@mark(tier="all")
 @needs_mounts
 class MovedRun(Installed):
     def evidence(self, run):
@@ -98,7 +99,9 @@ class MovedRun(Installed):
         self.assertNotIn("files have moved", said)
 
 
+@mark(tier="all")
 class ShrinkAndConfirm(Installed):
+    @mark(load="busy")
     def test_from_the_failure_to_its_fix(self):
         said = self.squall(FAIL, "shrink", "--confirm", 0, self.fail_once(self.install("old")),
                            says="to 1 step, 1 fault, 3 nodes.* point of no return is the start")
@@ -131,6 +134,7 @@ class ShrinkAndConfirm(Installed):
 
 @needs_namespaces
 class Amplified(Case):
+    @mark(tier="all")
     def test_a_correct_server_stays_live_under_all_that_the_shrinker_adds(self):
         steps = ("{fault: delay, latency: 4ms, jitter: 3ms}, "
                  "{fault: slow_disk, target: all, calls: sync, latency: 8ms}, "
@@ -152,6 +156,7 @@ class Chapter(Case):
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         return " ".join(done.stdout.split())
 
+    @mark(tier="all", load="busy")
     def test_each_command_says_what_the_chapter_shows(self):
         (self.folder / "squall").symlink_to(SQUALL)
         (self.folder / "docs").symlink_to(ROOT / "docs")
@@ -173,6 +178,7 @@ class Chapter(Case):
                          re.findall(r"^    (#+ .*)", page, re.M))
 
 
+@mark(load="waits")
 @needs_namespaces
 class TwoBugs(Case):
     def shrink(self, exit_code, other_starts, named="runs/latest"):
@@ -192,5 +198,6 @@ class TwoBugs(Case):
     def test_the_recorded_failure_is_shrunk(self):
         self.assertEqual(self.shrink(FAIL, "2"), ["panic: own"])
 
+    @mark(tier="all")
     def test_no_other_failure_takes_its_place(self):
         self.assertEqual(self.shrink(UNKNOWN, "[2-9]", "runs/latest/scenario.yaml"), [])

@@ -4,7 +4,7 @@ import json
 import re
 import shutil
 
-from kit import FAIL, PASS, USAGE
+from kit import FAIL, PASS, USAGE, mark
 from server_kit import ONLY_CRASHES, TOY, Operations, ToyCase
 
 # n1 reports what happens to a connection to n2, and to its next attempt.
@@ -39,6 +39,7 @@ class Refusals(ToyCase, Operations):
         self.squall(PASS, "run", *flags, self.scenario(kind, steps, ONLY_CRASHES, "nodes: 2"))
         return self.said()
 
+    @mark(tier="all", load="waits")
     def test_only_a_machine_that_stays_up_answers(self):
         refused = {"open": "ConnectionResetError", "new": "ConnectionRefusedError"}
         kill = "sleep: 1s, {fault: kill, target: n2, machine: %s}, sleep: 1s"
@@ -61,6 +62,7 @@ class Refusals(ToyCase, Operations):
 
 
 class Summary(Operations):
+    @mark(tier="all")
     def test_it_says_what_happened_and_what_the_kind_lacks(self):
         self.write("g.yaml", """grammar: g
 extends: servers
@@ -77,6 +79,7 @@ last: []
                          {"times": 0, "seeds": 0, "missing": "needs `serves: [members, learners]`"})
 
 
+@mark(tier="all")
 class Upgrades(Operations):
     def version(self, number, before="true"):
         """A binary that runs the toy after a shell command in the node's state folder."""

@@ -2,7 +2,7 @@
 """A scenario on servers runs as its file states it: its faults, its settings, its conditions."""
 import re
 
-from kit import FAIL, PASS, UNKNOWN
+from kit import FAIL, PASS, UNKNOWN, mark
 from server_kit import ONLY_CRASHES, PYTHON, Operations, ToyCase, needs_debians_etcd
 
 TICKER = """
@@ -77,6 +77,7 @@ class Conditions(Case):
                 (self.folder / "resigned").unlink(missing_ok=True)
                 self.alone(verdict, kind, f"{resign}expect: {{{condition}}}")
 
+    @mark(tier="all")
     @needs_debians_etcd
     def test_they_see_a_committed_removal(self):
         steps = "elect: n1, remove: n1, expect: {voters: [n2, n3]}"

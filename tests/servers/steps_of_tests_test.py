@@ -4,7 +4,7 @@ import json
 import os
 import subprocess
 
-from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE, needs_namespaces
+from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE, mark, needs_namespaces
 from server_kit import CounterCase, needs_debians_etcd
 
 PRELUDE = """#!/bin/bash
@@ -73,6 +73,7 @@ class Steps(StepCase):
         self.runs(FAIL, test + "[[ $(ask n1 get) == 1 ]]", forgets=True)
         self.assertEqual(self.result()["cause"], "tests")
 
+    @mark(tier="all", load="waits")
     def test_faults_are_healed_between_tests_and_between_commands(self):
         for mode in (["--simulate"], []):
             first = self.script(f"set -e; export SQUALL_TEST=one; {KILL}; squall step --end\n"
@@ -102,6 +103,7 @@ class Steps(StepCase):
                         "squall step 'heal: p'; done")
         self.assertEqual(len(self.events("fault_ended")), 2)
 
+    @mark(tier="all")
     def test_the_faults_of_the_scenario_outlast_a_test(self):
         scenario = self.scenario(self.counter(), "{fault: pause, id: own, target: n2}, sleep: 1s, "
                                  "{fault: kill, target: n1}, heal: own", "")
@@ -129,6 +131,7 @@ class Steps(StepCase):
 @needs_namespaces
 @needs_debians_etcd
 class Etcd(StepCase):
+    @mark(tier="all", load="busy")
     def test_pytest_passes_in_either_time_and_finds_a_lost_write(self):
         self.write("test_etcd.py", PYTEST_OF_ETCD)
         test = ["--test", "/usr/bin/python3 -m pytest test_etcd.py"]

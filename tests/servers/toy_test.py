@@ -6,7 +6,7 @@ import random
 import re
 import sys
 
-from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, SQUALL, Case, mark, needs_namespaces
 
 sys.path.insert(0, str(ROOT / "tests/servers/toy"))
 import matrix  # noqa: E402
@@ -39,6 +39,7 @@ class Toy(Case):
         self.squall(PASS, "run", "--simulate", scenario, "--kind", kind())
 
 
+@mark(tier="all")
 @needs_namespaces
 class EachWorkload(Toy):
     def check(self, workload, plant):
@@ -61,6 +62,7 @@ class EachWorkload(Toy):
         self.check("queue", "queue_forgets_ack")
 
 
+@mark(tier="all")
 @needs_namespaces
 class Plants(Toy):
     """Has a case for each plant: the soak finds it, and names its rule."""
@@ -79,6 +81,7 @@ for name in PLANTS:
     setattr(Plants, f"test_{name}", lambda case, plant=name: case.check(plant))
 
 
+@mark(tier="all")
 @needs_namespaces
 class Broker(Toy):
     def test_a_kind_without_reads_is_soaked_on_its_queues(self):
@@ -100,11 +103,13 @@ class Cells(Toy):
 
 @needs_namespaces
 class Lag(Cells):
+    @mark(tier="all")
     def test_the_finish_waits_for_a_lagging_key_and_fails_a_node_that_stays_empty(self):
         self.each(self.check, [(matrix.Cell(plant, "stale_reads"),)
                                for plant in ("sets_lag", "values_lag", "replica_emptied")])
 
 
+@mark(tier="all")
 @needs_namespaces
 class WeakerPromises(Cells):
     SAMPLE = 60
@@ -130,6 +135,7 @@ class WeakerPromises(Cells):
 
 @needs_namespaces
 class ShippedScenarios(Toy):
+    @mark(tier="all")
     def test_each_passes_and_finds_the_plant_that_it_names(self):
         cases = [(path, plant) for path in sorted(ROOT.glob("scenarios/blackbox/*.yaml"))
                  for plant in re.findall(r"# Fails with the plant: (\w+)", path.read_text())]

@@ -5,12 +5,13 @@ import re
 import shutil
 import subprocess
 
-from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE
+from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE, mark
 from server_kit import HeartbeatCase
 
 COMPACT = "run: {action: compact, may_fail: true}, sleep: 500ms"
 
 
+@mark(tier="all")
 class Triage(HeartbeatCase):
     def test_a_known_failure_is_narrowed_by_options_and_faults(self):
         self.play(FAIL, "CrashesAtRestart", self.RESTART)

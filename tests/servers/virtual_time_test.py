@@ -8,7 +8,7 @@ import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "kinds"))
-from kit import FAIL, HARNESS_ERROR, PASS, ROOT  # noqa: E402
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, mark  # noqa: E402
 from server_kit import TOY, ClockCase  # noqa: E402
 
 WAITS = {"sleep", "futex", "select", "poll", "epoll", "timerfd", "date", "sigtimedwait", "alarm",
@@ -28,7 +28,9 @@ time.sleep(1000)
 """
 
 
+@mark(tier="all")
 class Waits(ClockCase):
+    @mark(tier="default")
     def test_each_wait_takes_its_virtual_time(self):
         self.squall(PASS, "run", "--simulate", self.waiting("20"))
         said = self.said()
@@ -42,6 +44,7 @@ class Waits(ClockCase):
         for name in ("receive", "flock", "signalfd", "terminate"):
             self.assertAlmostEqual(float(said[name]), 3, delta=0.3, msg=name)
 
+    @mark(load="waits")
     def test_a_signal_interrupts_only_the_thread_that_gets_it(self):
         self.squall(PASS, "run", "--simulate", self.waiting("0", "signal_another_thread"))
         self.assertEqual(self.said(), {})
@@ -65,6 +68,7 @@ class Waits(ClockCase):
                     says=r"n1: thread \d+ \(python3\) .* system call futex.* no verdict")
 
 
+@mark(load="waits")
 class ClockFaults(ClockCase):
     def test_waits_follow_a_clock_that_leaps_while_they_last(self):
         # A wait that begins after a leap needs the next one. The last one meets a serving node.
@@ -80,6 +84,7 @@ class ClockFaults(ClockCase):
                 self.assertEqual(said.keys(), WAITS)
                 self.assertGreaterEqual(min(map(float, said.values())), 3500)
 
+    @mark(tier="all")
     def test_a_jump_changes_the_wall_clock_alone(self):
         jump = "{fault: clock, target: n1, jump: -1h}, sleep: 500ms"
         for cluster in ([], ["--simulate"]):
@@ -88,11 +93,13 @@ class ClockFaults(ClockCase):
                 self.squall(PASS, "run", *cluster, scenario)
                 self.assertEqual(self.said(), {"back": "3600"})
 
+    @mark(tier="all")
     def test_a_signalfd_keeps_its_events(self):
         fault = "{fault: clock, target: n1, jump: 1h}, sleep: 500ms"
         self.squall(PASS, "run", self.waiting("20", "poll_for_a_signal", first=fault))
         self.assertEqual(self.said(), {"events": "1"})
 
+    @mark(load="computes")
     def test_a_fast_clock_shortens_waits(self):
         fast = "{fault: clock, target: n1, rate: 10}"
         self.squall(PASS, "run", "--simulate", self.waiting("200", first=fast))
@@ -100,6 +107,7 @@ class ClockFaults(ClockCase):
 
 
 class LongPause(ClockCase):
+    @mark(tier="all")
     def test_no_answer_to_the_waiting_packets_is_lost(self):
         self.write("dialer.py", DIALER)
         self.kind(speaks="ip", command=["/usr/bin/python3", "{here}/dialer.py", "{host}"],
@@ -129,6 +137,7 @@ class EtcdTwice(ClockCase):
 
 
 class EtcdRejoins(ClockCase):
+    @mark(tier="all")
     def test_a_node_that_missed_its_removal_joins_anew_and_can_leave_again(self):
         for fault in ("kill, target", "partition, isolate"):
             with self.subTest(fault):
@@ -141,6 +150,7 @@ class EtcdRejoins(ClockCase):
                 self.assertNotIn("before it had joined", log)
 
 
+@mark(tier="all")
 class Searches(ClockCase):
     def test_a_server_that_computes_for_ever_does_not_stop_time(self):
         loop = "sh -c 'sleep 0.2; while :; do n=$((n + 1)); done' >/dev/null &"

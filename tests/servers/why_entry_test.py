@@ -3,7 +3,7 @@
 import json
 
 import designs_test
-from kit import PASS, USAGE
+from kit import PASS, USAGE, mark
 
 SCENARIO = """version: 1
 name: s
@@ -19,6 +19,7 @@ steps:
 """
 
 
+@mark(tier="all")
 class WhyEntry(designs_test.Designs):
     def test_only_a_committed_entry_is_told_as_one(self):
         self.simulate(PASS, "PEERS=lines", self.write("s.yaml", SCENARIO))

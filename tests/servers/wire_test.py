@@ -8,7 +8,7 @@ import shutil
 import subprocess
 import unittest.mock
 
-from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, mark
 from server_kit import PYTHON, SERVERS, Operations
 
 CHAPTER = (ROOT / "docs/wire.md").read_text()
@@ -54,7 +54,9 @@ class EtcdWire(WireCase):
                  says="'fault: hold' stalls the connection")
 
 
+@mark(tier="all")
 class MoreWire(WireCase):
+    @mark(load="waits")
     def test_in_real_time(self):
         self.aim(PASS, "etcd", steps="- sleep: 500ms")
         self.assertIn("acknowledged_when_durable", self.checks("pass"))
@@ -131,11 +133,13 @@ class RolesOnTheWire(WireCase):
         self.assertEqual([(one["nodes"], one.get("guessed")) for one in targets],
                          [(one, None) for one in [[first], followers, [first], [first], [second]]])
 
+    @mark(tier="all")
     def test_a_wire_that_shows_nothing_leaves_an_announced_guess(self):
         targets = self.resolve_roles(UNKNOWN, port=1)
         self.assertEqual([one.get("guessed") for one in targets], [True] * 5)
 
 
+@mark(tier="all")
 class ExternalDecoder(WireCase):
     def decoded_by(self, code, **wire):
         self.write("decoder.py", code)
@@ -167,6 +171,7 @@ class ExternalDecoder(WireCase):
             self.simulate(FAIL, with_twin(*twin), "sleep: 1s", LOAD)
             self.assertIn("log_matching", self.checks("fail"))
 
+    @mark(load="busy")
     def test_a_broken_decoder_is_named(self):
         # Each full pipe wakes the host, which must not take these wake-ups for time.
         floods = "import os; input(); [os.write(2, b'.\\n' * 32768) for _ in range(2500)]; 1 / 0"
@@ -176,6 +181,7 @@ class ExternalDecoder(WireCase):
             for flags in (["--simulate"], []):
                 self.aim(HARNESS_ERROR, self.decoded_by(code), *flags, says=says)
 
+    @mark(load="waits")
     def test_a_signal_ends_a_run_whose_decoder_hangs(self):
         os.mkfifo(self.folder / "hangs")
         kind = self.decoded_by("import os, signal, sys\ninput()\n"
@@ -193,12 +199,14 @@ class ExternalDecoder(WireCase):
                     self.assertEqual(run.wait(), 143)
                     hangs.read()
 
+    @mark(load="busy")
     def test_verify_demands_decoded_traffic(self):
         kind = self.decoded_by('while input(): print(\'{"error": "too new"}\\n\', flush=True)')
         self.squall(UNKNOWN, "kinds", "--verify", kind,
                     says=r"FAILED step \d+: .*too new")
 
 
+@mark(tier="all")
 class Consul(WireCase):
     def setUp(self):
         super().setUp()

@@ -7,7 +7,7 @@ import signal
 import subprocess
 import unittest
 
-from kit import PASS, ROOT, UNKNOWN, WITH_OWN_MOUNTS, Case, needs_mounts, needs_namespaces
+from kit import PASS, ROOT, UNKNOWN, WITH_OWN_MOUNTS, Case, mark, needs_mounts, needs_namespaces
 from server_kit import HERE, ONLY_CRASHES, PYTHON, needs_own_root
 
 WITNESS = HERE / "witness.py"
@@ -258,18 +258,28 @@ class WitnessCase(Case):
 
 
 def with_a_test_for_each_row(case):
+    def add(name, test, load=None):
+        tier = "default" if name in case.IN_DEFAULT_TIER else None
+        setattr(case, f"test_{name}", mark(tier, load)(test))
+
     for fault in ON_LINKS:
-        setattr(case, f"test_farewell_under_{fault}", lambda self, one=fault: self.farewell(one))
+        add(f"farewell_under_{fault}", lambda self, one=fault: self.farewell(one),
+            case.LOAD_OF_FAREWELLS)
     for table, check in (LASTING, case.lasting), (SUDDEN, case.sudden):
         for fault in table:
             def test(self, fault=fault, check=check):
                 check(self, fault)
-            setattr(case, f"test_{fault}", needs_own_root(test) if fault in WITH_NAMES else test)
+            add(fault, needs_own_root(test) if fault in WITH_NAMES else test)
     return case
 
 
+@mark(tier="all")
 @with_a_test_for_each_row
 class Simulated(WitnessCase):
+    IN_DEFAULT_TIER = ("clock", "disk_full", "farewell_under_delay", "kill", "power_loss")
+    LOAD_OF_FAREWELLS = "computes"
+
+    @mark(tier="default")
     def test_a_fault_without_effect_is_no_pass(self):
         for fault in WITHOUT_EFFECT:
             self.play([f"{{fault: {fault}}}", *watch("running")], verdict=UNKNOWN)
@@ -292,6 +302,7 @@ class Simulated(WitnessCase):
             self.assertEqual(self.during("apart").ends, {})
             self.assertEqual(self.during("healed").ends[True], "EOF")
 
+    @mark(tier="default")
     def test_a_wrong_clock_is_there_from_the_first_instruction(self):
         self.play(["{fault: clock, target: n1, jump: -1h}", "{fault: kill, target: n1}",
                    "restart: n1", ticks("n1", 10)])
@@ -299,10 +310,15 @@ class Simulated(WitnessCase):
         self.assertLess(second, first - 3000)
 
 
+@mark(tier="all", load="waits")
+@with_a_test_for_each_row
 class OnProcesses(Simulated):
+    IN_DEFAULT_TIER = ("kill",)
+    LOAD_OF_FAREWELLS = "busy"
     flags = []
 
 
+@mark(load="waits")
 class OnLinux(Case):
     """The same witnesses without squall, on loopback: the table asks for what Linux does."""
 

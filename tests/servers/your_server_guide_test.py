@@ -4,7 +4,7 @@ import json
 import re
 import struct
 
-from kit import HARNESS_ERROR, PASS, ROOT, USAGE, Case, needs_namespaces
+from kit import HARNESS_ERROR, PASS, ROOT, USAGE, Case, mark, needs_namespaces
 
 PYTHON = ["/usr/bin/python3", "-SB", "-c"]
 LISTENS = ("import signal, socket, sys; s = socket.create_server((sys.argv[1], 7000)); "
@@ -27,14 +27,17 @@ class FilesOfPage(Case):
 
 @needs_namespaces
 class WrongDriver(FilesOfPage):
+    @mark(tier="all", load="busy")
     def test_a_wrong_driver_fails_at_the_step_that_shows_it(self):
         driver = (self.folder / "driver.py").read_text()
         self.write("driver.py", driver.replace('op["to"]', '"wrong"'))
         self.squall(1, "kinds", "--verify", "mine.yaml", says="FAILED step 3.*answered 'wrong'")
 
 
+@mark(tier="all")
 @needs_namespaces
 class Rungs(FilesOfPage):
+    @mark(load="busy")
     def test_a_command_and_a_script_are_enough(self):
         self.write("mine.yaml", self.rungs[0])
         self.squall(PASS, "kinds", "--verify", "mine.yaml", says="ok step 2")
@@ -47,11 +50,13 @@ class Rungs(FilesOfPage):
         self.squall(1, "run", "--simulate", "--test", "./writes.sh",
                     self.scenario("mine.yaml", steps, ""), says="tests.exit_code.*k[0-9]")
 
+    @mark(load="busy")
     def test_the_wire_needs_no_driver(self):
         self.write("mine.yaml", self.rungs[0] + self.rungs[2])
         self.squall(PASS, "kinds", "--verify", "mine.yaml", says="ok step 3: the Raft messages")
 
 
+@mark(tier="all", load="waits")
 @needs_namespaces
 class Page(FilesOfPage):
     def test_its_files_pass_each_step(self):
@@ -86,25 +91,30 @@ class BadInput(Case):
         self.refused("exit code 2 before it was ready.*bad flag",
                      command=["sh", "-c", "echo bad flag; exit 2"])
 
+    @mark(tier="all", load="waits")
     def test_a_server_that_never_gets_ready(self):
         self.refused("has not printed 'hello'", ready={"text": "hello", "timeout": "300ms"})
 
     def test_a_server_that_daemonizes(self):
         self.refused("daemonizes", command=["sh", "-c", "tail -f /dev/null &"])
 
+    @mark(tier="all", load="waits")
     def test_a_server_on_the_wrong_address(self):
         self.refused("wrong address.*127.0.0.1:7000.*my last words",
                      command=[*PYTHON, LISTENS, "127.0.0.1"])
 
+    @mark(tier="all", load="waits")
     def test_a_failing_setup(self):
         self.refused("setup command 'false' ended", setup=[["false"]])
 
+    @mark(tier="all", load="waits")
     def test_a_dying_driver_is_not_the_servers_failure(self):
         self.refused("the driver ended.*ZeroDivisionError",
                      driver=[*PYTHON, ANSWERS_INIT + "input(); 1 / 0"])
         result = next(self.folder.glob("runs/s/*/result.json"))
         self.assertEqual(json.loads(result.read_text())["verdict"], "unknown")
 
+    @mark(tier="all", load="waits")
     def test_a_driver_that_prints_junk(self):
         self.refused("logs belong on stderr", driver=[*PYTHON, "print('hi', flush=True); input()"])
 

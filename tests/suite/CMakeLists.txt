@@ -7,6 +7,6 @@ add_dependencies(suite_test squall)
 squall_python_tests()
 
 if(NOT SQUALL_SANITIZE)
-  squall_command_test(suite.overloaded
+  squall_command_test(suite.overloaded TIER all LOAD alone
     ${CMAKE_CURRENT_SOURCE_DIR}/overloaded.sh ${CMAKE_BINARY_DIR})
 endif()

@@ -13,7 +13,7 @@ import unittest
 from pathlib import Path
 from xml.etree import ElementTree
 
-from kit import SQUALL
+from kit import SQUALL, mark
 
 PASS, FAIL, UNKNOWN, HARNESS_ERROR, USAGE, NO_MATCH = range(6)
 PASSING = "version: 1\nname: s\nsteps: [{agree: {nodes: 3}}]\n"
@@ -79,6 +79,7 @@ class DamagedCache(InFolder):
         self.assertLess(peak_megabytes(), sound + 250)
 
 
+@mark(tier="all")
 class Outputs(InFolder):
     def setUp(self):
         super().setUp()
@@ -136,6 +137,7 @@ class Outputs(InFolder):
         self.assertRegex(Path("log").read_text(), r"(?s)^s: 3 nodes.*PASS.*</testsuites>\n$")
         self.assertTrue(self.squall(PASS, "report", "--out", "stdout").rstrip().endswith("</html>"))
 
+    @mark(tier="default")
     def test_a_folder_is_refused_before_the_work(self):
         os.mkdir("empty")
         for words, _ in self.commands():
@@ -223,6 +225,7 @@ class Workflow(InFolder):
         listed = json.loads(self.squall(PASS, "validate", "--json", file, env=env))
         self.assertEqual(listed["file"], file)
 
+    @mark(tier="all")
     def test_the_printed_command_repeats_the_run(self):
         env = {"GITHUB_ACTIONS": "true", "PATH": os.path.dirname(SQUALL) + ":" + os.defpath}
         os.rename("t.yaml", "##[t].yaml")
@@ -235,6 +238,7 @@ class Workflow(InFolder):
 
 
 class Inputs(InFolder):
+    @mark(tier="all")
     def test_files_are_read_as_editors_save_them(self):
         for text, command, says in [(PASSING, "validate", "1 step"), (KIND, "kinds", "speaks"),
                                     (GRAMMAR, "validate", "a grammar")]:
@@ -244,6 +248,7 @@ class Inputs(InFolder):
                     Path("f.yaml").write_bytes(text.replace("\n", end).encode(encoding))
                     self.squall(PASS, command, "f.yaml", says=says)
 
+    @mark(tier="all")
     def test_a_grammar_is_known_in_any_spelling(self):
         os.remove("t.yaml")
         for text in ("\ufeff" + GRAMMAR, '{"grammar": "g", "extends": "default"}',
@@ -281,6 +286,7 @@ class Limits(InFolder):
         self.refused("levels deep", "x", "[[[[@]]]]", 20)
         self.refused("400,000 values", "[{sleep: 1ms}]", ten, 3, motif_count=1000)
 
+    @mark(tier="all")
     def test_a_compressed_part_has_limits(self):
         self.squall(PASS, *RUN, "s.yaml")
         Path("runs/latest/nodes/n1.jsonl.0001.zst").write_bytes(zstd_frame(b"x", 4000))

@@ -51,6 +51,7 @@ char state_of(const std::string& process) {
 
 class Traced : public Supervised {};
 
+// Load: waits.
 TEST_F(Traced, AHandlerWithoutRestartFailsNoCall) {
   const auto calls = [] {
     const int fd = open_file("wal");
@@ -71,6 +72,7 @@ TEST_F(Traced, AHandlerWithoutRestartFailsNoCall) {
   EXPECT_THAT(lose_power(), testing::Not(Contains(HasSubstr("EINTR"))));
 }
 
+// Load: waits.
 TEST_F(Traced, ACallThatBlocksIsStillInterrupted) {
   const auto calls = [] {
     int ends[2] = {-1, -1};
@@ -85,6 +87,7 @@ TEST_F(Traced, ACallThatBlocksIsStillInterrupted) {
   EXPECT_EQ(run([&] { in_a_child(calls); }), "0 EINTR EINTR EINTR");
 }
 
+// Load: waits.
 TEST_F(Traced, AnIgnoredSignalEndsNoWait) {
   const auto calls = [] {
     handle(SIGUSR1, 0);
@@ -108,6 +111,7 @@ TEST_F(Traced, AnIgnoredSignalEndsNoWait) {
   EXPECT_EQ(run([&] { in_a_child(calls); }), "0 1");
 }
 
+// Load: waits.
 TEST_F(Traced, AProcessStopsContinuesAndEndsAsWithoutATracer) {
   EXPECT_EQ(run([] {
               const pid_t child = ::fork();
@@ -127,6 +131,7 @@ TEST_F(Traced, AProcessStopsContinuesAndEndsAsWithoutATracer) {
             "stopped continued 7");
 }
 
+// Load: waits.
 TEST_F(Traced, AProgramMayTraceItsOwnProcess) {
   EXPECT_EQ(run([] {
               in_a_child([] {

@@ -2,6 +2,7 @@
 """usage: run_cases.py [--list] MODULE[.CLASS[.CASE]]...
 
 Like `python3 -m unittest`, but exits with ctest's skip code if a case or a part of one is skipped.
+--list prints each case with its tier and its load.
 """
 import os
 import pathlib
@@ -12,9 +13,19 @@ from collections.abc import Iterator
 SKIPPED = 77
 
 
-def ids_in(suite: unittest.TestSuite) -> Iterator[str]:
+def cases_in(suite: unittest.TestSuite) -> Iterator[unittest.TestCase]:
     for test in suite:
-        yield from ids_in(test) if isinstance(test, unittest.TestSuite) else [test.id()]
+        yield from cases_in(test) if isinstance(test, unittest.TestSuite) else [test]
+
+
+def mark_of(case: unittest.TestCase, key: str) -> str:
+    """The nearest value of kit.mark(): a class overrides what it inherits, also on methods."""
+    method = case.id().rpartition(".")[2]
+    for owner in type(case).__mro__:
+        for marked in vars(owner).get(method), owner:
+            if value := getattr(marked, "__dict__", {}).get(f"squall_{key}"):
+                return str(value)
+    return ""
 
 
 def main() -> int | str:
@@ -25,7 +36,8 @@ def main() -> int | str:
         return "\n".join(map(str, loader.errors)) or "there is no such case"
     if "--list" in sys.argv:
         # A module also has the cases of the classes that it imports.
-        print(*dict.fromkeys(ids_in(suite)), sep="\n")
+        for name, case in {case.id(): case for case in cases_in(suite)}.items():
+            print(name, mark_of(case, "tier"), mark_of(case, "load"), sep="\t")
         return 0
     result = unittest.TextTestRunner(verbosity=2).run(suite)
     if not result.wasSuccessful():

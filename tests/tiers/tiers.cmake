@@ -1,23 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
-# CMake files only declare how a test runs. Whenever ctest starts, ctest_file.py lists the cases and
-# gives each the area, tier, load and cost of its row in manifest.tsv.
+# Declares tests. Whenever ctest starts, ctest_file.py expands these declarations into single cases.
+# CONTRIBUTING.md explains the tiers, loads and parts.
 
-set(SQUALL_MANIFEST ${CMAKE_CURRENT_LIST_DIR}/manifest.tsv)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${SQUALL_MANIFEST})
-
-# Adds a line to declared.tsv: kind, name, working directory, words, PROPERTIES, ctest's properties.
-function(declare_tests)
-  list(JOIN ARGN "\t" line)
+# Adds a line to declared.tsv, with the caller's arguments TIER, LOAD, PART and AFTER.
+function(declare_tests kind name working_directory)
+  cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY ${CMAKE_SOURCE_DIR}
+    OUTPUT_VARIABLE folder)
+  list(JOIN ARGN "\t" words)
+  string(JOIN "\t" line ${kind} ${name} ${working_directory} ${folder}
+    "${arg_TIER}" "${arg_LOAD}" "${arg_PART}" "${arg_AFTER}" "${words}")
   set_property(GLOBAL APPEND_STRING PROPERTY SQUALL_DECLARED_TESTS "${line}\n")
 endfunction()
 
 # Adds a test that passes if its command exits with 0, and skips if it exits with 77 after a line
-# "SKIPPED: the cause, and its remedy":
-#   squall_command_test(NAME word... [PROPERTIES name value...])
+# "SKIPPED: the cause, and its remedy". In the tier `all`, the word {seed} is the commit's seed.
+# PART puts it into a named part of that tier, and AFTER makes it wait for another test.
+#   squall_command_test(NAME word... [TIER tier] [LOAD load] [PART part] [AFTER test])
 function(squall_command_test name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "PROPERTIES")
-  declare_tests(command ${name} ${CMAKE_CURRENT_BINARY_DIR} ${arg_UNPARSED_ARGUMENTS}
-    PROPERTIES ${arg_PROPERTIES})
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "TIER;LOAD;PART;AFTER" "")
+  declare_tests(command ${name} ${CMAKE_CURRENT_BINARY_DIR} ${arg_UNPARSED_ARGUMENTS})
 endfunction()
 
 # Adds each case of these Python modules or classes, by default of each *_test.py in this folder:
@@ -29,14 +30,13 @@ function(squall_python_tests)
     list(TRANSFORM names REPLACE "\\.py$" "")
   endif()
   cmake_path(GET CMAKE_CURRENT_SOURCE_DIR FILENAME folder)
-  declare_tests(python ${folder} ${CMAKE_CURRENT_SOURCE_DIR} ${names} PROPERTIES)
+  declare_tests(python ${folder} ${CMAKE_CURRENT_SOURCE_DIR} ${names})
 endfunction()
 
-# Adds each case of a GoogleTest program.
-function(squall_gtest_cases program)
-  declare_tests(gtest ${program} ${CMAKE_CURRENT_BINARY_DIR} $<TARGET_FILE:${program}> PROPERTIES)
-  file(STRINGS ${SQUALL_MANIFEST} rows REGEX "\t${program}\\.")
-  if(rows AND NOT rows MATCHES "\t(quick|default)\t")
+# Adds each case of a GoogleTest program. The tier and load are those of its unmarked cases.
+function(squall_gtest_cases program arg_TIER arg_LOAD)
+  declare_tests(gtest ${program} ${CMAKE_CURRENT_BINARY_DIR} $<TARGET_FILE:${program}>)
+  if(arg_TIER STREQUAL "all")
     only_for_tier_all(${program})
   endif()
 endfunction()
@@ -69,7 +69,8 @@ function(hand_tests_to_ctest)
   set(home ${CMAKE_BINARY_DIR}/tests/tiers)
   get_property(declared GLOBAL PROPERTY SQUALL_DECLARED_TESTS)
   file(GENERATE OUTPUT ${home}/declared.tsv CONTENT "${declared}")
-  configure_file(${CMAKE_CURRENT_FUNCTION_LIST_DIR}/skips.py ${home}/skips.py COPYONLY)
+  file(MAKE_DIRECTORY ${home})
+  file(CREATE_LINK ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/run_tests.py ${home}/run_tests.py SYMBOLIC)
   file(CONFIGURE OUTPUT ${home}/tests.cmake @ONLY CONTENT [[
 set(ENV{SQUALL} "@CMAKE_RUNTIME_OUTPUT_DIRECTORY@/squall")
 set(ENV{CXX} "@CMAKE_CXX_COMPILER@")

@@ -70,7 +70,7 @@ NOT_DRAWN = {
     **dict.fromkeys(["--gdb", "--dlv", "--core"], "it needs a debugger"),
     "--race": "it needs a solution of the labs, and Go's race detector",
     "--port": "`serve` and `play` run until they are stopped",
-    "--all": "`squall test` runs this test",
+    **dict.fromkeys(["--all", "--part"], "`squall test` runs this test"),
     "--end": "a test calls it, inside a run",
     "--list": "it runs nothing",
     "--as": "no system here writes another tool's trace",

@@ -14,7 +14,7 @@ import yaml
 import tables
 from draw import Campaign, shrunk
 from drawing import applicable, draw_bare
-from kit import Case, needs_namespaces
+from kit import Case, mark, needs_namespaces
 from options import FLAGS, IMPLIED_FLAGS, KEYS, NOT_DRAWN, options, project_of
 from refusals import REFUSALS
 from relations import Violation, judge, merge
@@ -102,6 +102,7 @@ class Draws(Uses):
             self.campaign.try_draw(f"1-{number}")
         self.has_no_violation()
 
+    @mark(tier="all")
     def test_every_pair_of_options_meets(self):
         pairs = self.campaign.try_pairs(seed=1)
         self.has_no_violation()
@@ -118,6 +119,7 @@ class Relations(Uses):
         self.assertIn("a correct system fails expectations.unmet",
                       self.relations_of("designs BUG=early_reply", "run", 4))
 
+    @mark(tier="all")
     def test_a_bug_that_no_check_may_see(self):
         self.assertIn("a bug passes", self.relations_of(
             "designs bug=no_sync", "run", 4, {"promises.survives": ["failover"]}))
@@ -211,9 +213,11 @@ class Found(Uses):
         done = call(self.folder, ["run", "--simulate", "--json", "--filter=", "guide/walkthrough"])
         self.assertEqual([run["scenario"] for run in done.runs()], ["walkthrough"])
 
+    @mark(tier="all")
     def test_the_reports_name_a_variant(self):
         self.holds("designs bug=early_reply", "run", 4, {"comparison": "deliver_stale=false,true"})
 
+    @mark(tier="all")
     def test_the_reports_exist_if_no_scenario_has_run(self):
         self.holds("designs", "run", 4, {"--test": "true", "fault kill": self.KILL})
 
@@ -225,6 +229,7 @@ class Found(Uses):
         self.holds("designs KIND=no_client", "suite", 4,
                    shipped=("guide/candidate_asked_in_an_old_term",))
 
+    @mark(tier="all")
     def test_the_survey_suits_a_long_recovery(self):
         self.holds("designs", "idle", 4, {"promises.recovers_within": "1h"})
 
@@ -260,6 +265,7 @@ class Found(Uses):
                                  f"at: {{of: all, except: leader}}, may_fail: {may_fail}}}]")
             self.squall(code, "run", "--simulate", "s.yaml")
 
+    @mark(tier="all")
     def test_a_permitted_loss_may_stop_a_raft(self):
         def run(system):
             session = self.session(system, "verify", 1)
@@ -280,10 +286,12 @@ class Found(Uses):
         (shrunk_file,) = self.folder.glob("runs/s/2*/shrunk.yaml")
         self.squall(FAIL, "run", "--simulate", shrunk_file)
 
+    @mark(tier="all")
     def test_check_agrees_after_a_kill_of_a_server_without_a_disk(self):
         self.holds("designs DESIGN=no_disk", "suite", 4, {"--keep": "always"},
                    ("guide/late_duplicate_of_an_append", "membership/replace_a_node"))
 
+    @mark(tier="all")
     def test_the_slow_clock_of_elect_gets_no_server_accused(self):
         system = ("designs PEERS=http CLIENT=http SNAPSHOT=50 LATE=xml NO_LEADER=503 VALUE=counted "
                   "DESIGN=no_noop,heartbeat_rpc,exit_on_error,save_commit,commit_in_vote,"
@@ -303,9 +311,11 @@ class Found(Uses):
         self.assertTrue(session.run().is_refused())
 
 
+@mark(tier="all")
 class EarlyReplies(Uses):
     SCENARIOS = ("guide/lab_2b_replication", "guide/shorter_log_of_the_same_term")
 
+    @mark(tier="default")
     def test_a_kind_that_declares_them_is_skipped(self):
         done = self.session("designs weaker=early_reply", "suite", 1, shipped=self.SCENARIOS).run()
         self.assertIn(done.code, (PASS, UNKNOWN))
@@ -317,6 +327,7 @@ class EarlyReplies(Uses):
     def test_verify_demands_no_more(self):
         self.assertEqual(self.session("designs weaker=early_reply", "verify", 1).run().code, PASS)
 
+    @mark(tier="default")
     def test_a_kind_that_promises_to_survive_a_failover_fails(self):
         done = self.session("designs BUG=early_reply", "suite", 1, {
             "promises.survives": ["failover"]}, self.SCENARIOS[:1]).run()
@@ -348,6 +359,7 @@ class Advice(Uses):
         lines = session.call("validate", "--json", "--kind", "kind.yaml", *files).lines
         return [(line["file"], error) for line in lines for error in line["errors"]]
 
+    @mark(tier="all")
     def test_each_line_for_the_suite_validates_and_ends_its_error(self):
         applied = 0
         for system in "designs KIND=no_status,no_cas", "designs KIND=no_client", "toy":

@@ -6,5 +6,5 @@ target_link_libraries(core_benchmark PRIVATE raft proxy evidence CLI11::CLI11 fm
   allocation_meter benchmark_tables)
 
 # Tests the program, not the speed.
-squall_command_test(benchmark.core $<TARGET_FILE:core_benchmark>
+squall_command_test(benchmark.core TIER all $<TARGET_FILE:core_benchmark>
   --repetitions 1 --seconds 0.05)

@@ -6,5 +6,5 @@ target_link_libraries(linearizability_benchmark PRIVATE
   history proxy_edge benchmark_tables CLI11::CLI11)
 
 # Only tests that the benchmark works, not its results.
-squall_command_test(benchmark.linearizability $<TARGET_FILE:linearizability_benchmark>
+squall_command_test(benchmark.linearizability TIER all $<TARGET_FILE:linearizability_benchmark>
   --repetitions 1 --scale 100 --folder ${CMAKE_CURRENT_BINARY_DIR})

@@ -58,6 +58,7 @@ void await_socket(int socket, short events) {
   ::_exit(0);
 }
 
+// Tier: all. Load: waits.
 TEST(LateHandshake, StartsTheConnectionAsAPromptOneDoes) {
   if (!namespace_lacks().empty()) GTEST_SKIP() << explain_lacks(namespace_lacks());
   if (::access("/proc/sys/net/ipv4/tcp_timestamps", W_OK) != 0 && errno == EROFS)

@@ -6,7 +6,7 @@ squall_test(unit_proxy
     network_property_test.cpp
     network_test.cpp numbers_test.cpp random_test.cpp result_test.cpp rules_test.cpp
     selection_test.cpp traffic_test.cpp utf8_test.cpp)
-squall_test(proxy_relay_test
+squall_test(proxy_relay_test LOAD waits
   LIBRARIES proxy cppzmq nlohmann_json::nlohmann_json Threads::Threads
   SOURCES relay_fixture.cpp relay_test.cpp relay_faults_test.cpp relay_peers_test.cpp
     program_test.cpp)

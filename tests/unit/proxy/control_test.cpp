@@ -167,6 +167,7 @@ TEST(Control, decoding_damaged_text_never_throws) {
   }
 }
 
+// Tier: all.
 TEST(Control, refuses_deep_and_long_text) {
   EXPECT_EQ(refusal(std::string(kMaxControlMessage + 1, ' ')).reason, "too long");
   EXPECT_EQ(refusal(std::string(1'000'000, '[')).reason, "not JSON");

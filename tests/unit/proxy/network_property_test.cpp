@@ -228,6 +228,7 @@ class Recount {
   std::map<std::string, std::uint64_t> rules_;  // the lines that name each rule
 };
 
+// Tier: default.
 TEST(NetworkProperty, every_message_has_exactly_one_outcome) {
   std::set<std::string> reasons;
   std::set<std::string> events;

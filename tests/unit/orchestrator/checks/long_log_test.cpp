@@ -82,6 +82,7 @@ class LongLogTest : public testing::Test {
   std::uint32_t lines_ = 0;
 };
 
+// Tier: all.
 TEST_F(LongLogTest, is_judged_in_seconds) {
   // A batch of entries takes four microseconds: it is appended, persisted, committed and applied.
   const auto when = [](std::uint64_t last) { return 10 + 4 * last / kAtOnce; };

@@ -26,6 +26,7 @@ void expect_valid_node_settings(std::uint64_t seeds) {
   }
 }
 
+// Tier: all.
 TEST(NodeKind, every_valid_scenario_gives_valid_node_settings) {
   expect_valid_node_settings(1000);
 }

@@ -359,6 +359,7 @@ TEST_F(SimulatedClusterTest, kills_a_node_that_does_not_stop) {
 }
 
 // Heartbeats that are delayed by an hour soon exceed the limit.
+// Tier: default.
 TEST(SimulatedCluster, limits_the_held_messages) {
   const TemporaryFolder folder;
   scenario::Scenario busy = plain_scenario(3, 1);

@@ -28,6 +28,7 @@ class ConfirmTest : public testing::Test {
 };
 
 // The term can exceed 1 only if the random loss hits enough messages of the leader.
+// Tier: all. Load: waits.
 TEST_F(ConfirmTest, the_replay_names_the_lost_messages_and_runs_on_processes) {
   ShrinkOptions options;
   options.path = folder_.path() / "lossy.yaml";
@@ -52,6 +53,7 @@ steps:
 
 // This bug must show on real processes too. A seed fixes no interleaving there: one of three runs
 // is enough.
+// Tier: all. Load: waits.
 TEST_F(ConfirmTest, a_lease_on_a_late_clock_reads_stale_values_on_processes_too) {
   auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(
       std::filesystem::path(SQUALL_SOURCE_DIR "/tests/scenarios/must_fail") /

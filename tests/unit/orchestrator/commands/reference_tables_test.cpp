@@ -284,6 +284,7 @@ void expect_explained(const std::string& word, const std::string& heading) {
     EXPECT_LE(line.size(), 80U) << line;
 }
 
+// Tier: all.
 TEST(Explain, knows_every_check_and_every_key_of_a_kind_file) {
   for (const auto& [name, text] : described_checks())
     expect_explained(name, fmt::format("check: {}\n", name));

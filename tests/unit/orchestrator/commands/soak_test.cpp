@@ -52,6 +52,7 @@ class Soaking : public testing::Test {
   std::string json_;
 };
 
+// Tier: default.
 TEST_F(Soaking, prints_the_totals_and_the_coverage) {
   options_.grammar.clear();
   options_.coverage = folder_.path() / "coverage.json";
@@ -64,6 +65,7 @@ TEST_F(Soaking, prints_the_totals_and_the_coverage) {
   EXPECT_THAT(*engine::text_of_file(options_.coverage), HasSubstr(R"("transition: timed_out":2)"));
 }
 
+// Tier: default.
 TEST_F(Soaking, refuses_bad_options) {
   for (const char* text : {"", "0", "-1", "5..4", "1..", "0/2", "3/2", "1/"})
     EXPECT_FALSE(parse_seeds(text, options_) || parse_shard(text, options_)) << text;
@@ -72,12 +74,14 @@ TEST_F(Soaking, refuses_bad_options) {
   EXPECT_THAT(prose_, HasSubstr("did you mean 'kill'?"));
 }
 
+// Tier: default.
 TEST_F(Soaking, ends_at_the_largest_seed) {
   options_.seed = UINT64_MAX - 1;
   go();
   EXPECT_THAT(summary(), HasSubstr(R"("seeds":2,)"));
 }
 
+// Tier: default.
 TEST_F(Soaking, stops_at_a_harness_error) {
   evidence::write_file(options_.out, "no folder");
   options_.limits.length = std::chrono::seconds(5);
@@ -85,6 +89,7 @@ TEST_F(Soaking, stops_at_a_harness_error) {
   EXPECT_THAT(prose_, HasSubstr("--simulate --length 5s --seed 1 --seeds 1"));
 }
 
+// Tier: default.
 TEST_F(Soaking, stops_at_the_first_failure_and_keeps_only_its_folder) {
   options_.keep_going = false;
   options_.keep = engine::Keep::failed;
@@ -95,6 +100,7 @@ TEST_F(Soaking, stops_at_the_first_failure_and_keeps_only_its_folder) {
   EXPECT_TRUE(std::filesystem::exists(options_.out / "latest/result.json"));
 }
 
+// Tier: default.
 TEST_F(Soaking, shows_alike_failures_once_and_keeps_few_of_them) {
   options_.keep = engine::Keep::failed;
   options_.limits.checks = {"no_stale_read"};
@@ -105,6 +111,7 @@ TEST_F(Soaking, shows_alike_failures_once_and_keeps_few_of_them) {
   EXPECT_EQ(folders(), 3);
 }
 
+// Tier: default.
 TEST_F(Soaking, gives_the_same_results_with_more_jobs_and_after_a_resume) {
   options_.guided = true;
   options_.jobs = 1;
@@ -121,6 +128,7 @@ TEST_F(Soaking, gives_the_same_results_with_more_jobs_and_after_a_resume) {
   EXPECT_EQ(start + json_, whole);
 }
 
+// Tier: default.
 TEST_F(Soaking, merged_shards_equal_the_whole) {
   go();
   const std::string whole = summary();
@@ -131,6 +139,7 @@ TEST_F(Soaking, merged_shards_equal_the_whole) {
   EXPECT_EQ(summary(), whole);
 }
 
+// Tier: default.
 TEST_F(Soaking, merge_passes_only_all_shards_of_one_campaign) {
   options_.limits.faults = {"kill", "duplicate"};
   options_.seeds = 2;
@@ -146,6 +155,7 @@ TEST_F(Soaking, merge_passes_only_all_shards_of_one_campaign) {
   EXPECT_EQ(merged(), engine::kUsage);
 }
 
+// Tier: all.
 TEST_F(Soaking, shrinks_a_failure_to_its_two_faults_and_confirms_the_fix) {
   options_.keep_going = options_.no_shrink = false;
   options_.keep = engine::Keep::failed;

@@ -115,6 +115,14 @@ std::string name_of(const testing::TestParamInfo<fs::path>& path) {
   return name;
 }
 
+// Tier: default.
+INSTANTIATE_TEST_SUITE_P(Sample, AnyOrder,
+                         testing::Values(SQUALL_SOURCE_DIR "/scenarios/first_light.yaml",
+                                         SQUALL_SOURCE_DIR "/scenarios/faults/rolling_restart.yaml",
+                                         SQUALL_SOURCE_DIR
+                                         "/scenarios/snapshots/lagging_follower.yaml"),
+                         name_of);
+// Tier: all.
 INSTANTIATE_TEST_SUITE_P(Checks, AnyOrder, testing::ValuesIn(scenarios()), name_of);
 
 }  // namespace

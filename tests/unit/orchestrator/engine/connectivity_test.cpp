@@ -31,6 +31,7 @@ class DeadEndsTest : public testing::Test {
   NetworkUses uses_;
 };
 
+// Tier: default.
 TEST_F(DeadEndsTest, peers_on_localhost_need_their_ports_and_loopback) {
   spec().processes.front().ready_port = 8001;
   listen_on_ports_after(8000);
@@ -39,6 +40,7 @@ TEST_F(DeadEndsTest, peers_on_localhost_need_their_ports_and_loopback) {
   EXPECT_THAT(found().text, HasSubstr("127.0.0.1:8002"));
 }
 
+// Tier: default.
 TEST_F(DeadEndsTest, a_port_that_no_key_has_is_listed) {
   spec().layout = {.is_on_loopback = true, .ports = {node::Port::of_list({8001, 8002, 8003})}};
   listen_on_ports_after(8000);
@@ -49,12 +51,14 @@ TEST_F(DeadEndsTest, a_port_that_no_key_has_is_listed) {
   EXPECT_THAT(found().lines, ElementsAre("loopback: [[9001, 9002, 9003]]"));
 }
 
+// Tier: default.
 TEST_F(DeadEndsTest, a_port_that_opens_later_is_none) {
   use(1, dialed, "10.77.0.2", 7000);
   use(2, listens, "0.0.0.0", 7000);
   EXPECT_THAT(found().text, IsEmpty());
 }
 
+// Tier: default.
 TEST_F(DeadEndsTest, the_names_of_the_nodes_are_told_from_another) {
   for (const char* name : {"updates.example.org", "db-2.raft", "db-0.raft"})
     use(1, looked_up, name);
@@ -63,6 +67,7 @@ TEST_F(DeadEndsTest, the_names_of_the_nodes_are_told_from_another) {
   EXPECT_THAT(found().lines, ElementsAre("hosts: [db-0.raft, db-1.raft, db-2.raft]"));
 }
 
+// Tier: default.
 TEST_F(DeadEndsTest, an_address_outside_the_cluster_has_no_line) {
   use(1, dialed, "192.0.2.7", 7000);
   EXPECT_THAT(found().text, HasSubstr("192.0.2.7:7000"));

@@ -47,6 +47,7 @@ void count(const std::string& log, Restarts& restarts) {
 
 // A kill can only lose entries during a sync, which takes 0.2 ms. At 100 writes a second that is
 // one kill in fifty, too few to count on. These clients keep the disks busy.
+// Tier: all.
 TEST(CrashImages, lose_and_tear_the_writes_of_a_busy_node) {
   const cluster::TemporaryFolder folder;
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});

@@ -14,6 +14,7 @@
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/grammar/generator.h"
+#include "tests/kit/seed.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/engine/evidence_folder.h"
 #include "tests/unit/orchestrator/engine/needs_a_server.h"
@@ -82,10 +83,18 @@ std::string test_name(const testing::TestParamInfo<fs::path>& path) {
   return name;
 }
 
+// Tier: default.
+INSTANTIATE_TEST_SUITE_P(Sample, Shipped,
+                         testing::Values(kSource / "scenarios/faults/rolling_restart.yaml",
+                                         kSource / "scenarios/snapshots/lagging_follower.yaml"),
+                         test_name);
+// Tier: all.
 INSTANTIATE_TEST_SUITE_P(Determinism, Shipped, testing::ValuesIn(shipped()), test_name);
 
+// Tier: all.
 TEST(Determinism, generated_runs_are_equal_with_and_without_encoding) {
-  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+  const std::uint64_t first = squall::seed_of_commit();
+  for (std::uint64_t seed = first; seed < first + 5; ++seed) {
     const scenario::Scenario scenario = search::generate_scenario(seed);
     EXPECT_EQ(first_difference(run_once(scenario).files, run_once(scenario, Travel::encoded).files),
               "")
@@ -93,6 +102,7 @@ TEST(Determinism, generated_runs_are_equal_with_and_without_encoding) {
   }
 }
 
+// Tier: default.
 TEST(Determinism, a_difference_is_reported_by_its_first_event) {
   const Contents a{{"n1", "{\"mono_us\":1,\"x\":1}\n{\"mono_us\":9,\"x\":2}\n"},
                    {"n2", "{\"mono_us\":5,\"x\":1}\n"}};
@@ -144,6 +154,7 @@ Contents without_times(const fs::path& out) {
 }
 
 // Separate processes differ in all addresses and in the contents of uninitialised memory.
+// Tier: all.
 TEST(Determinism, separate_processes_write_the_same_bytes) {
   const cluster::TemporaryFolder folder;
   std::string run = "run --simulate --seed 1001";
@@ -164,6 +175,7 @@ TEST(Determinism, separate_processes_write_the_same_bytes) {
   }
 }
 
+// Tier: default.
 TEST(Determinism, the_printed_command_reproduces_a_failure) {
   const cluster::TemporaryFolder folder;
   const fs::path failing = kSource / "tests/scenarios/must_fail/lease_on_a_late_clock.yaml";
@@ -201,6 +213,7 @@ TEST(MustFail, lease_on_a_late_clock) {
   }
 }
 
+// Tier: default.
 TEST(ManyNodes, a_cluster_of_101_nodes_elects_and_commits) {
   const Left left =
       run_once(scenario_at(kSource / "tests/scenarios/simulated/hundred_and_one.yaml"));

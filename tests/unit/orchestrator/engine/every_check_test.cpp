@@ -20,6 +20,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
+// Tier: all.
 TEST(EveryCheck, applies_to_some_shipped_scenario) {
   const cluster::TemporaryFolder folder;
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
@@ -41,6 +42,7 @@ TEST(EveryCheck, applies_to_some_shipped_scenario) {
   EXPECT_THAT(judged, testing::IsSupersetOf(checks::check_names()));
 }
 
+// Tier: all.
 TEST(EveryCheck, liveness_applies_to_most_generated_scenarios) {
   const cluster::TemporaryFolder folder;
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});

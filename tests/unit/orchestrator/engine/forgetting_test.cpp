@@ -30,6 +30,7 @@ class Forgetting : public testing::Test {
   cluster::TemporaryFolder folder_;
 };
 
+// Tier: all.
 TEST_F(Forgetting, changes_no_verdict_on_random_scenarios) {
   unsigned horizons = 0;
   for (std::uint64_t seed = 1; seed <= 45; ++seed) {
@@ -178,6 +179,7 @@ TEST_P(Violation, is_found_in_a_log_that_has_differed_since_the_beginning) {
   EXPECT_THAT(failed<OtherLog>(), testing::IsSupersetOf({"log_matching", "state_machine_safety"}));
 }
 
+// Tier: default.
 INSTANTIATE_TEST_SUITE_P(Reads, Violation, testing::Values("log", "read_index", "lease"),
                          [](const auto& reads) { return reads.param; });
 

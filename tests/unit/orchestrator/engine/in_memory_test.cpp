@@ -46,6 +46,7 @@ class InMemory : public testing::Test {
       std::filesystem::temp_directory_path() / fmt::format("squall-in-memory-{}", ::getpid());
 };
 
+// Tier: all.
 TEST_F(InMemory, every_check_sees_the_same) {
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     const scenario::Scenario drawn = search::generate_scenario(seed);

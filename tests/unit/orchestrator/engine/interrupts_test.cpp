@@ -104,6 +104,7 @@ class InterruptsTest : public testing::Test {
   fs::path path_ = folder_.path();
 };
 
+// Load: waits.
 TEST_F(InterruptsTest, end_a_process_that_does_not_look_for_them) {
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGQUIT}) {
     Child child = deaf();
@@ -117,6 +118,7 @@ TEST_F(InterruptsTest, end_a_process_that_does_not_look_for_them) {
   }
 }
 
+// Load: waits.
 TEST_F(InterruptsTest, end_the_process_at_once_if_two_come) {
   Child child = deaf();
   await(path_ / "ready");
@@ -125,6 +127,7 @@ TEST_F(InterruptsTest, end_the_process_at_once_if_two_come) {
   expect_end_in_order();
 }
 
+// Load: waits.
 TEST_F(InterruptsTest, that_were_not_read_act_after_all) {
   Child child([] {
     const cluster::Interrupts interrupts;
@@ -133,6 +136,7 @@ TEST_F(InterruptsTest, that_were_not_read_act_after_all) {
   EXPECT_EQ(child.wait(), 1000 + SIGTERM);
 }
 
+// Load: waits.
 TEST_F(InterruptsTest, are_read_once) {
   cluster::Interrupts interrupts;
   EXPECT_EQ(interrupts.read(), std::nullopt);

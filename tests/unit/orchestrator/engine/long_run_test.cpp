@@ -53,6 +53,7 @@ steps: [{{sleep: {}s}}]
   return ended.megabytes;
 }
 
+// Tier: all.
 TEST(LongRun, needs_no_more_memory_than_a_short_one) {
   const long short_run = peak_memory(200);
   const long long_run = peak_memory(800);
@@ -61,6 +62,7 @@ TEST(LongRun, needs_no_more_memory_than_a_short_one) {
   EXPECT_LT(long_run, 400);
 }
 
+// Tier: all.
 TEST(LongRun, of_the_most_nodes_and_clients_ends_with_a_verdict) {
   const Ended ended = simulate(R"(time_limit: 30s
 cluster: {nodes: 101}
@@ -71,6 +73,7 @@ steps: [{sleep: 20s}]
   EXPECT_LT(ended.seconds, 120);
 }
 
+// Tier: all.
 TEST(LongRun, of_a_million_commands_at_once_passes) {
   const Ended ended = simulate(R"(time_limit: 10m
 cluster: {nodes: 3}

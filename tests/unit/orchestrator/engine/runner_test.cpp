@@ -105,6 +105,7 @@ TEST_F(RunnerTest, the_folder_alone_gives_the_same_verdict_and_the_same_run) {
   EXPECT_EQ(files_in(first.folder), files_in(second.folder));
 }
 
+// Tier: default.
 TEST_F(RunnerTest, the_same_seed_writes_the_same_bytes) {
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     const auto a = files_in(go(search::generate_scenario(seed)).folder);

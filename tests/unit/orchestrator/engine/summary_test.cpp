@@ -31,6 +31,7 @@ auto in_runs(const std::string& text, std::uint64_t runs) {
   return testing::FieldsAre(text, runs);
 }
 
+// Tier: default.
 TEST(SuiteSummary, stalls_with_one_clue_are_one_cause_and_follow_safety) {
   RunRecords runs{run_that_breaks("a", {"liveness.unavailable"}),
                   run_that_breaks("b", {"expectations.unmet"}),
@@ -48,6 +49,7 @@ TEST(SuiteSummary, stalls_with_one_clue_are_one_cause_and_follow_safety) {
   EXPECT_TRUE(row_with(SuiteSummary({runs[1]}, {}, kFail), Point::conflict_replaced).is_in_doubt());
 }
 
+// Tier: default.
 TEST(SuiteSummary, a_stale_message_proves_its_rule_only_in_a_run_that_aims_at_it) {
   const Point late = checks::find_point("append_entries_reply.leader_older").value();
   RunRecords runs{run_that_breaks("a", {}), run_that_breaks("b", {})};
@@ -57,6 +59,7 @@ TEST(SuiteSummary, a_stale_message_proves_its_rule_only_in_a_run_that_aims_at_it
   EXPECT_EQ(row_with(SuiteSummary(runs, {}, kPass), Point::stale_append).held, 1);
 }
 
+// Tier: default.
 TEST(SuiteSummary, a_cell_is_impossible_only_if_its_scenario_has_tried) {
   RunRecord run = run_that_breaks("a", {});
   const Point first = checks::all_cells()[0].point;
@@ -72,6 +75,7 @@ TEST(SuiteSummary, a_cell_is_impossible_only_if_its_scenario_has_tried) {
   EXPECT_EQ(HandlerTable::of({run}).states.at(0), HandlerTable::kReached);
 }
 
+// Tier: default.
 TEST(SuiteSummary, the_same_rules_in_another_order_are_one_cause) {
   const std::string order = "linearizable.no_order";
   const std::string twice = "only_written_values.repeated_write";
@@ -80,12 +84,14 @@ TEST(SuiteSummary, the_same_rules_in_another_order_are_one_cause) {
       ElementsAre(Field(&FailureCause::count, 2)));
 }
 
+// Tier: default.
 TEST(SuiteSummary, a_signal_takes_no_failure_away) {
   RunRecord run = run_that_breaks("a", {"election_safety.two_votes"});
   run.figures.exit_code = kSignalled + 2;
   EXPECT_EQ(SuiteSummary({run}, {}, run.exit_code()).cases.at(0).outcome, SuiteSummary::kFailed);
 }
 
+// Tier: default.
 TEST(SuiteSummary, a_suite_stops_at_its_second_run_that_is_too_slow) {
   RunRecord slow{.path = "a", .scenario = "a"};
   slow.figures.was_too_slow = true;
@@ -93,6 +99,7 @@ TEST(SuiteSummary, a_suite_stops_at_its_second_run_that_is_too_slow) {
   EXPECT_NE(why_hopeless({slow, run_that_breaks("b", {}), slow}), "");
 }
 
+// Tier: default.
 TEST(SuiteSummary, a_suite_is_hopeless_only_if_no_cluster_has_formed) {
   RunRecord unformed{.path = "a", .scenario = "a", .system = "mine"};
   unformed.figures = {.exit_code = kUnknown, .has_begun = false};
@@ -103,6 +110,7 @@ TEST(SuiteSummary, a_suite_is_hopeless_only_if_no_cluster_has_formed) {
   EXPECT_EQ(why_hopeless(runs), "");
 }
 
+// Tier: default.
 TEST(SuiteSummary, a_run_has_one_cause_and_its_other_rules_are_listed_under_it) {
   const std::string first = "election_safety.vote_not_durable";
   const SuiteSummary summary(
@@ -119,6 +127,7 @@ TEST(SuiteSummary, a_run_has_one_cause_and_its_other_rules_are_listed_under_it) 
     EXPECT_THAT(text, HasSubstr("expectations.unmet"));
 }
 
+// Tier: default.
 TEST(SuiteSummary, an_exception_is_counted_under_the_failures_that_follow_it) {
   RunRecords runs(3, run_that_breaks("a", {"liveness.no_leader"}));
   runs[1].exceptions = runs[2].exceptions = {"KeyError, at server.py:12"};
@@ -129,6 +138,7 @@ TEST(SuiteSummary, an_exception_is_counted_under_the_failures_that_follow_it) {
     EXPECT_THAT(text, HasSubstr(runs[1].exceptions[0]));
 }
 
+// Tier: default.
 TEST(SuiteSummary, only_a_rule_of_the_checks_violates_one_of_raft) {
   RunRecord held = run_that_breaks("a", {"election_safety.two_votes"});
   held.figures.reached[Point::log_older_term] = held.figures.reached[Point::log_longer_but_older] =
@@ -143,6 +153,7 @@ TEST(SuiteSummary, only_a_rule_of_the_checks_violates_one_of_raft) {
   EXPECT_TRUE(row_with(summary, Point::commit_old_term).is_in_doubt());
 }
 
+// Tier: default.
 TEST(SuiteSummary, a_rule_has_not_held_if_a_scenario_that_aims_at_it_failed) {
   RunRecord passed = run_that_breaks("a", {});
   passed.figures.reached[Point::follower_unchecked_tail] = 3;
@@ -158,6 +169,7 @@ TEST(SuiteSummary, a_rule_has_not_held_if_a_scenario_that_aims_at_it_failed) {
   }
 }
 
+// Tier: default.
 TEST(SuiteSummary, a_missed_point_matters_only_if_no_run_exercises_its_rule) {
   RunRecord missed = run_that_breaks("a", {});
   missed.figures.exit_code = kUnknown;
@@ -174,6 +186,7 @@ TEST(SuiteSummary, a_missed_point_matters_only_if_no_run_exercises_its_rule) {
   EXPECT_EQ(whole.totals[SuiteSummary::kPassed], 1U);
 }
 
+// Tier: default.
 TEST(SuiteSummary, a_scenario_that_was_not_reached_comes_with_its_reason) {
   RunRecord missed = run_that_breaks("a", {});
   missed.figures.exit_code = kUnknown;
@@ -183,6 +196,7 @@ TEST(SuiteSummary, a_scenario_that_was_not_reached_comes_with_its_reason) {
     EXPECT_THAT(summary_text(SuiteSummary({missed}, {}, kPass), is_brief), HasSubstr("REASON"));
 }
 
+// Tier: default.
 TEST(SuiteSummary, the_total_has_each_scenario_that_was_to_run) {
   RunRecord refused = run_that_breaks("b", {});
   refused.figures.exit_code = kUnknown;
@@ -192,6 +206,7 @@ TEST(SuiteSummary, the_total_has_each_scenario_that_was_to_run) {
   EXPECT_THAT(summary.score(), testing::StartsWith("1 of 4 "));
 }
 
+// Tier: default.
 TEST(SuiteSummary, skips_are_folded_by_key_and_those_without_one_come_last) {
   std::vector<SkippedScenario> skipped;
   for (const char* keys : {"", "", "", "`wire`", "`fixed`", "`fixed`"})

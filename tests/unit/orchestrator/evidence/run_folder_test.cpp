@@ -54,6 +54,7 @@ TEST_F(RunFolderTest, keeps_the_letters_of_any_script) {
   EXPECT_EQ(named(longest), longest.substr(0, 200));
 }
 
+// Tier: all.
 TEST_F(RunFolderTest, is_created_while_another_run_removes_its_parent) {
   std::atomic<bool> over{false};
   std::uint64_t removed = 0;

@@ -15,10 +15,12 @@ void met_enough(const Tally& tally, std::uint64_t histories) {
     EXPECT_GT(some, histories / 20);
 }
 
+// Tier: all.
 TEST(Fuzz, many_small_histories_agree) {
   met_enough(fuzz(1, 30'000, 7), 30'000);
 }
 
+// Tier: all.
 TEST(Fuzz, some_larger_histories_agree) {
   met_enough(fuzz(1'000'000, 10'000, 10), 10'000);
 }

@@ -6,10 +6,12 @@
 namespace linearizability {
 namespace {
 
+// Tier: all.
 TEST(LongFuzz, many_small_histories_agree) {
   fuzz(10'000'000, 600'000, 7);
 }
 
+// Tier: all.
 TEST(LongFuzz, some_larger_histories_agree) {
   fuzz(20'000'000, 100'000, 10);
 }

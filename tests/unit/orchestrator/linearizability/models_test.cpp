@@ -332,9 +332,11 @@ void expect_agreement(Consistency consistency) {
   truths.expect_enough();
 }
 
+// Tier: default.
 TEST(ListAppend, agrees_with_the_definition_of_strict_serializability) {
   expect_agreement(Consistency::strict_serializable);
 }
+// Tier: default.
 TEST(ListAppend, agrees_with_the_definition_of_serializability) {
   expect_agreement(Consistency::serializable);
 }

@@ -28,6 +28,7 @@ Verdict whole_verdict(const std::string& text) {
   return verdict == Verdict::linearizable && !history.doubts.empty() ? Verdict::unknown : verdict;
 }
 
+// Tier: default.
 TEST(Planted, a_correct_report_of_etcd_passes) {
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     const std::string text = random_etcd_report(seed, seed < 294 ? 120 : 4000, EtcdLie::none).text;
@@ -180,6 +181,7 @@ std::string written_as(const std::vector<PlantedEvent>& events, std::size_t layo
   return fmt::format("{}{}", layout == 1 ? "\xEF\xBB\xBF" : "", fmt::join(lines, ""));
 }
 
+// Tier: default.
 TEST(Planted, each_layout_and_model_passes_and_fails) {
   for (int object = 0; object <= static_cast<int>(Object::lists); ++object) {
     for (std::uint64_t seed = 0; seed < 20 * kPlantedLayouts.size(); ++seed) {

@@ -282,6 +282,7 @@ TEST(Workload, ignores_replies_to_other_clients) {
   EXPECT_TRUE(out.history.empty());
 }
 
+// Tier: all.
 TEST(Workload, handles_thousands_of_clients_quickly) {
   scenario::WorkloadSpec many = spec();
   many.clients = 5'000;

@@ -40,6 +40,7 @@ void expect_all_pairs(const std::vector<Dimension>& dimensions, const std::vecto
   }
 }
 
+// Tier: default.
 TEST(Covering, each_pair_meets_in_a_row_that_needs_no_more_than_it) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE(seed);
@@ -53,11 +54,13 @@ TEST(Covering, each_pair_meets_in_a_row_that_needs_no_more_than_it) {
   }
 }
 
+// Tier: default.
 TEST(Covering, takes_far_fewer_rows_than_the_product) {
   EXPECT_LE(covering_rows(std::vector(5, Dimension(4)), {}).size(), 24U);
   EXPECT_EQ(covering_rows({Dimension(3)}, {}).size(), 3U);
 }
 
+// Tier: default.
 TEST(Covering, the_exhaustive_dimensions_meet_in_every_way) {
   std::set<Row> triples;
   for (const Row& row : covering_rows(std::vector(5, Dimension(3)), {0, 2, 4}))

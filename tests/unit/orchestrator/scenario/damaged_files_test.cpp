@@ -65,6 +65,7 @@ void expect_scenario_or_good_errors(const std::string& text, Counts& counts) {
   ASSERT_TRUE(std::get<Scenario>(again) == scenario);
 }
 
+// Tier: all.
 TEST(DamagedFiles, give_a_scenario_or_errors_when_truncated_anywhere) {
   Counts counts;
   for (const auto& file : shipped_files()) {
@@ -112,6 +113,7 @@ std::string damaged(std::string text, raft::Random& random) {
   return text;
 }
 
+// Tier: all.
 TEST(DamagedFiles, give_a_scenario_or_errors_after_random_changes) {
   raft::Random random(1);
   Counts counts;
@@ -144,10 +146,12 @@ void damage_random_scenarios(std::uint64_t seeds) {
   EXPECT_GT(counts.errors, static_cast<int>(seeds / 15));
 }
 
+// Tier: all.
 TEST(DamagedFiles, give_a_scenario_or_errors_when_every_key_is_used) {
   damage_random_scenarios(1500);
 }
 
+// Tier: default.
 TEST(DamagedFiles, give_a_scenario_or_errors_when_every_key_is_used_in_a_sample) {
   damage_random_scenarios(100);
 }

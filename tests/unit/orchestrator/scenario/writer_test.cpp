@@ -102,6 +102,7 @@ void expect_random_scenarios_read_back(std::uint64_t seeds) {
   }
 }
 
+// Tier: all.
 TEST(Writer, random_scenarios_read_back_equal) {
   expect_random_scenarios_read_back(1000);
 }
@@ -110,6 +111,7 @@ TEST(Writer, random_scenarios_read_back_equal_in_a_sample) {
   expect_random_scenarios_read_back(50);
 }
 
+// Tier: all.
 TEST(Writer, random_scenarios_use_every_key) {
   std::string all;
   for (std::uint64_t seed = 1; seed <= 1500; ++seed) {

@@ -13,11 +13,13 @@
 namespace search {
 namespace {
 
+// Tier: all.
 TEST(Generator, the_seeds_alone_decide_the_scenario) {
   EXPECT_TRUE(generate_scenario(7) == generate_scenario(7));
   EXPECT_FALSE(generate_scenario(7).steps == generate_scenario(8).steps);
 }
 
+// Tier: all.
 TEST(Generator, its_scenarios_read_back_equal) {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     scenario::expect_reads_back(generate_scenario(seed));
@@ -25,6 +27,7 @@ TEST(Generator, its_scenarios_read_back_equal) {
   }
 }
 
+// Tier: all.
 TEST(Generator, a_variation_keeps_most_of_its_ancestor) {
   const scenario::Scenario ancestor = generate_scenario(7);
   int same_cluster = 0;
@@ -39,6 +42,7 @@ TEST(Generator, a_variation_keeps_most_of_its_ancestor) {
   EXPECT_LT(same_steps, 5);
 }
 
+// Tier: all.
 TEST(Generator, draws_every_fault_and_the_rare_settings) {
   std::string all;
   for (std::uint64_t seed = 1; seed <= 300; ++seed)
@@ -55,6 +59,7 @@ TEST(Generator, draws_every_fault_and_the_rare_settings) {
     EXPECT_NE(all.find(word), all.npos) << word;
 }
 
+// Tier: all.
 TEST(Generator, values_have_at_most_the_verified_size_and_are_small_in_a_long_soak) {
   Grammar grammar = built_in_grammar("servers");
   std::erase_if(grammar.motifs, [](const Motif& one) { return one.name != "megabytes_behind"; });
@@ -72,6 +77,7 @@ TEST(Generator, values_have_at_most_the_verified_size_and_are_small_in_a_long_so
   EXPECT_EQ(max_size(limits), 0);
 }
 
+// Tier: all.
 TEST(Generator, seeds_take_the_workloads_of_the_kind_in_turn) {
   const auto type_at = [](std::uint64_t seed, const Limits& limits) {
     return scenario::name_of(
@@ -86,6 +92,7 @@ TEST(Generator, seeds_take_the_workloads_of_the_kind_in_turn) {
   EXPECT_THROW(type_at(1, {.kind = "nats", .workloads = {"locks"}}), GrammarError);
 }
 
+// Tier: all.
 TEST(Generator, draws_a_motif_only_where_it_applies) {
   std::map<std::string, std::string> drawn;
   for (const std::string workload : {"locks", "watch"}) {
@@ -99,6 +106,7 @@ TEST(Generator, draws_a_motif_only_where_it_applies) {
   EXPECT_EQ(drawn["watch"].find("one process"), std::string::npos);
 }
 
+// Tier: all.
 TEST(Generator, fills_a_day_with_a_valid_scenario_whatever_the_time_scale) {
   constexpr Duration kDay = std::chrono::hours(24);
   for (const char* name : {"default", "programs", "blackbox"}) {
@@ -110,6 +118,7 @@ TEST(Generator, fills_a_day_with_a_valid_scenario_whatever_the_time_scale) {
   }
 }
 
+// Tier: all.
 TEST(Generator, gives_a_long_run_snapshots_and_bounded_values) {
   using Type = scenario::WorkloadSpec::Type;
   Grammar grammar = default_grammar();
@@ -123,6 +132,7 @@ TEST(Generator, gives_a_long_run_snapshots_and_bounded_values) {
   }
 }
 
+// Tier: all.
 TEST(Generator, keeps_within_the_limits) {
   const Limits limits{.faults = {"kill", "pause"},
                       .nodes = {1, 2, 7},

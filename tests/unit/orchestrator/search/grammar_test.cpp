@@ -78,6 +78,7 @@ TEST(GrammarFile, mistakes_are_reported_at_their_place) {
   }
 }
 
+// Tier: all.
 TEST(GrammarFile, the_shipped_ones_are_valid) {
   for (const char* name : {"gentle", "default", "brutal"}) {
     const std::string file = fmt::format("{}/scenarios/soak/{}.yaml", SQUALL_SOURCE_DIR, name);

@@ -108,6 +108,7 @@ TEST_F(GuidedShrinking, restarts_the_nodes_in_each_round_if_the_finish_showed_a_
   EXPECT_THAT(scenario::write_inline(result_), HasSubstr("{fault: kill, target: all"));
 }
 
+// Tier: all.
 TEST_F(GuidedShrinking, keeps_only_what_a_certain_failure_needs) {
   shrink([&] { return has("fault: kill") && has("RANGES=past") ? 1 : 0; });
   EXPECT_EQ(scenario::write_inline(*result_.find("steps")),
@@ -136,11 +137,13 @@ TEST(GuidedEdits, remove_all_requests_of_a_motif_in_one_try) {
 
 using LongGuidedShrinking = GuidedShrinking;
 
+// Tier: all.
 TEST_F(LongGuidedShrinking, finds_a_cause_that_no_clue_points_at) {
   shrink([&] { return has("fault: loss") ? 1 : 0; });
   EXPECT_EQ(fault_steps(result_), 1U);
 }
 
+// Tier: all.
 TEST_F(LongGuidedShrinking, never_repeats_the_strike_at_the_start) {
   shrink(
       [&] { return has("fault: power_loss") && has("fault: kill") && has("fault: loss") ? 1 : 0; });
@@ -148,6 +151,7 @@ TEST_F(LongGuidedShrinking, never_repeats_the_strike_at_the_start) {
   EXPECT_TRUE(scenario::runs_while_starting(scenario_of(result_).value().steps.at(0)));
 }
 
+// Tier: all.
 TEST_F(LongGuidedShrinking, frees_the_failure_from_its_seed) {
   for (const char* cure :
        {"nodes: leader", "rate: 60", "times: 12", "type: disk_call", "fault: delay"}) {
@@ -157,11 +161,13 @@ TEST_F(LongGuidedShrinking, frees_the_failure_from_its_seed) {
   }
 }
 
+// Tier: all.
 TEST_F(LongGuidedShrinking, keeps_a_step_that_only_a_lucky_seed_can_spare) {
   shrink([&] { return has("fault: kill") && (has("fault: pause") || seed_ == 5) ? 1 : 0; });
   EXPECT_TRUE(has("fault: pause"));
 }
 
+// Tier: all.
 TEST_F(LongGuidedShrinking, adds_no_pressure_to_an_expectation) {
   shrink([&] { return has("fault: kill") && seed_ == 5 ? 1 : 0; },
          &GuidedShrinker::shrink_without_amplifying);
@@ -169,6 +175,7 @@ TEST_F(LongGuidedShrinking, adds_no_pressure_to_an_expectation) {
   EXPECT_THAT(tries_, testing::Each(Not(HasSubstr("times: 4"))));
 }
 
+// Tier: all.
 TEST_F(LongGuidedShrinking, a_step_keeps_its_random_numbers) {
   clues_.random_offsets = {0, 0, 0, 0, 7, 7, 8, 8, 8, 8, 8};
   shrink([&] { return has("random_offset: 7") && has("fault: pause") && seed_ == 5 ? 1 : 0; });

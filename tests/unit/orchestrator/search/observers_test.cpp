@@ -143,6 +143,7 @@ TEST(Fork, changes_who_wins_the_next_election) {
   EXPECT_EQ(winners.nodes.size(), 2U);
 }
 
+// Tier: all.
 TEST(Generator, takes_down_a_majority_only_if_asked) {
   struct Down : evidence::Observer {
     void on_fault(const evidence::FaultEvent& event) override {

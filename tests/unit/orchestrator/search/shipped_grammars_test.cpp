@@ -22,6 +22,7 @@ std::set<std::string> words_drawn_by(const Grammar& grammar, std::uint64_t seeds
   return words;
 }
 
+// Tier: all.
 TEST(ShippedGrammars, draw_every_fault_and_step_of_the_language) {
   // These judge a particular scenario, or only give its file a structure. `submit` is read as a
   // `start`. Only a scenario knows what a `recover` may lose, and which read must miss a `delete`.
@@ -95,6 +96,7 @@ motifs:
   EXPECT_THROW(generate(with_focus("focus: 0"), {1}), GrammarError);
 }
 
+// Tier: all.
 TEST(ShippedGrammars, draw_wrong_clocks_only_for_a_program_that_tolerates_them) {
   const auto draws_one = [](const char* grammar, const std::string& kind) {
     const Grammar read = built_in_grammar(grammar);

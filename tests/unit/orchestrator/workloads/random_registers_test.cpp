@@ -204,6 +204,7 @@ TEST_P(RandomRegisters, keep_their_verdicts_if_the_checks_forget) {
   EXPECT_GT(repeated, 0U);
 }
 
+// Tier: all.
 INSTANTIATE_TEST_SUITE_P(AllPromises, RandomRegisters,
                          testing::Combine(testing::Bool(), testing::Bool(), testing::Bool()));
 
