@@ -3,7 +3,7 @@
 import json
 
 import kv_course
-from kit import FAIL, PASS, USAGE, mark
+from kit import FAIL, PASS, USAGE, mark, seed_of_commit
 from kv_course import MISTAKES, NEW, OLD, lay_out
 from lab_test import LAB, LabCase
 from mistakes import MISTAKES as MISTAKES_OF_RAFT
@@ -81,14 +81,29 @@ class Services(KvCase):
 
 @mark(tier="all")
 class Thorough(KvCase):
-    def test_all_tests_of_the_key_value_lab_pass(self):
+    def half_of_the_lab_passes(self, year, first):
         tests = sorted(LAB.glob("kv_*.yaml"))
         self.assertEqual(len(tests), 23)
         # Neighbors in this order differ little, so each edition meets every kind of fault.
-        for year, own in ((OLD, tests[::2]), (NEW, tests[1::2])):
-            self.run_kv(PASS, *own, "--simulate", year=year,
-                        says=f"{len(own)} of {len(own)} passed")
-            self.squall(PASS, "soak", "--kind", f"kvlab:my {year}", "--simulate", "--seeds", "30")
+        own = tests[first::2]
+        self.run_kv(PASS, *own, "--simulate", year=year, says=f"{len(own)} of {len(own)} passed")
+
+    def soak_passes(self, year):
+        folder = lay_out(self.folder / f"my {year}", year)
+        self.squall(PASS, "soak", "--kind", f"kvlab:{folder}", "--simulate",
+                    "--seed", seed_of_commit(), "--seeds", 30)
+
+    def test_the_old_edition_passes_half_of_the_lab(self):
+        self.half_of_the_lab_passes(OLD, 0)
+
+    def test_the_new_edition_passes_the_other_half(self):
+        self.half_of_the_lab_passes(NEW, 1)
+
+    def test_the_old_edition_passes_a_soak(self):
+        self.soak_passes(OLD)
+
+    def test_the_new_edition_passes_a_soak(self):
+        self.soak_passes(NEW)
 
     def test_a_soak_finds_each_mistake(self):
         for name in MISTAKES:

@@ -4,7 +4,7 @@ import math
 import random
 
 from daily import Daily
-from kit import FAIL, PASS, UNKNOWN, mark
+from kit import FAIL, PASS, UNKNOWN, mark, seed_of_commit
 
 FREEZE = "{fault: pause, target: all, duration: 4s}"
 
@@ -83,7 +83,7 @@ class Figures(Daily):
 
     @mark(tier="all")
     def test_equal_it_in_200_runs(self):
-        self.compare(range(100, 300))
+        self.compare(range(seed_of_commit(), seed_of_commit() + 200))
 
     def test_no_arrival_is_lost_and_check_repeats_them(self):
         for limit in "", "thresholds: {latency: [max < 5s]}":

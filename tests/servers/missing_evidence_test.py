@@ -6,7 +6,8 @@ import shutil
 import sys
 import unittest
 
-from kit import (FAIL, HARNESS_ERROR, PASS, ROOT, UNKNOWN, USAGE, Case, mark, needs_namespaces)
+from kit import (FAIL, HARNESS_ERROR, PASS, ROOT, UNKNOWN, USAGE, Case, mark, needs_namespaces,
+                 seed_of_commit)
 
 sys.path.insert(0, str(ROOT / "tests/servers/designs"))
 import setups  # noqa: E402
@@ -78,7 +79,7 @@ class Mistakes(Server):
 
 
 class ManyMistakes(Mistakes):
-    SEED, ROUNDS = 2, 3
+    SEED, ROUNDS = seed_of_commit(), 12
 
 
 @mark(tier="all")

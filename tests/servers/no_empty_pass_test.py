@@ -7,7 +7,7 @@ import random
 import re
 import subprocess
 
-from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, Case, mark, needs_namespaces
+from kit import FAIL, PASS, ROOT, SQUALL, UNKNOWN, Case, mark, needs_namespaces, seed_of_commit
 
 HERE = pathlib.Path(__file__).resolve().parent
 PYTHON = ["/usr/bin/python3", "-SB"]
@@ -48,7 +48,8 @@ class Habits(Case):
             habits = [habit for habit in HABITS if draw.random() < 0.5]
             loss = draw.choice(["never_syncs", "syncs_late"])
             cases += [((way, *habits), PASS), ((way, *habits, loss), FAIL)]
-        self.assertLessEqual(set(HABITS), {word for words, _ in cases for word in words})
+        for unused in sorted(set(HABITS) - {word for words, _ in cases for word in words}):
+            cases += [((way, unused), PASS), ((way, unused, loss), FAIL)]
         with concurrent.futures.ThreadPoolExecutor(6) as pool:
             runs = pool.map(self.run_with, range(len(cases)), [words for words, _ in cases])
         for (words, right), run in zip(cases, runs):
@@ -58,7 +59,7 @@ class Habits(Case):
 
 @mark(load="computes")
 class ManyHabits(Habits):
-    SEED = 2
+    SEED = seed_of_commit()
     ROUNDS = 3
     FLAGS = ["--simulate"]
 

@@ -6,7 +6,7 @@ import random
 import re
 import sys
 
-from kit import FAIL, PASS, ROOT, SQUALL, Case, mark, needs_namespaces
+from kit import FAIL, PASS, ROOT, SQUALL, Case, mark, needs_namespaces, seed_of_commit
 
 sys.path.insert(0, str(ROOT / "tests/servers/toy"))
 import matrix  # noqa: E402
@@ -117,8 +117,8 @@ class WeakerPromises(Cells):
     def test_a_sample_of_the_matrix(self):
         cells = [cell for cell in matrix.cells() if cell.promise and cell.expected()]
         allowed = [cell for cell in cells if cell.expected() == "pass"]
-        draw = random.Random(1)
-        sample = draw.sample(cells, self.SAMPLE // 3) + draw.sample(allowed, self.SAMPLE // 5)
+        draw = random.Random(seed_of_commit())
+        sample = draw.sample(cells, self.SAMPLE) + draw.sample(allowed, self.SAMPLE // 5)
         self.each(self.check, [(cell,) for cell in dict.fromkeys(sample)])
 
     def test_a_late_release_shows_a_release_that_ignores_its_owner(self):
@@ -127,7 +127,7 @@ class WeakerPromises(Cells):
     def test_a_server_that_takes_every_liberty_passes(self):
         for promise in ("weak", "weakest"):
             runs = soak(SQUALL, self.folder / promise, kind("liberties", promise), "--simulate",
-                        "--seeds", self.SAMPLE // 5, "--keep", "always")
+                        "--seed", seed_of_commit(), "--seeds", self.SAMPLE // 5, "--keep", "always")
             self.assertEqual({run.verdict for run in runs}, {"pass"},
                              [run.messages() for run in runs])
             self.assertTrue(any(run.amounts() for run in runs))

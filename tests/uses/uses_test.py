@@ -14,7 +14,7 @@ import yaml
 import tables
 from draw import Campaign, shrunk
 from drawing import applicable, draw_bare
-from kit import Case, mark, needs_namespaces
+from kit import Case, mark, needs_namespaces, seed_of_commit
 from options import FLAGS, IMPLIED_FLAGS, KEYS, NOT_DRAWN, options, project_of
 from refusals import REFUSALS
 from relations import Violation, judge, merge
@@ -104,7 +104,7 @@ class Draws(Uses):
 
     @mark(tier="all")
     def test_every_pair_of_options_meets(self):
-        pairs = self.campaign.try_pairs(seed=1)
+        pairs = self.campaign.try_pairs(seed=seed_of_commit())
         self.has_no_violation()
         self.assertGreater(pairs.met, 50 * len(pairs.refused))
 

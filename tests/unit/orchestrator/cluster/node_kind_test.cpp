@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "node/server/settings_text.h"
+#include "tests/kit/seed.h"
 #include "tests/language/random_scenario.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
@@ -15,8 +16,8 @@ namespace {
 
 constexpr raft::NodeId kSecond{2};
 
-void expect_valid_node_settings(std::uint64_t seeds) {
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+void expect_valid_node_settings(std::uint64_t first, std::uint64_t seeds) {
+  for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
     const Scenario scenario = random_scenario(seed);
     for (raft::NodeId node{1}; node.value <= scenario.cluster.nodes; ++node) {
       const node::ServerSettings settings = cluster::server_settings(scenario, node, 1);
@@ -28,11 +29,11 @@ void expect_valid_node_settings(std::uint64_t seeds) {
 
 // Tier: all.
 TEST(NodeKind, every_valid_scenario_gives_valid_node_settings) {
-  expect_valid_node_settings(1000);
+  expect_valid_node_settings(squall::seed_of_commit(), 1000);
 }
 
 TEST(NodeKind, every_valid_scenario_gives_valid_node_settings_in_a_sample) {
-  expect_valid_node_settings(50);
+  expect_valid_node_settings(1, 50);
 }
 
 TEST(NodeKind, nodes_have_their_own_settings_and_a_common_configuration) {

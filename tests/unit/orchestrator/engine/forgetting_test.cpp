@@ -10,6 +10,7 @@
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/grammar/generator.h"
+#include "tests/kit/seed.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/engine/bench.h"
 
@@ -33,7 +34,8 @@ class Forgetting : public testing::Test {
 // Tier: all.
 TEST_F(Forgetting, changes_no_verdict_on_random_scenarios) {
   unsigned horizons = 0;
-  for (std::uint64_t seed = 1; seed <= 45; ++seed) {
+  const std::uint64_t first = squall::seed_of_commit();
+  for (std::uint64_t seed = first; seed < first + 45; ++seed) {
     const std::filesystem::path folder = run(search::generate_scenario(seed));
     Bench all;
     Bench few(kFew);

@@ -10,6 +10,7 @@
 #include "orchestrator/search/grammar/generator.h"
 #include "orchestrator/search/grammar/tree.h"
 #include "raft/assert.h"
+#include "tests/kit/seed.h"
 
 namespace commands {
 namespace {
@@ -48,7 +49,8 @@ class InMemory : public testing::Test {
 
 // Tier: all.
 TEST_F(InMemory, every_check_sees_the_same) {
-  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+  const std::uint64_t first = squall::seed_of_commit();
+  for (std::uint64_t seed = first; seed < first + 30; ++seed) {
     const scenario::Scenario drawn = search::generate_scenario(seed);
     search::Coverage in_memory;
     search::Coverage in_files;

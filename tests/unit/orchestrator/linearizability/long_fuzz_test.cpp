@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gtest/gtest.h>
 
+#include "tests/kit/seed.h"
 #include "tests/unit/orchestrator/linearizability/fuzz.h"
 
 namespace linearizability {
@@ -8,12 +9,12 @@ namespace {
 
 // Tier: all.
 TEST(LongFuzz, many_small_histories_agree) {
-  fuzz(10'000'000, 600'000, 7);
+  fuzz(squall::seed_of_commit(), 600'000, 7);
 }
 
 // Tier: all.
 TEST(LongFuzz, some_larger_histories_agree) {
-  fuzz(20'000'000, 100'000, 10);
+  fuzz(squall::seed_of_commit(), 100'000, 10);
 }
 
 }  // namespace

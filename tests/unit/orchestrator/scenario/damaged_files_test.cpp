@@ -6,6 +6,7 @@
 
 #include "orchestrator/scenario/writer.h"
 #include "raft/random.h"
+#include "tests/kit/seed.h"
 #include "tests/language/random_scenario.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
@@ -115,7 +116,7 @@ std::string damaged(std::string text, raft::Random& random) {
 
 // Tier: all.
 TEST(DamagedFiles, give_a_scenario_or_errors_after_random_changes) {
-  raft::Random random(1);
+  raft::Random random(squall::seed_of_commit());
   Counts counts;
   for (const auto& file : shipped_files()) {
     const std::string text = text_of(file);
@@ -130,10 +131,10 @@ TEST(DamagedFiles, give_a_scenario_or_errors_after_random_changes) {
   EXPECT_GT(counts.errors, 100);
 }
 
-void damage_random_scenarios(std::uint64_t seeds) {
-  raft::Random random(2);
+void damage_random_scenarios(std::uint64_t first, std::uint64_t seeds) {
+  raft::Random random(first + 1);
   Counts counts;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+  for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
     const std::string text = write_scenario(random_scenario(seed));
     // Few damaged texts stay valid, and drawing a scenario costs more than damaging it.
     for (int i = 0; i < 5; ++i) {
@@ -148,12 +149,12 @@ void damage_random_scenarios(std::uint64_t seeds) {
 
 // Tier: all.
 TEST(DamagedFiles, give_a_scenario_or_errors_when_every_key_is_used) {
-  damage_random_scenarios(1500);
+  damage_random_scenarios(squall::seed_of_commit(), 1500);
 }
 
 // Tier: default.
 TEST(DamagedFiles, give_a_scenario_or_errors_when_every_key_is_used_in_a_sample) {
-  damage_random_scenarios(100);
+  damage_random_scenarios(1, 100);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/scenario/language.h"
+#include "tests/kit/seed.h"
 #include "tests/language/random_scenario.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
@@ -95,8 +96,8 @@ log_network: capped
 )");
 }
 
-void expect_random_scenarios_read_back(std::uint64_t seeds) {
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+void expect_random_scenarios_read_back(std::uint64_t first, std::uint64_t seeds) {
+  for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
     expect_reads_back(random_scenario(seed));
     if (testing::Test::HasFatalFailure()) FAIL() << "seed " << seed;
   }
@@ -104,11 +105,11 @@ void expect_random_scenarios_read_back(std::uint64_t seeds) {
 
 // Tier: all.
 TEST(Writer, random_scenarios_read_back_equal) {
-  expect_random_scenarios_read_back(1000);
+  expect_random_scenarios_read_back(squall::seed_of_commit(), 1000);
 }
 
 TEST(Writer, random_scenarios_read_back_equal_in_a_sample) {
-  expect_random_scenarios_read_back(50);
+  expect_random_scenarios_read_back(1, 50);
 }
 
 // Tier: all.

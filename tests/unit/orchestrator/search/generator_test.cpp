@@ -8,6 +8,7 @@
 
 #include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/writer.h"
+#include "tests/kit/seed.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
 namespace search {
@@ -21,7 +22,8 @@ TEST(Generator, the_seeds_alone_decide_the_scenario) {
 
 // Tier: all.
 TEST(Generator, its_scenarios_read_back_equal) {
-  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+  const std::uint64_t first = squall::seed_of_commit();
+  for (std::uint64_t seed = first; seed < first + 300; ++seed) {
     scenario::expect_reads_back(generate_scenario(seed));
     if (HasFatalFailure()) FAIL() << "seed " << seed;
   }

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "tests/kit/seed.h"
 #include "tests/unit/orchestrator/workloads/written_run.h"
 
 namespace workloads {
@@ -165,7 +166,8 @@ class RandomRegisters : public testing::TestWithParam<std::tuple<bool, bool, boo
 TEST_P(RandomRegisters, pass_with_every_liberty_that_they_declare) {
   const char* asked = std::getenv("SQUALL_SEEDS");
   const auto seeds = asked == nullptr ? 8U : static_cast<unsigned>(std::stoul(asked));
-  for (unsigned seed = 1; seed <= seeds; ++seed)
+  const auto first = static_cast<unsigned>(squall::seed_of_commit());
+  for (unsigned seed = first; seed < first + seeds; ++seed)
     EXPECT_EQ(RandomRegister(seed, promises(), Flaw::none).objections(), "") << "seed " << seed;
 }
 
