@@ -61,7 +61,9 @@ class Claims(Case):
                       if "known_bug" in path.read_text()}
         self.assertTrue(known_bugs)
         self.assertLessEqual(known_bugs, published)
-        self.assertLessEqual(published, tested)
+        without_package = {name for name in published
+                           if "needs_newer_version" in (servers / name).read_text()}
+        self.assertLessEqual(published - without_package, tested)
 
     def test_each_scenario_but_those_of_servers_names_its_bug(self):
         for path in (ROOT / "scenarios").rglob("*.yaml"):

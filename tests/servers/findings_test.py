@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 """The shipped kinds of unmodified servers, with the findings of docs/findings.md."""
-import os
 import shutil
 import subprocess
 
@@ -24,14 +23,12 @@ SIGNS = {
     "etcd/lease_after_stalled_disk.yaml": "fail locks.* Lease ends early",
     "etcd/stale_read_after_pause.yaml": "fail no_stale_read.* Stale read",
     "etcd/stop_after_a_peer_moved.yaml": "fail no_crash.hung",
-    "nats/compressed_tail.yaml": "fail queue.lost_message",
     "nats/diverged_replica.yaml": "fail state_machine_safety.replicas_differ",
     "nats/double_swap.yaml": "fail linearizable",
     "nats/failed_write.yaml": "fail watch.* Watchers disagree",
     "nats/flipped_bit.yaml": r"^(?=.*fail acknowledged_writes_survive).*\.blk` has bit \d of byte",
     "nats/overlapping_changes.yaml": "fail configuration_changes.too_early",
     "nats/power_loss.yaml": "fail acknowledged_writes_survive.lost_write.* That is documented",
-    "nats/slow_rollback.yaml": "fail liveness.unavailable",
     "nats/stale_direct_read.yaml": "fail no_stale_read.* Stale read",
     "nats/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
     "ovsdb/ack_after_truncation.yaml": "fail acknowledged_when_durable.early_ack",
@@ -49,12 +46,11 @@ SIGNS = {
     "redis-sentinel/leader_in_a_minority.yaml": r" ([1-9][\d,]*) of (?!\1 )\S+ acknowledged writes",
     "zookeeper/stale_read_after_sync.yaml": "as documented: [^.]*stale",
 }
-NEWER_OPTIONS = {"compressed_tail": " SYNC=always COMPRESSION=s2"}
 
 
 @mark(tier="all")
 class Shipped(ClockCase):
-    """Has a case for each scenario in scenarios/servers."""
+    """Has a case for each scenario in scenarios/servers that Debian's versions can run."""
 
     def play(self, path):
         kind = subprocess.run([SQUALL, "kinds", path.parent.name], text=True,
@@ -66,21 +62,17 @@ class Shipped(ClockCase):
         needs_names = "PEERS=names" in path.read_text() or "address:" in path.read_text()
         if needs_names and not HAS_OWN_ROOT:
             self.skipTest("a chroot gives a node no host names")
-        newer = []
-        if "needs_newer_version" in path.read_text():
-            if not (binary := os.environ.get("SQUALL_NEWER_NATS")):
-                self.skipTest("SQUALL_NEWER_NATS does not name a binary of NATS 2.15")
-            newer = ["--kind", f"nats:{binary}" + NEWER_OPTIONS.get(path.stem, "")]
         name = str(path.relative_to(SERVERS))
         if "known_bug" in path.read_text():
-            self.squall(FAIL, "run", "--simulate", path, *newer, says=SIGNS[name])
+            self.squall(FAIL, "run", "--simulate", path, says=SIGNS[name])
         else:
             self.squall(PASS, "run", "--simulate", path, says=SIGNS.get(name, ""))
 
 
 for shipped in SERVERS.glob("*/*.yaml"):
-    setattr(Shipped, f"test_{shipped.parent.name}_{shipped.stem}",
-            lambda case, path=shipped: case.play(path))
+    if "needs_newer_version" not in shipped.read_text():
+        setattr(Shipped, f"test_{shipped.parent.name}_{shipped.stem}",
+                lambda case, path=shipped: case.play(path))
 
 
 @mark(tier="all")

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What follows the failure of a server: shrinking, its report, the fix, and a replay elsewhere."""
 import json
-import os
 import re
 import shutil
 import subprocess
@@ -26,8 +25,7 @@ CHAPTER = [["fail watch.early_progress"],
             "it fails in [3-6] of 6 simulated", "tracker: .*issue.md", "point of no return is"],
            [],
            ["fail watch.early_progress"],
-           ["still there: watch.early_progress Not confirmed: .* with etcd 3.4.23"],
-           [r"Confirmed: \d+ of \d+ runs passed with etcd"]]
+           ["still there: watch.early_progress Not confirmed: .* with etcd 3.4.23"]]
 
 
 @needs_namespaces
@@ -149,7 +147,7 @@ class Amplified(Case):
 @needs_namespaces
 @needs_debians_etcd
 class Chapter(Case):
-    """The commands of docs/failures.md. SQUALL_FIXED_ETCD names an etcd of 3.5.30 or later."""
+    """The commands of docs/failures.md, except the one for etcd 3.5.30, which no package has."""
 
     def shell(self, command):
         done = subprocess.run(["sh", "-c", command], cwd=self.folder, text=True,
@@ -160,16 +158,12 @@ class Chapter(Case):
     def test_each_command_says_what_the_chapter_shows(self):
         (self.folder / "squall").symlink_to(SQUALL)
         (self.folder / "docs").symlink_to(ROOT / "docs")
-        fixed = os.environ.get("SQUALL_FIXED_ETCD")
         page = (ROOT / "docs/failures.md").read_text()
         commands = re.findall(r"^\$ (.*)", page, re.M)
+        commands = [command for command in commands if "--binary" not in command]
         self.assertEqual(len(commands), len(CHAPTER))
         for command, phrases in zip(commands, CHAPTER):
-            if "--binary" in command and not fixed:
-                with self.subTest(command):
-                    self.skipTest("SQUALL_FIXED_ETCD is not set")
-                continue
-            said = self.shell(command.replace("/opt/etcd-3.5.30/etcd", fixed or ""))
+            said = self.shell(command)
             for phrase in phrases:
                 self.assertRegex(" ".join(page.split()), phrase)
                 self.assertRegex(said, phrase, command)

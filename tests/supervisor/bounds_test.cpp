@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "orchestrator/evidence/harness_error.h"
+#include "tests/kit/without_capabilities.h"
 #include "tests/supervisor/supervised.h"
 
 namespace cluster {
@@ -98,7 +99,8 @@ TEST_F(Supervised, OpenCreatesOrOpensAFileThatAnOutsiderCreatesToo) {
 }
 
 TEST_F(Supervised, PowerLossSparesAllOfAProcessThatForbidsTracing) {
-  if (::geteuid() == 0) GTEST_SKIP() << "root may trace any process";
+  const squall::WithoutCapabilities as_a_user;
+  replace_supervisor({.folder = state_});
   run([] {
     put_file("a", "seen");
     ::prctl(PR_SET_DUMPABLE, 0);

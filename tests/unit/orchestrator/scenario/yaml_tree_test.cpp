@@ -9,8 +9,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
+#include "tests/kit/without_capabilities.h"
 #include "tests/unit/node/allocation_meter.h"
 
 namespace scenario {
@@ -243,9 +243,9 @@ TEST_F(YamlFile, rejects_missing_irregular_and_huge_files) {
 }
 
 TEST_F(YamlFile, rejects_an_unreadable_file) {
-  if (::geteuid() == 0) GTEST_SKIP() << "root can read every file";
   const std::string path = write("secret.yaml", "a: b\n");
   std::filesystem::permissions(path, std::filesystem::perms::none);
+  const squall::WithoutCapabilities as_a_user;
   EXPECT_EQ(error_in(path), path + ":1:1: cannot read the file: Permission denied");
 }
 
