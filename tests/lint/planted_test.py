@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Each checker objects to a mistake in a new file, and to none in an old one."""
 import os
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -32,6 +33,7 @@ MISTAKES = [
 class Planted(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.cache = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.git("init")
         self.write(".gitignore", "/build\n")
         self.write("CMakeLists.txt", "cmake_minimum_required(VERSION 4.4)\nproject(planted CXX)\n"
@@ -58,7 +60,8 @@ class Planted(unittest.TestCase):
     def lint(self):
         return subprocess.run([RUN, "--root", self.root, "--since", "release"], text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                              env={**os.environ, "SQUALL_BUILD": str(self.root / "build")})
+                              env={**os.environ, "SQUALL_BUILD": str(self.root / "build"),
+                                   "XDG_CACHE_HOME": str(self.cache)})
 
     def test_a_mistake_in_each_language_fails(self):
         for checker, path, text in MISTAKES:
@@ -80,6 +83,17 @@ class Planted(unittest.TestCase):
         done = self.lint()
         self.assertEqual(done.returncode, 0, done.stdout)
         self.assertIn("to 2 new files", done.stdout)
+
+    def test_a_file_is_linted_again_only_if_an_input_has_changed(self):
+        self.write("node/old.h", "using Text = int;\n")
+        self.write("node/new.cpp", '#include "node/old.h"\nint one(Text text) { return text; }\n')
+        self.assertIn("0 of 1 checks", self.lint().stdout)
+        self.root = self.root.rename(self.cache / "clone")
+        shutil.rmtree(self.root / "build")
+        self.assertIn("0 of 0 checks", self.lint().stdout)
+        self.write("node/old.h", "struct Text { Text(const Text&); operator int() const; };\n")
+        for _ in range(2):  # an objection is not remembered as a pass
+            self.assertIn("performance-unnecessary-value-param", self.lint().stdout)
 
     def test_tests_need_no_types(self):
         self.write("tests/kit.py", UNTYPED_PYTHON)

@@ -5,9 +5,13 @@ import os
 import re
 import shlex
 import subprocess
+from collections.abc import Iterator
 from pathlib import Path
 
+import passed
+
 Flags = tuple[str, ...]
+CONFIG = Path(__file__).parents[2] / ".clang-tidy"
 FOR_ARM64 = ("--target=aarch64-linux-gnu", "-isystem/usr/aarch64-linux-gnu/include")
 
 
@@ -47,7 +51,7 @@ def nearest(file: Path, flags: dict[Path, Flags]) -> Flags:
                                                 len(os.path.commonprefix([source, file]))))]
 
 
-def calls(root: Path, build: Path, paths: list[str]) -> list[list[str]]:
+def units_of(root: Path, build: Path, paths: list[str]) -> dict[tuple[Flags, str], list[str]]:
     flags, built_in = flags_by_source(root, build)
     library = standard_library()
     units: dict[tuple[Flags, str], list[str]] = {}
@@ -67,14 +71,28 @@ def calls(root: Path, build: Path, paths: list[str]) -> list[list[str]]:
             if cpu := re.match(r"orchestrator/supervisor/cpu/(\w+)/", path):
                 key = (key[0] + (FOR_ARM64 if cpu[1] == "arm64" else ()), cpu[1])
         units.setdefault(key, []).append(path)
-    result = []
-    for number, ((unit_flags, _), members) in enumerate(units.items()):
+    return units
+
+
+def calls(root: Path, build: Path, paths: list[str]) -> Iterator[tuple[list[str], list[str]]]:
+    """Each call, and the keys to remember if it passes. The largest comes first."""
+    units = [((*flags, f"-I{root}"), members)
+             for (flags, _), members in units_of(root, build, paths).items()]
+    tool = (subprocess.check_output(["clang-tidy-22", "--version"]).partition(b"Host CPU")[0]
+            + CONFIG.read_bytes() + Path(__file__).read_bytes())
+    keys = passed.keys(root, build, {path: flags for flags, members in units for path in members},
+                       tool)
+    passed.forget_unused()
+    for number, (flags, members) in enumerate(sorted(units, key=lambda unit: -len(unit[1]))):
+        changed = [path for path in members if not passed.has_passed(keys.get(path))]
+        if not changed:
+            continue
         # The analyzer looks into included sources only if the including file has this name.
         unit = build / f"UnifiedSource{number}.cpp"
-        unit.write_text("".join(f'#include "{path}"\n' for path in members))
+        unit.write_text("".join(f'#include "{path}"\n' for path in changed))
+        # A changed source may instantiate a template of an unchanged header in a new way.
         only = "|".join(re.escape(path) for path in members)
-        result.append([
-            "clang-tidy-22", "--quiet", f"--config-file={Path(__file__).parents[2]}/.clang-tidy",
-            f"--header-filter=/({only})$", str(unit), "--", *unit_flags, f"-I{root}",
-            "-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"])
-    return result
+        yield (["clang-tidy-22", "--quiet", f"--config-file={CONFIG}",
+                f"--header-filter=/({only})$", str(unit), "--", *flags,
+                "-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"],
+               [keys[path] for path in changed if path in keys])
