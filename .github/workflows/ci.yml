@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Runs .ci/run on each push and pull request, and once a week all tiers and the other machines.
+# Runs .ci/run on each push and pull request, and once a week all parts of the tests and the other machines.
 name: ci
 on:
   push:
@@ -18,9 +18,9 @@ jobs:
       image: debian:12
       # Servers need namespaces and mounts, and disk faults need ptrace. An init reaps orphans.
       options: --privileged --init
-    timeout-minutes: ${{ github.event_name == 'schedule' && 300 || 90 }}
+    timeout-minutes: 90
     env:
-      CCACHE_DIR: /ccache
+      XDG_CACHE_HOME: /cache  # of ccache and of the lint
       CCACHE_MAXSIZE: 2G
     steps:
       - name: Install git
@@ -28,7 +28,7 @@ jobs:
 
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0  # the linters and the compatibility tests read earlier commits
+          fetch-depth: 0  # the linters, the slice and the compatibility tests read earlier commits
 
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -39,18 +39,22 @@ jobs:
 
       - uses: actions/cache@v4
         with:
-          path: /ccache
-          key: ccache-${{ github.sha }}
-          restore-keys: ccache-
+          path: |
+            /cache/ccache
+            /cache/squall/lint
+          key: cache-${{ github.sha }}
+          restore-keys: cache-
 
       - name: Test and lint
         run: |
           git config --global --add safe.directory "$PWD"
           .ci/run
 
-      - name: Run all tiers
-        if: github.event_name == 'schedule'
-        run: ./squall test --all
+  parts:
+    if: github.event_name == 'schedule'
+    uses: ./.github/workflows/parts.yml
+    with:
+      commit: ${{ github.sha }}
 
   # The README's two commands, as a user runs them. Warnings are no errors here.
   other-machines:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Releases the version in CMakeLists.txt, if it has no tag yet and main has passed its tests.
+# Releases the version in CMakeLists.txt, if it has no tag yet and passes all tests.
 name: release
 on:
   workflow_run:
@@ -29,6 +29,13 @@ jobs:
           version=$(grep -oP '^project\(squall VERSION \K[0-9.]+' CMakeLists.txt)
           tag=$(git ls-remote --tags origin "refs/tags/v$version")
           if [ -z "$tag" ]; then echo "untagged=$version" >>"$GITHUB_OUTPUT"; fi
+
+  parts:
+    needs: version
+    if: needs.version.outputs.untagged != ''
+    uses: ./.github/workflows/parts.yml
+    with:
+      commit: ${{ github.event.workflow_run.head_sha }}
 
   package:
     needs: version
@@ -80,7 +87,7 @@ jobs:
           path: "*.deb"
 
   publish:
-    needs: [version, package]
+    needs: [version, parts, package]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
