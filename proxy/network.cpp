@@ -175,7 +175,9 @@ squall::Result<void> Network::apply_one(const NodeUp& up, Time now) {
     return squall::Error{fmt::format("{} had incarnation {} already", node_name(up.node),
                                      static_cast<std::uint32_t>(node.incarnation))};
   }
-  node = {up.incarnation, true};
+  node = {.incarnation = up.incarnation,
+          .up = true,
+          .last_with_machine_down = node.last_with_machine_down};
   log_.node_up(up.node, up.incarnation, now);
   return {};
 }
@@ -233,7 +235,9 @@ squall::Result<void> Network::apply_one(const WatchLinks& watch, Time) {
 
 squall::Result<void> Network::apply_one(const KeepMachineUp& keep, Time) {
   if (!exists(keep.node)) return no_node(keep.node);
-  node_at(keep.node).keeps_machine_up = keep.is_up;
+  Node& node = node_at(keep.node);
+  node.keeps_machine_up = keep.is_up;
+  if (!keep.is_up) node.last_with_machine_down = node.incarnation;
   reset_connections_of(keep.node);  // the news of its end may have come first
   return {};
 }
@@ -270,6 +274,9 @@ std::optional<DropReason> Network::unreachable(const Envelope& envelope, Incarna
   const Carriage carriage = carriage_of(envelope);
   const bool outlives_sender =
       carriage == Carriage::remains || carriage == Carriage::retransmitted_remains;
+  // The remains of a connection lie in its kernel, so they do not outlive that.
+  if (outlives_sender && envelope.src_incarnation <= node_at(envelope.src).last_with_machine_down)
+    return DropReason::stale_incarnation;
   const bool stale = (!outlives_sender && !is_current(envelope.src, envelope.src_incarnation)) ||
                      node_at(envelope.dst).incarnation != receiver;
   if (stale && !settings_.deliver_stale) return DropReason::stale_incarnation;

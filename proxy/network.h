@@ -94,6 +94,7 @@ class Network {
     bool up = false;
     bool keeps_machine_up = false;
     std::vector<Connection> unread{};  // when its process ended
+    Incarnation last_with_machine_down = Incarnation::unknown;
   };
 
   squall::Result<void> apply_one(const NodeUp& up, Time now);

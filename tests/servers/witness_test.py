@@ -122,6 +122,8 @@ FAREWELLS = {"close": "EOF", "shutdown": "EOF", "nothing": "EOF",
              "linger": "ECONNRESET", "linger close": "ECONNRESET",
              "unread": "ECONNRESET", "unread close": "ECONNRESET"}
 WITH_FAREWELLS = {"FAREWELLS": ",".join(FAREWELLS)}
+SAY_FAREWELL = ("run: {target: n1, command: [sh, -c, 'cd {state}; touch go; "
+                "until [ -e said ]; do sleep 0.001; done']}")
 # The keys of each link fault, and whether the last words get through while it lasts.
 ON_LINKS = {
     **{fault: (LASTING[fault][0], True) for fault in ("delay", "duplicate", "reorder", "clog")},
@@ -244,9 +246,7 @@ class WitnessCase(Case):
         for end in "kill", "terminate", "kill, restart_after: 0ms":
             with self.subTest(end):
                 heal = [] if gets_through else [ticks("n2", 25), "mark: healed", "heal: link"]
-                self.play([ticks("n2", 5), f"{{fault: {fault}, id: link, {keys}}}",
-                           "run: {target: n1, command: [sh, -c, 'cd {state}; touch go; "
-                           "until [ -e said ]; do sleep 0.001; done']}",
+                self.play([ticks("n2", 5), f"{{fault: {fault}, id: link, {keys}}}", SAY_FAREWELL,
                            f"{{target: n1, fault: {end}}}", *heal,
                            "wait_for: {event: {type: printed, by: n2, text: all_heard}}"],
                           environment=WITH_FAREWELLS)
@@ -301,6 +301,16 @@ class Simulated(WitnessCase):
                        "mark: after_healed"])
             self.assertEqual(self.during("apart").ends, {})
             self.assertEqual(self.during("healed").ends[True], "EOF")
+
+    def test_the_last_words_of_a_server_are_lost_with_its_machine(self):
+        for end in "power_loss", "kill, machine: down":
+            with self.subTest(end):
+                self.play([ticks("n2", 5), "{fault: partition, id: cut, isolate: n1}", SAY_FAREWELL,
+                           f"{{target: n1, fault: {end}}}", "restart: n1", "heal: cut",
+                           "wait_for: {event: {type: printed, by: n2, text: all_heard}}"],
+                          environment=WITH_FAREWELLS)
+                self.assertEqual({one["result"] for one in self.reports if one["what"] == "heard"},
+                                 {"ECONNRESET"})
 
     @mark(tier="default")
     def test_a_wrong_clock_is_there_from_the_first_instruction(self):

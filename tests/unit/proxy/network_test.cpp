@@ -6,6 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include "proxy/wire/carriage.h"
+
 namespace proxy {
 namespace {
 
@@ -76,6 +78,26 @@ TEST_F(NetworkTest, only_a_machine_that_stays_up_resets_connections) {
   must(NodeUp{kN2, Incarnation{2}});
   must(NodeDown{kN2});
   EXPECT_TRUE(resets_for_a_packet().empty());
+}
+
+TEST_F(NetworkTest, the_remains_of_a_connection_outlive_its_process_but_not_its_machine) {
+  for (const Carriage carriage : {Carriage::remains, Carriage::retransmitted_remains}) {
+    const Address sender = carriage == Carriage::remains ? kN2 : Address{3};
+    const auto arrives = [&](Incarnation incarnation) {
+      Envelope packet{.src = sender, .src_incarnation = incarnation, .dst = kN1, .id = 1};
+      packet.ports = {.src = 40'000, .dst = 2380};
+      set_carriage(packet, carriage);
+      return !send(packet).dropped;
+    };
+    must(NodeDown{sender});
+    EXPECT_TRUE(arrives(Incarnation{1}));
+    must(KeepMachineUp{sender, /*is_up=*/false});
+    EXPECT_FALSE(arrives(Incarnation{1}));
+    must(NodeUp{sender, Incarnation{2}});
+    must(NodeDown{sender});
+    EXPECT_FALSE(arrives(Incarnation{1}));
+    EXPECT_TRUE(arrives(Incarnation{2}));
+  }
 }
 
 TEST_F(NetworkTest, a_message_without_a_fault_is_due_at_once) {
