@@ -82,8 +82,9 @@ export const pageTest = (name, body, options = {}) => test(name, async (context)
     async picture(file) {
       await page.mouse.move(0, 0);
       await page.waitForFunction(() => !document.querySelector("[aria-busy=true]"));
-      const {y, height} = await page.locator(".film, .plots, .runs").last().boundingBox();
-      const clip = {x: 0, y: 0, width: page.viewportSize().width, height: y + height + 11 + await page.evaluate(() => scrollY)};
+      // In one call, because a live page replaces the element between two.
+      const bottom = await page.evaluate(() => [...document.querySelectorAll(".film, .plots, .runs")].at(-1).getBoundingClientRect().bottom + scrollY);
+      const clip = {x: 0, y: 0, width: page.viewportSize().width, height: bottom + 11};
       await page.screenshot({path: `${pictures}/${file}.png`, fullPage: true, clip});
     },
   };
