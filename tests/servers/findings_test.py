@@ -4,7 +4,7 @@ import shutil
 import subprocess
 
 from kit import FAIL, PASS, ROOT, SQUALL, Case, mark, needs_namespaces
-from server_kit import HAS_OWN_ROOT, HERE, SERVERS, ClockCase, needs_debians_etcd
+from server_kit import HAS_OWN_ROOT, HERE, SERVERS, ClockCase, needs_debians_etcd, provide_consul
 
 # What squall says of each finding, so that another failure does not pass for it.
 SIGNS = {
@@ -53,6 +53,8 @@ class Shipped(ClockCase):
     """Has a case for each scenario in scenarios/servers that Debian's versions can run."""
 
     def play(self, path):
+        if path.parent.name == "consul":
+            provide_consul(self)
         kind = subprocess.run([SQUALL, "kinds", path.parent.name], text=True,
                               stdout=subprocess.PIPE).stdout
         if "not here" in kind:

@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """The base classes and small servers that the tests of this folder share."""
+import fcntl
 import json
 import os
 import pathlib
 import re
 import shutil
 import subprocess
-import unittest
+import unittest.mock
 
 from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces
 
@@ -110,6 +111,21 @@ HAS_OWN_ROOT = " / " in pathlib.Path("/proc/self/mounts").read_text()
 
 def needs_own_root(case):
     return unittest.skipUnless(HAS_OWN_ROOT, "a chroot gives a node no root or host names")(case)
+
+
+def provide_consul(case):
+    """Puts it on the PATH of this test. Debian has no package, so it comes from conda-forge."""
+    prefix = pathlib.Path(SQUALL).parents[1] / "consul"
+    path = f"{os.environ['PATH']}:{prefix}/bin"
+    case.enterContext(unittest.mock.patch.dict(os.environ, PATH=path))
+    with open(f"{prefix}.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # another test may be installing it
+        if shutil.which("consul"):
+            return
+        if not shutil.which("micromamba"):
+            case.skipTest("Debian has no Consul, and micromamba is not installed")
+        subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", prefix,
+                        "--override-channels", "--channel", "conda-forge", "consul"], check=True)
 
 
 def needs_debians_etcd(case):

@@ -2,14 +2,12 @@
 """Raft's rules from the packets and fsyncs of packaged servers, with the examples of the manual."""
 import json
 import os
-import pathlib
 import re
 import shutil
 import subprocess
-import unittest.mock
 
 from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE, mark
-from server_kit import PYTHON, SERVERS, Operations
+from server_kit import PYTHON, SERVERS, Operations, provide_consul
 
 CHAPTER = (ROOT / "docs/wire.md").read_text()
 AIMED_STEPS = re.search(r"(?s)```yaml\n(- .*?)```", CHAPTER)[1]
@@ -210,14 +208,7 @@ class ExternalDecoder(WireCase):
 class Consul(WireCase):
     def setUp(self):
         super().setUp()
-        prefix = pathlib.Path(SQUALL).parents[1] / "consul"
-        path = f"{os.environ['PATH']}:{prefix}/bin"
-        self.enterContext(unittest.mock.patch.dict(os.environ, PATH=path))
-        if not shutil.which("consul"):
-            if not shutil.which("micromamba"):
-                self.skipTest("Debian has no Consul, and micromamba is not installed")
-            subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", prefix,
-                            "-c", "conda-forge", "consul"], check=True)
+        provide_consul(self)
 
     def test_messages_are_judged_and_aimed_at(self):
         self.passes_all("consul", "--simulate")
