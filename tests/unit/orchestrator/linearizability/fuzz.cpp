@@ -89,8 +89,11 @@ class KeyCase {
       std::vector<Operation> others_forgotten;
       for (std::size_t i = 0; i < places_.size(); ++i) {
         Operation operation = operations_[i];
-        const bool is_overwritten = operation.mutates() && operation.ret < before;
-        if (!is_overwritten && std::find(core.begin(), core.end(), places_[i]) == core.end()) {
+        const bool is_shown = std::ranges::contains(core, places_[i]);
+        const bool has_ended = operation.ret < before;
+        // A cas that was refused before that write cannot take effect after it either.
+        if (!is_shown && has_ended && !operation.mutates()) continue;
+        if (!is_shown && !has_ended) {
           operation.outcome = Outcome::unknown;
           operation.ret = kNever;
         }
