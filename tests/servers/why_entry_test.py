@@ -13,7 +13,7 @@ steps:
   - agree: {nodes: 3}
   - {fault: hold, src: n1, messages: [append_entries], entries: some}
   - put: {client: bob, key: x, at: n1, retry: false, may_fail: true, timeout: 50ms}
-  - {fault: kill, target: n1}
+  - {fault: kill, target: n1, machine: down}
   - heal: all
   - put: {client: cid, key: x}
 """
