@@ -8,6 +8,19 @@ from server_kit import needs_debians_etcd
 
 STOPS = "DESIGN=exit_on_error"
 ONE_FAILED_SYNC = "disk/restart_after_a_failed_sync"
+# The sync of a later entry would hide that the node has not written the first one again.
+IDLE_AFTER_A_FAILED_SYNC = """version: 1
+name: a follower acknowledges what its failed sync has left
+steps:
+  - agree: {nodes: 3}
+  - {fault: disk_error, id: failing, target: follower, calls: sync, nth: 1}
+  - agree: {nodes: 2, value_size: 10000}
+  - sleep: 500ms
+  - restart: all
+  - sleep: 1s
+  - {fault: power_loss, target: failing, restart_after: 0ms}
+  - agree: {nodes: 3}
+"""
 TWO_FAILED_SYNCS = """version: 1
 name: both followers build on a failed sync
 steps:
@@ -36,8 +49,8 @@ class FailedSync(designs_test.Designs):
                           if one.get("call") == "sync"], ["failed"])
 
     def test_a_node_that_goes_on_without_it_fails_too(self):
-        self.breaks("acknowledged_when_durable", f"{STOPS} BUG=trusts_the_cache,cuts_at_damage",
-                    ONE_FAILED_SYNC)
+        self.tells_apart(STOPS, "trusts_the_cache,cuts_at_damage", "acknowledged_when_durable",
+                         self.write("s.yaml", IDLE_AFTER_A_FAILED_SYNC))
 
     def test_a_majority_that_is_lost_for_good_fails(self):
         self.tells_apart(STOPS, "trusts_the_cache", "no_crash",
