@@ -191,7 +191,10 @@ std::optional<Excuse> Weaknesses::excuse_for(const Violation& violation) const {
 
 // Once the cluster has settled, what it still has is as safe as any later write.
 bool Weaknesses::has_outlived(const Violation& violation, const PermittedLoss& loss) const {
-  const bool was_read_since = violation.last_read_at > loss.deposed_until;
+  const bool was_read_since =
+      violation.last_read_on == raft::NodeId{}
+          ? violation.last_read_at > loss.deposed_until
+          : !loss.can_take({violation.last_read_at, violation.last_read_on});
   const bool was_committed_since =
       leaderships_ != nullptr && violation.acknowledged &&
       loss.cause == PermittedLoss::Cause::power_loss && incidents_.promises().survives_failover &&

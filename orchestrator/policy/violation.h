@@ -69,6 +69,7 @@ struct Violation {
   std::optional<raft::Time> acknowledged{};  // when `missing` was, if no other loss would do
   // A read that began then, and that cannot be stale, had what the wrong answer lacks.
   raft::Time last_read_at = raft::Time::min();
+  raft::NodeId last_read_on{};  // 0: it may have been a deposed leader
 };
 
 // How often a rule could have been broken.

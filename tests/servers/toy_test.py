@@ -121,6 +121,9 @@ class WeakerPromises(Cells):
         sample = draw.sample(cells, self.SAMPLE) + draw.sample(allowed, self.SAMPLE // 5)
         self.each(self.check, [(cell,) for cell in dict.fromkeys(sample)])
 
+    def test_a_failover_excuses_no_message_that_was_delivered_long_after_it(self):
+        self.check(matrix.Cell("queue_strands", "loses_at_failover", "partition", "long after"))
+
     def test_a_late_release_shows_a_release_that_ignores_its_owner(self):
         self.check(matrix.Cell("release_ignores_owner", None))
 

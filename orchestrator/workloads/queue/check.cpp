@@ -199,12 +199,18 @@ class QueueDecision {
     judged_[&rule] += message.deliveries.size() > 1 ? 0U : 1U;
     const Observation& latest = was_delivered ? message.deliveries.back() : message.known;
     const Call* last = queue_->final_fetches.back();
-    add(rule, message,
-        fmt::format("was last seen in {}, and got no ack. The queue was empty from {} until {}",
-                    shown(latest), record_.clock(empty_since_->ended.at),
-                    record_.clock(last->ended.at)),
-        {last, latest.call, message.publish, empty_since_}, message.publish)
-        .late = wait_between(*empty_since_, *last);
+    Violation& violation =
+        add(rule, message,
+            fmt::format("was last seen in {}, and got no ack. The queue was empty from {} until {}",
+                        shown(latest), record_.clock(empty_since_->ended.at),
+                        record_.clock(last->ended.at)),
+            {last, latest.call, message.publish, empty_since_}, message.publish);
+    violation.late = wait_between(*empty_since_, *last);
+    // A delivery shows that the message has survived the losses before it.
+    if (was_delivered && checks::can_rely_on(checks::on::kFreshFetches, terms_)) {
+      violation.last_read_at = latest.call->began.at;
+      violation.last_read_on = latest.call->node;
+    }
   }
 
   // A redelivery may be on its way already, so only a fetch that began later counts.
