@@ -21,9 +21,9 @@ bool is_cut_off(DropReason reason) {
          reason == DropReason::stale_incarnation;
 }
 
-// Whether the link is as good as cut for this packet, in either direction. A rule that leaves some
-// packets alone gets several chances to do so.
-bool is_cut_for(RuleSet& rules, const Envelope& packet, Time now) {
+// The rule by which the link is as good as cut for this packet, in either direction. A rule that
+// leaves some packets alone gets several chances to do so.
+std::optional<RuleSet::Touch> what_cuts(RuleSet& rules, const Envelope& packet, Time now) {
   constexpr int kTries = 8;
   constexpr Duration kDelayOfCut = std::chrono::milliseconds(250);
   const auto stops = [&](const RuleSet::Touch& touch) {
@@ -37,11 +37,18 @@ bool is_cut_for(RuleSet& rules, const Envelope& packet, Time now) {
   std::swap(back.src, back.dst);
   std::swap(back.ports.src, back.ports.dst);
   for (const Envelope& probe : {forth, back}) {
-    for (int tries = 1; std::ranges::any_of(rules.judge(probe, 1, now), stops); ++tries) {
-      if (tries == kTries) return true;
+    const bool is_forth = probe.src == packet.src;
+    for (int tries = 1;; ++tries) {
+      const std::vector<RuleSet::Touch>& touches = rules.judge(probe, 1, now);
+      const auto stop = std::ranges::find_if(touches, stops);
+      if (stop == touches.end()) break;
+      if (tries < kTries) continue;
+      RuleSet::Touch cut = *stop;
+      if (!is_forth) cut.effect.dropped.reset();  // it would not drop the packet itself
+      return cut;
     }
   }
-  return false;
+  return std::nullopt;
 }
 
 }  // namespace
@@ -67,8 +74,11 @@ Decision Network::on_message(const Envelope& envelope, std::uint64_t bytes, Time
     return decision;
   }
   const Carriage carriage = carriage_of(envelope);
-  if (carriage == Carriage::request_of_driver && is_cut_for(rules_for_drivers_, envelope, now)) {
-    break_connection(envelope);
+  const std::optional<RuleSet::Touch> cut = carriage == Carriage::request_of_driver
+                                                ? what_cuts(rules_for_drivers_, envelope, now)
+                                                : std::nullopt;
+  if (cut) break_connection(envelope);
+  if (cut && !cut->effect.dropped) {
     decision.dropped = DropReason::partition;  // it does not enter, so it is not counted
     return decision;
   }
@@ -80,6 +90,12 @@ Decision Network::on_message(const Envelope& envelope, std::uint64_t bytes, Time
     outcomes->in_flight.add(bytes);
   }
   ++in_flight_;
+  if (cut) {
+    decision.dropped = cut->effect.dropped;
+    rules_.count_effect(cut->rule);
+    drop(decision.flight, *decision.dropped, cut->rule, now);
+    return decision;
+  }
   const bool is_between_servers =
       carriage == Carriage::plain || carriage == Carriage::retransmitted_remains;
   if (!watches_.empty() && is_between_servers) show_to_watches(envelope, now);

@@ -202,6 +202,12 @@ std::string_view RuleSet::cut(const Envelope& envelope) {
   return first;
 }
 
+void RuleSet::count_effect(std::string_view id) {
+  Record& rule = *std::ranges::find(records_, id, &Record::id);
+  ++rule.matched;
+  ++rule.affected;
+}
+
 bool RuleSet::is_partitioned(Link link) {
   return std::ranges::any_of(candidates(link), [](const Candidate& candidate) {
     return std::holds_alternative<Partition>(candidate.rule->fault);

@@ -58,6 +58,8 @@ class RuleSet {
   // empty text. This counts a match only for partitions that began after the message entered; an
   // earlier one would have dropped it.
   std::string_view cut(const Envelope& envelope);
+  // Counts a message that the rule has affected without judge(). Precondition: the rule was added.
+  void count_effect(std::string_view id);
   // Whether a partition is in force on the link. It counts no match.
   bool is_partitioned(Link link);
 

@@ -2,7 +2,7 @@
 """Clients hang up, sit beside one node, and reach their servers through the network."""
 import json
 
-from kit import FAIL, PASS, USAGE, mark, needs_namespaces
+from kit import FAIL, PASS, UNKNOWN, USAGE, mark, needs_namespaces
 from server_kit import PYTHON, ToyCase
 
 # Its nodes share their files. With the plant, it dies of a client that has gone.
@@ -36,7 +36,7 @@ is_broken = "forgets" in sys.argv
 beacon = socket.socket(type=socket.SOCK_DGRAM)
 listener.settimeout(0.02)
 while True:
-    for peer in "n1", "n2", "n3":
+    for peer in () if "silent" in sys.argv else ("n1", "n2", "n3"):
         beacon.sendto(b"here", (peer, 7001))
     try:
         with listener.accept()[0] as link:
@@ -92,6 +92,12 @@ class RoamingClient(ToyCase):
     def test_a_broken_server_still_fails(self):
         self.play_under(FAIL, "partition, isolate: n1", "forgets")
         self.assertIn("linearizable", self.checks("fail"))
+
+    def test_a_fault_that_drops_only_its_packets_has_taken_effect(self):
+        for fault in "partition, isolate: n1", "loss, dst: n1, percent: 100":
+            with self.subTest(fault):
+                self.play_under(PASS, fault, "silent")
+        self.play_under(UNKNOWN, "delay, latency: 240ms", "silent")
 
     def test_it_stays_on_its_side_of_a_partition(self):
         self.play_under(PASS, "partition, isolate: n1",
