@@ -26,6 +26,7 @@ LAST_WORDS = [bytes(range(250)) * 400, b"goodbye"]
 PERIOD, TICKS_UNTIL_READY = 0.01, 40
 DURABLE = b"durable " * 64
 greeted_ports = set()
+is_ready = threading.Event()
 
 
 def report(what, **fields):
@@ -97,14 +98,14 @@ def exchange_datagrams():
 
     def send():
         sent = {"number": next(numbers), "date": time.time(),
-                "is_greeted": greeted_ports == {READ, UNREAD}}
+                "is_greeted": greeted_ports == {READ, UNREAD}, "is_ready": is_ready.is_set()}
         for address in PEERS.values():
             result_of(lambda: own.sendto(json.dumps(sent).encode(), (address, DATAGRAMS)))
 
     def receive():
         got = json.loads(own.recv(1000))
         report("datagram", number=got["number"], late=time.time() - got["date"],
-               is_greeted=got["is_greeted"])
+               is_greeted=got["is_greeted"], is_ready=got["is_ready"])
 
     again_and_again(send)
     again_and_again(receive, 0)
@@ -220,6 +221,7 @@ def main():
             if tick == TICKS_UNTIL_READY:
                 ready.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
                 ready.bind((ADDRESS, READY))
+                is_ready.set()
                 ready.listen()
 
 

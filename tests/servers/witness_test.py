@@ -188,6 +188,14 @@ class WitnessCase(Case):
     def between(self, first, last):
         return Seen([one for one in self.reports if first <= one["mono_us"] < last])
 
+    def while_starting(self, incarnation):
+        """What n1 has sent before it was ready counts however late n2 gets to report it."""
+        began, ready = (self.time_of(event, node="n1", inc=incarnation)
+                        for event in ("node_started", "node_ready"))
+        later = self.between(ready, self.time_of_mark("after_restarted")).reports
+        return Seen(self.between(began, ready).reports + [
+            one for one in later if one["node"] == "n2" and one.get("is_ready") is False])
+
     def during(self, name):
         return self.between(self.time_of_mark(name), self.time_of_mark(f"after_{name}"))
 
@@ -208,8 +216,7 @@ class WitnessCase(Case):
                    "heal: late"], **KEYS_OF_THE_KIND.get(fault, {}))
         seen = {name: self.during(name)
                 for name in ("before", "running", "restarted", "healed", "hit_while_starting")}
-        seen["starting"] = self.between(self.time_of("node_started", node="n1", inc=2),
-                                        self.time_of("node_ready", node="n1", inc=2))
+        seen["starting"] = self.while_starting(2)
         if self.flags and runs:  # in real time, the node may be ready before the fault begins
             seen["hit_while_starting"] = self.between(self.time_of_mark("hit_while_starting"),
                                                       self.time_of("node_ready", node="n1", inc=3))
@@ -218,7 +225,8 @@ class WitnessCase(Case):
                   "restarted": outlasts_process, "healed": False, "hit_while_starting": True}
         if not self.flags and fault in OF_A_BUSY_MACHINE:
             wanted = {state: shows for state, shows in wanted.items() if shows}
-        self.assertEqual({state: symptom(seen[state]) for state in wanted}, wanted)
+        self.assertEqual({state: symptom(seen[state]) for state in wanted}, wanted,
+                         {state: seen[state].numbers for state in wanted})
 
     def sudden(self, fault):
         keys, name_of_signal, ends, files = SUDDEN[fault]
