@@ -38,7 +38,7 @@ function(squall_test name)
   endif()
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE
-    squall_options ${arg_LIBRARIES} GTest::gmock GTest::gtest_main)
+    squall_options ${arg_LIBRARIES} GTest::gmock test_main)
   compile_test(${name} ${arg_OPTIMIZED})
   squall_gtest_cases(${name} "${arg_TIER}" "${arg_LOAD}")
 endfunction()
@@ -53,13 +53,16 @@ function(squall_test_objects name)
 endfunction()
 
 # The second defines the shared rules, so only a program that links their library can use it.
-set(gtest LIBRARIES GTest::gmock GTest::gtest_main HEADERS <gmock/gmock.h> <gtest/gtest.h>)
+set(gtest LIBRARIES GTest::gmock HEADERS <gmock/gmock.h> <gtest/gtest.h>)
 squall_pch(test_pch ${gtest})
 squall_pch(orchestrator_test_pch ${gtest} <orchestrator/checks/check.h>
   <orchestrator/engine/suite/suite.h> <orchestrator/run/runner.h>)
 foreach(pch test_pch orchestrator_test_pch)
   target_compile_options(${pch} PRIVATE ${SQUALL_TEST_OPTIMIZATION})
 endforeach()
+
+add_library(test_main STATIC tiers/test_main.cpp)
+target_link_libraries(test_main PRIVATE squall_options GTest::gmock)
 
 # Replaces operator new to count allocations.
 add_library(allocation_meter OBJECT unit/node/allocation_meter.cpp)

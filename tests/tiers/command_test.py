@@ -87,10 +87,14 @@ class Command(InBuild):
 
     def test_the_summary_groups_the_skips_by_cause(self):
         self.declare(a="echo SKIPPED: no Go; exit 77", c="echo SKIPPED: no jq; exit 77",
-                     b=r"printf 'b.cpp:7: Skipped\nno Go'; exit 77")
+                     b="seq 9999; echo SKIPPED: no Go; exit 77")
         self.ends(0)
         self.assertRegex(" ".join(self.said.split()),
                          "2 no Go [ab] [ab] 1 no jq c 0 passed, 0 failed, 3 skipped$")
+
+    def test_a_skip_without_a_cause_is_a_failure(self):
+        self.declare(one="exit 77")
+        self.ends(FAILED)
 
     def test_the_output_of_a_test_is_not_counted(self):
         self.declare(one="echo ' 2/2 Test #2: inner ....   Passed    0.01 sec'; false")

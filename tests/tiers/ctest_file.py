@@ -41,8 +41,7 @@ def in_one_process(tests: list[Test]) -> Iterator[Test]:
         cases = ":".join(test.gtest_case for test in members)
         command = [members[0].command[0], f"--gtest_filter={cases}", "--gtest_brief=1"]
         load = max((test.load for test in members), key=discovery.LOADS.index)
-        yield dataclasses.replace(members[0], name=program, command=command, load=load,
-                                  gtest_case="")
+        yield dataclasses.replace(members[0], name=program, command=command, load=load)
 
 
 def in_order(tests: list[Test], seed: int) -> list[Test]:
@@ -85,8 +84,6 @@ def entry(test: Test, settings: Settings) -> str:
         # ctest prefers a test that fits the free slots, so without a limit these would take all.
         lanes = len(os.sched_getaffinity(0)) + 1
         properties["RESOURCE_LOCK"] = f"waits_{zlib.crc32(test.name.encode()) % lanes}"
-    if test.gtest_case:
-        properties["SKIP_REGULAR_EXPRESSION"] = r"\[  SKIPPED \]"
     if test.after:
         properties["DEPENDS"] = test.after
     command = test.command

@@ -41,10 +41,11 @@ class Test:
                 raise SystemExit(f"{self.name}: '{value}' is none of {', '.join(known)}")
 
 
-def cached(find: Callable[[], list[Case]], inputs: list[Path], cache: Path) -> list[Case]:
+def cached(declared: Test, find: Callable[[], list[Case]], inputs: list[Path],
+           cache: Path) -> list[Case]:
     """The cases, or none if they cannot be listed. They are listed again when an input changes."""
     try:
-        key = [[str(path), path.stat().st_mtime_ns] for path in inputs]
+        key = [declared.command, [[str(path), path.stat().st_mtime_ns] for path in inputs]]
         if cache.exists() and (stored := json.loads(cache.read_text()))["key"] == key:
             return list(stored["cases"])
         cases = find()
@@ -96,7 +97,8 @@ def gtest_cases(program: Test, build: Path, cache: Path) -> Iterator[Test]:
     data = [folder for top in (TESTS.parent / "scenarios", TESTS / "scenarios", TESTS / "golden")
             for folder in sorted(top.glob("**"))]
     inputs = [Path(program.command[0]), *data]
-    for case, tier, load in cached(lambda: list_gtest_cases(program, build), inputs, cache):
+    cases = cached(program, lambda: list_gtest_cases(program, build), inputs, cache)
+    for case, tier, load in cases:
         yield dataclasses.replace(program, name=f"{program.name}.{case}", gtest_case=case,
                                   command=[*program.command, f"--gtest_filter={case}"],
                                   tier=tier or program.tier, load=load or program.load)
@@ -110,7 +112,7 @@ def python_cases(listing: Test, cache: Path) -> Iterator[Test]:
 
     sources = sorted(Path(listing.working_directory).rglob("*.py"))
     shipped = sorted((TESTS.parent / "scenarios").glob("**"))  # some have a case each
-    for case, tier, load in cached(find, [*sources, *shipped], cache):
+    for case, tier, load in cached(listing, find, [*sources, *shipped], cache):
         module, kind, method = case.split(".")
         name = [listing.name, module.removesuffix("_test"), kind, method.removeprefix("test_")]
         yield dataclasses.replace(listing, name=".".join(name), command=[*RUN_CASES, case],

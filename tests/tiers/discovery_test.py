@@ -23,6 +23,21 @@ class ThisBuild(unittest.TestCase):
         self.assertEqual(
             tier_of["random_runs_test.Seeds/RandomRuns.find_no_fault_in_a_correct_node/0"], "all")
 
+    def test_each_python_module_of_tests_is_declared(self):
+        tests = discovery.tests_of(pathlib.Path(SQUALL).parents[1])
+        declared = {ROOT / test.folder / f"{test.command[-1].partition('.')[0]}.py"
+                    for test in tests}
+        # .ci/run runs this one, since it needs the linters.
+        self.assertEqual(set(ROOT.glob("tests/*/*_test.py")) - declared,
+                         {ROOT / "tests/lint/planted_test.py"})
+
+    def test_a_googletest_program_exits_with_0_only_after_a_pass(self):
+        program = pathlib.Path(SQUALL).with_name("outcomes")
+        self.assertEqual({case: subprocess.run([program, f"--gtest_filter=Case.{case}"],
+                                               capture_output=True).returncode
+                          for case in ("passes", "skips", "fails", "exits", "DISABLED_off")},
+                         {"passes": 0, "skips": 77, "fails": 1, "exits": 1, "DISABLED_off": 1})
+
     def test_a_release_needs_each_part(self):
         def jobs(name):
             return yaml.safe_load((ROOT / ".github/workflows" / name).read_text())["jobs"]
@@ -79,6 +94,12 @@ class C(unittest.TestCase):
         self.test_skips()
         self.fail()
 """), {"p.m.C.passes": 0, "p.m.C.skips": 77, "p.m.C.fails": 1})
+
+    def test_a_module_that_is_declared_after_a_listing_is_found(self):
+        self.write("n_test.py", "import unittest\nclass N(unittest.TestCase):\n def test_n(_): 0")
+        self.cases_of("class M(unittest.TestCase):\n def test_m(_): 0")
+        self.assertEqual([test.name for test in self.discover("python", "m_test\tn_test")],
+                         ["p.m.M.m", "p.n.N.n"])
 
     def test_a_module_that_does_not_load_fails(self):
         self.assertEqual(self.exit_codes("import absent"), {"p": 1})

@@ -7,8 +7,8 @@ from collections import defaultdict
 from collections.abc import Iterator
 from xml.etree import ElementTree
 
-# A command or a Python case prints the first form, and GoogleTest the second.
-CAUSE = re.compile(r"(?m)^SKIPPED: (.+)$|^\S+:\d+: Skipped\n(.+)$")
+# Without this line, the exit code of a skip may be that of a program that has failed.
+CAUSE = re.compile(r"(?m)^SKIPPED: (.+)$")
 MAX_NAMES = 2
 LAST_LINES = 30
 
@@ -41,9 +41,8 @@ def read(report: ElementTree.Element, due: dict[str, float]) -> Results:
         ended.add(name)
         if case.get("status") == "run":
             results.passed += 1
-        elif how.startswith("SKIP_"):  # a test whose program is missing is listed as skipped too
-            stated = CAUSE.search(output)
-            results.skipped[name] = stated[1] or stated[2] if stated else "no cause was given"
+        elif how.startswith("SKIP_") and (stated := CAUSE.search(output)):
+            results.skipped[name] = stated[1]
         else:
             results.failed[name] = output
     results.left_out = sorted(due.keys() - ended)
@@ -66,7 +65,7 @@ def summary(results: Results, repeats_output: bool) -> Iterator[str]:
         yield "Skipped, by cause:"
         yield from skips_by_cause(results)
     if results.left_out:
-        yield f"The time ran out, so these {len(results.left_out)} tests were left out:"
+        yield f"The time ran out, so these were stopped or left out ({len(results.left_out)}):"
         yield from (f"  {name}" for name in results.left_out)
     for name, output in results.failed.items():
         yield f"Failed: {name}"

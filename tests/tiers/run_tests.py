@@ -52,7 +52,7 @@ class Runner:
         report.unlink(missing_ok=True)
         ctest = ["ctest", "--test-dir", str(self.build), *selection]
         words = ["--progress", "--output-on-failure", "--no-label-summary", "--output-junit",
-                 str(report), "--test-output-truncation", "middle"]
+                 str(report), "--test-output-truncation", "head"]
         if not any(word.startswith(("-j", "--parallel")) for word in self.user_words):
             # The extra slot lets a test in real time run beside those that use all cores.
             words.append(f"-j{usable_cores() * SLOTS_PER_CORE + 1}")
