@@ -93,8 +93,9 @@ class Command(InBuild):
                          "2 no Go [ab] [ab] 1 no jq c 0 passed, 0 failed, 3 skipped$")
 
     def test_a_skip_without_a_cause_is_a_failure(self):
-        self.declare(one="exit 77")
-        self.ends(FAILED)
+        self.declare(one="exit 77", blank="echo 'SKIPPED:  '; exit 77")
+        self.ends(FAILED, "-R", "one")
+        self.ends(FAILED, "-R", "blank")
 
     def test_the_output_of_a_test_is_not_counted(self):
         self.declare(one="echo ' 2/2 Test #2: inner ....   Passed    0.01 sec'; false")

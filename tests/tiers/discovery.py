@@ -68,7 +68,8 @@ def marks_in(source: Path) -> dict[str, tuple[str, str]]:
         if not mark or macro not in ("TEST", "TEST_F", "TEST_P", "INSTANTIATE_TEST_SUITE_P"):
             line = text.count("\n", 0, found.start()) + 1
             raise SystemExit(f"{source}:{line}: a mark has the form `// Tier: all. Load: waits.`, "
-                             "and stands directly above a test or an instantiation")
+                             "and stands directly above a TEST, TEST_F, TEST_P or "
+                             "INSTANTIATE_TEST_SUITE_P")
         separator = "." if macro.startswith("TEST") else "/"
         marks[first + separator + second] = (mark[1] or "", mark[2] or "")
     return marks

@@ -101,6 +101,14 @@ class C(unittest.TestCase):
         self.assertEqual([test.name for test in self.discover("python", "m_test\tn_test")],
                          ["p.m.M.m", "p.n.N.n"])
 
+    def test_a_case_that_does_not_come_to_its_end_fails(self):
+        self.assertEqual(self.exit_codes("""import os
+class C(unittest.TestCase):
+    def test_exits(self): os._exit(0)
+    async def test_waits(self): pass
+    def test_yields(self): yield
+"""), {"p.m.C.exits": 1, "p.m.C.waits": 1, "p.m.C.yields": 1})
+
     def test_a_module_that_does_not_load_fails(self):
         self.assertEqual(self.exit_codes("import absent"), {"p": 1})
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from xml.etree import ElementTree
 
 # Without this line, the exit code of a skip may be that of a program that has failed.
-CAUSE = re.compile(r"(?m)^SKIPPED: (.+)$")
+CAUSE = re.compile(r"(?m)^SKIPPED: +(\S.*)$")
 MAX_NAMES = 2
 LAST_LINES = 30
 
@@ -43,6 +43,8 @@ def read(report: ElementTree.Element, due: dict[str, float]) -> Results:
             results.passed += 1
         elif how.startswith("SKIP_") and (stated := CAUSE.search(output)):
             results.skipped[name] = stated[1]
+        elif how.startswith("SKIP_"):
+            results.failed[name] = f"{output}\nIt has skipped without a line `SKIPPED: the cause`."
         else:
             results.failed[name] = output
     results.left_out = sorted(due.keys() - ended)

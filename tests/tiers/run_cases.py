@@ -4,6 +4,7 @@
 Like `python3 -m unittest`, but exits with ctest's skip code if a case or a part of one is skipped.
 --list prints each case with its tier and its load.
 """
+import inspect
 import os
 import pathlib
 import sys
@@ -28,6 +29,20 @@ def mark_of(case: unittest.TestCase, key: str) -> str:
     return ""
 
 
+def never_runs(case: unittest.TestCase) -> bool:
+    """unittest would only create the coroutine or generator, and call that a pass."""
+    method = getattr(case, case.id().rpartition(".")[2])
+    is_awaited = isinstance(case, unittest.IsolatedAsyncioTestCase)
+    return (inspect.isgeneratorfunction(method) or inspect.isasyncgenfunction(method)
+            or (inspect.iscoroutinefunction(method) and not is_awaited))
+
+
+def fail_on_early_exit() -> None:
+    """A child that a case has forked may still exit as it likes."""
+    own, real_exit = os.getpid(), os._exit
+    setattr(os, "_exit", lambda code: real_exit(1 if os.getpid() == own else code))
+
+
 def main() -> int | str:
     sys.path[:1] = [os.getcwd(), str(pathlib.Path(__file__).resolve().parents[1] / "kinds")]
     loader = unittest.TestLoader()
@@ -39,6 +54,9 @@ def main() -> int | str:
         for name, case in {case.id(): case for case in cases_in(suite)}.items():
             print(name, mark_of(case, "tier"), mark_of(case, "load"), sep="\t")
         return 0
+    if idle := [case.id() for case in cases_in(suite) if never_runs(case)]:
+        return f"unittest does not run the body of a coroutine or generator: {', '.join(idle)}"
+    fail_on_early_exit()
     result = unittest.TextTestRunner(verbosity=2).run(suite)
     if not result.wasSuccessful():
         return 1

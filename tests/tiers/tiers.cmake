@@ -18,7 +18,7 @@ endfunction()
 #   squall_command_test(NAME word... [TIER tier] [LOAD load] [PART part] [AFTER test])
 function(squall_command_test name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "TIER;LOAD;PART;AFTER" "")
-  declare_tests(command ${name} ${CMAKE_CURRENT_BINARY_DIR} ${arg_UNPARSED_ARGUMENTS})
+  declare_tests(command ${name} ${CMAKE_CURRENT_BINARY_DIR} "${arg_UNPARSED_ARGUMENTS}")
 endfunction()
 
 # Adds each case of these Python modules or classes, by default of each *_test.py in this folder:
