@@ -244,7 +244,7 @@ std::vector<Operation> starting_at(std::vector<Operation> operations, std::size_
     const bool observes = operation.kind == Kind::read || operation.kind == Kind::cas;
     const bool is_earlier = operation.completed() && operation.ret < first.call;
     if (!is_earlier && (!observes || operation.call > first.ret)) continue;
-    if (is_earlier || !operation.mutates()) operation.kind = Kind::read;
+    if (is_earlier) operation.kind = Kind::read;
     operation = without_result(operation);
   }
   operations[write] = first;

@@ -15,6 +15,12 @@ void met_enough(const Tally& tally, std::uint64_t histories) {
     EXPECT_GT(some, histories / 20);
 }
 
+// In both, a refused cas could have written a value that the explanation is about.
+TEST(Fuzz, rare_histories_agree) {
+  for (const std::uint64_t seed : {1'003'844U, 146'033'955U})
+    EXPECT_EQ(fuzz(seed, 1, 10).not_linearizable, 1U) << seed;
+}
+
 // Tier: all.
 TEST(Fuzz, many_small_histories_agree) {
   met_enough(fuzz(1, 30'000, 7), 30'000);
