@@ -111,7 +111,7 @@ class ProgramLimits(ChangedRaft):
         blocks = '        if node.name == "n3":\n            time.sleep(1000)\n'
         scenario = self.changed((STEP_ENDS, blocks + STEP_ENDS))
         output = self.squall(HARNESS_ERROR, "run", "--simulate", scenario, "--repeat", 3,
-                             says="blocked for 10 s.* 0 of 1 passed")
+                             says="blocked for 10 s.* 0 of 3 passed, 2 not run")
         self.assertNotIn("spins", output)
 
     def test_shrinking_ends_although_one_run_takes_longer(self):
@@ -164,7 +164,8 @@ steps: [disconnect: n3, agree: {nodes: 2, times: 200}, {fault: kill, target: n1}
     def test_a_spinning_solution_ends_the_suite(self):
         spins = [("time.Sleep(20 * time.Millisecond)", "")]
         self.lab(HARNESS_ERROR, "run", spins, LAB, "--tag", "raft", "--simulate",
-                 says="processor time. It probably spins at .* 0 of 1 passed.* were left out")
+                 says="processor time. It probably spins at .* 0 of 28 passed, 27 not run"
+                      ".* were left out")
 
     def test_shrinking_keeps_a_deadlock_and_three_nodes(self):
         no_single = ("\tvotes := 0\n\trf.countVote(&votes)\n", "\tvotes := 1\n")
