@@ -58,8 +58,13 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 # in that mode does ccache notice a change of an embedded file.
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
+  # The compiler may be a script, as that of .ci/toolchain is. ccache would then take it for one
+  # whose precompiled headers depend on the times of files, and miss everything in a new checkout.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    set(compiler_for_ccache CCACHE_COMPILERTYPE=gcc "CCACHE_COMPILERCHECK=%compiler% -v")
+  endif()
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_DEPEND=1
-    ${allocator}
+    ${compiler_for_ccache} ${allocator}
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
 endif()
 add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
