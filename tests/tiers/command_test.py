@@ -128,6 +128,11 @@ class Parts(InBuild):
         self.interrupt("--part", "fuzz")
         self.assertEqual(self.ends(FAILED, "--part", "fuzz"), ["b"])
 
+    def test_a_skip_without_a_cause_still_fails_after_an_interruption(self):
+        self.declare("fuzz", a="exit 77", b=WAITS)
+        self.interrupt("--part", "fuzz")
+        self.assertEqual(self.ends(FAILED, "--part", "fuzz"), ["a", "b"])
+
     def test_an_edit_or_a_commit_starts_the_part_afresh(self):
         self.declare("fuzz", a="true", b=WAITS)
         for change in self.commit, lambda: self.write("source/new.cpp", ""):

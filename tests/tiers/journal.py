@@ -3,7 +3,7 @@
 import shutil
 from pathlib import Path
 
-GOOD_CODES = ("0", "77")
+PASSED, SKIPPED = "0", "77"
 
 
 class Journal:
@@ -27,14 +27,16 @@ class Journal:
         shutil.rmtree(self.folder, ignore_errors=True)
 
     def begin(self) -> dict[str, bool]:
-        """The tests that have ended in an interrupted run, and whether each did not fail."""
+        """The tests that have ended in an interrupted run, and whether each has passed.
+
+        A skipped test runs again, because only its output shows whether it had a cause."""
         if self.verdict() or not self.is_current():
             self.clear()
             self.folder.mkdir(parents=True)
             self.ends.touch()
             (self.folder / "source").write_text(self.source)
         notes = (line.partition(" ") for line in self.ends.read_text().splitlines())
-        return {test: code in GOOD_CODES for code, _, test in notes}
+        return {test: code == PASSED for code, _, test in notes if code != SKIPPED}
 
     def finish(self, has_passed: bool) -> None:
         self.verdict_file.write_text("passed" if has_passed else "failed")
