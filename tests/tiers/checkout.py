@@ -18,7 +18,8 @@ def git(*words: str) -> bytes:
 
 
 def commit_times() -> list[int]:
-    return [int(time) for time in git("log", "--first-parent", "--format=%ct").split()]
+    """The author dates, which a rebase keeps."""
+    return [int(time) for time in git("log", "--first-parent", "--format=%at").split()]
 
 
 def seed() -> int:

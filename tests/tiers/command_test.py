@@ -142,7 +142,7 @@ class Parts(InBuild):
 
     def test_a_slice_leaves_out_the_part_that_has_passed(self):
         for day in range(1, parts.SLICES.index(("tsan", "fuzz")) + 1):
-            self.variables["GIT_COMMITTER_DATE"] = f"2001-01-0{day}T12:00:00"
+            self.variables["GIT_AUTHOR_DATE"] = f"2001-01-0{day}T12:00:00"
             self.commit()
         self.declare("tsan", a="true")
         self.declare("fuzz", b=WAITS)
