@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# usage: run.sh asan|asan_on_processes|tsan|tsan_on_processes|fuzz BUILD_DIR
+# usage: run.sh asan|asan_on_processes|asan_units|tsan|tsan_on_processes|fuzz BUILD_DIR
 # `ctest --preset asan` and `ctest --preset tsan` run more tests than these.
 set -eu
 preset=${1%%_*}
@@ -17,9 +17,12 @@ tests() {
 }
 
 case $1 in
-  asan)
+  asan_units)
     build suite_programs
     tests -L quick
+    ;;
+  asan)
+    build squall
     folders='disks|history|kinds|page'
     tests -R "^(scenario\.simulated|soak\.default|golden\.(logs|commands)|$folders)" \
       -E '\.(lab|blackbox)/|surroundings|Play'

@@ -7,10 +7,10 @@ from discovery import Test
 
 # A hash of its name puts a test into one of these, so a new test moves no other.
 NUMBERED = ("1", "2", "3", "4", "5")
-# Each of these needs builds that no other part shares.
-NAMED = ("gallery", "asan", "tsan", "fuzz")
+# These need builds of their own.
+NAMED = ("gallery", "asan", "asan_units", "tsan", "fuzz")
 PARTS = ("default", *NUMBERED, *NAMED)
-# `asan` is too long for a slice.
+# The two parts under ASan are too long for a slice.
 SLICES = (*((part,) for part in NUMBERED), ("gallery",), ("tsan", "fuzz"))
 PAUSE_SECONDS = 3600
 
