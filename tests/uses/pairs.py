@@ -92,6 +92,10 @@ class Pairs:
                         self.met += len(tried.options.keys() - self.settled[name])
                         self.settle(name, tried.options)
                     return
+            # If the survey asks a question about this system, each further pair would be refused.
+            if not try_use(use, folder):
+                values.clear()
+                return
         self.refused.append(pair)
         self.settle(pair[0], pair[1:])
 
