@@ -37,6 +37,8 @@ REFUSALS = [
     Refusal(("scenario workload.rate", "scenario workload.value_size"), "no disk holds the logs",
             lambda use: use.options["scenario workload.rate"] * use.options[
                 "scenario workload.value_size"] > 10 ** 9),
+    Refusal(("scenario workload.private_keys",), "a seed may draw a workload that lacks this key",
+            lambda use: use.command == "soak" and use.system.family == "toy", False),
     Refusal(("--guided", "--vary"), "both choose what is mutated"),
     *(Refusal(("--upgrade-from", flag), "an upgrade has its own length and pace") for flag in PACE),
     Refusal(("--nodes", "scenario cluster.nodes"), "both give the size",
