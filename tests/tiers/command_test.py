@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """`squall test`, in a build directory with a few tests."""
+import ctypes
 import os
 import shutil
 import signal
@@ -73,6 +74,18 @@ class Command(InBuild):
         self.declare(one="trap '' TERM; setsid sleep 1h >alive & wait")
         for number in (signal.SIGTERM, signal.SIGKILL):
             self.interrupt(number=number)
+
+    def test_a_keeper_that_was_stopped_still_cleans_up(self):
+        # Below a subreaper, the kernel does not wake the stopped processes that lose their parent.
+        set_child_subreaper = 36
+        ctypes.CDLL(None).prctl(set_child_subreaper, 1, 0, 0, 0)
+        self.declare(one="exec sleep 1h >alive")
+        os.mkfifo(self.folder / "alive")
+        with self.start() as squall, open(self.folder / "alive") as held_by_the_test:
+            with open(f"/proc/{squall.pid}/task/{squall.pid}/children") as children:
+                os.kill(int(children.read()), signal.SIGSTOP)
+            squall.kill()
+            self.assertEqual(held_by_the_test.read(), "")
 
     def test_the_exit_code_is_that_of_ctest(self):
         self.declare(good="true", bad="false")

@@ -60,7 +60,7 @@ enum class Order : std::uint8_t { keep, terminate, quit, kill };
 
 // Waits for the next signal. A SIGTERM from sigqueue() has no limit of time. SIGRTMIN carries the
 // number of a signal for `program`, unless that is 0.
-Order next_order(const sigset_t& signals, unsigned grace_seconds, pid_t program = 0) {
+Order next_order(const sigset_t& signals, const KeeperPlan& plan, pid_t program = 0) {
   siginfo_t info{};
   const int signal = ::sigwaitinfo(&signals, &info);
   // A call that the supervisor traps fails with ENOSYS once squall is gone.
@@ -69,11 +69,13 @@ Order next_order(const sigset_t& signals, unsigned grace_seconds, pid_t program 
   switch (signal) {
     case SIGTERM:
       if (info.si_code == SI_QUEUE) return Order::terminate;
-      ::alarm(grace_seconds);
-      return grace_seconds > 0 ? Order::terminate : Order::kill;
+      ::alarm(plan.grace_seconds);
+      return plan.grace_seconds > 0 ? Order::terminate : Order::kill;
     case SIGQUIT:
       ::alarm(1);
       return Order::quit;
+    case SIGCONT:  // the signal for the death of the host, but anybody may send it
+      return ::getppid() == plan.host ? Order::keep : Order::kill;
     case SIGHUP:
     case SIGALRM:
       return Order::kill;
@@ -87,9 +89,9 @@ struct ProgramEnd {
   Order last_order = Order::keep;
 };
 
-ProgramEnd await_program(pid_t program, const sigset_t& signals, unsigned grace_seconds) {
+ProgramEnd await_program(pid_t program, const sigset_t& signals, const KeeperPlan& plan) {
   for (ProgramEnd end;;) {
-    const Order order = next_order(signals, grace_seconds, program);
+    const Order order = next_order(signals, plan, program);
     if (order == Order::terminate) ::kill(program, SIGTERM);
     if (order == Order::quit) ::kill(program, SIGQUIT);
     if (order == Order::kill) ::kill(program, SIGKILL);
@@ -131,7 +133,7 @@ void kill_children() {
 
 // A shell ends on SIGTERM without passing it on to the server that it has started. So each orphan
 // gets one SIGTERM of its own, and the rest of the time.
-void terminate_orphans(const sigset_t& signals, unsigned grace_seconds) {
+void terminate_orphans(const sigset_t& signals, const KeeperPlan& plan) {
   std::array<pid_t, kMaxTerminatedOrphans> told{};
   while (has_children()) {
     for_each_child([&told](pid_t child) {
@@ -139,7 +141,7 @@ void terminate_orphans(const sigset_t& signals, unsigned grace_seconds) {
           std::ranges::find_if(told, [child](pid_t one) { return one == child || one == 0; });
       if (place != told.end() && std::exchange(*place, child) == 0) ::kill(child, SIGTERM);
     });
-    if (next_order(signals, grace_seconds) == Order::kill) return;
+    if (next_order(signals, plan) == Order::kill) return;
   }
 }
 
@@ -147,26 +149,27 @@ void terminate_orphans(const sigset_t& signals, unsigned grace_seconds) {
 // program's stdout open and ends as the program did.
 [[noreturn]] void become_keeper(const KeeperPlan& plan) {
   const pid_t group = plan.has_own_group || !plan.keeper_name.empty() ? 0 : ::getpgrp();
+  // A pause of the node may still stop the keeper as it leaves the group. Only SIGCONT wakes it.
+  ::prctl(PR_SET_PDEATHSIG, SIGCONT);
   ::setpgid(0, 0);
   if (!plan.keeper_name.empty()) ::prctl(PR_SET_NAME, plan.keeper_name.c_str());
   sigset_t signals;
   ::sigemptyset(&signals);
-  for (const int signal : {SIGHUP, SIGTERM, SIGQUIT, SIGALRM, SIGCHLD, SIGRTMIN})
+  for (const int signal : {SIGHUP, SIGTERM, SIGQUIT, SIGALRM, SIGCHLD, SIGCONT, SIGRTMIN})
     ::sigaddset(&signals, signal);
   ::sigprocmask(SIG_BLOCK, &signals, nullptr);
   ::signal(SIGPIPE, SIG_IGN);  // the host may be gone
-  ::prctl(PR_SET_PDEATHSIG, SIGHUP);
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   if (::chdir(plan.folder) != 0) ::_exit(kNotExecuted);
   const pid_t program = ::getppid() == plan.host ? ::fork() : -1;
   if (program < 0) ::_exit(kNotExecuted);
   if (program == 0) become_program(plan, group);
 
-  const auto [status, last_order] = await_program(program, signals, plan.grace_seconds);
+  const auto [status, last_order] = await_program(program, signals, plan);
   if (has_children()) {
     [[maybe_unused]] const ssize_t written = ::write(kSurvivorsFd, "s", 1);
   }
-  if (last_order == Order::terminate) terminate_orphans(signals, plan.grace_seconds);
+  if (last_order == Order::terminate) terminate_orphans(signals, plan);
   while (has_children()) {
     kill_children();
     ::wait(nullptr);
