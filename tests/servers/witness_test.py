@@ -11,6 +11,7 @@ from kit import PASS, ROOT, UNKNOWN, WITH_OWN_MOUNTS, Case, mark, needs_mounts, 
 from server_kit import HERE, ONLY_CRASHES, PYTHON, needs_own_root
 
 WITNESS = HERE / "witness.py"
+PERIOD = 0.01  # of its ticks, in seconds
 
 
 class Seen:
@@ -55,6 +56,12 @@ def few_ticks(seen):
     return 3 * len(seen.of("n1", "tick", "took")) < len(seen.of("n2", "tick", "took"))
 
 
+def slow_ticks(seen):
+    """A slow node's host is slow too, and may report the ticks of a long time at once."""
+    took = seen.of("n1", "tick", "took")
+    return few_ticks(seen) or sum(took) > 3 * PERIOD * len(took)
+
+
 def disk_says(error):
     return lambda seen: all_of(seen.of("n1", "disk", "result"), error.__eq__)
 
@@ -79,7 +86,7 @@ LASTING = {
     "hold": ("src: n1", silence),
     "unreliable": ("src: n1", lambda seen: seen.numbers != sorted(seen.numbers) or gaps(seen)),
     "pause": ("target: n1", lambda seen: not seen.of("n1", "tick", "took")),
-    "slow": ("target: n1, cpu_percent: 10", few_ticks),
+    "slow": ("target: n1, cpu_percent: 10", slow_ticks),
     "clock": ("target: n1, jump: 1h", lambda seen: all_of(seen.lateness, lambda by: by < -3000)),
     "freeze_timers": ("target: n1", few_ticks),
     "resolver": ("target: n1, lookups: fail", no_address_at("n1")),
