@@ -25,6 +25,10 @@ class Contract(Case):
         self.squall(PASS, "logs")
         self.squall(PASS, "report")
 
+    def test_a_plain_node_gets_integers_from_the_probes_of_an_outage(self):
+        steps = "sleep: 300ms, {fault: pause, target: n1, duration: 2s}, sleep: 2500ms"
+        self.squall(PASS, "run", self.scenario(self.shell(SINGLE), steps))
+
     def test_a_cas_must_succeed_if_it_finds_its_value(self):
         load = "sleep: 1s", "workload: {type: cas, clients: 1, keys: 1}"
         self.squall(PASS, "run", self.scenario(self.shell(SINGLE), *load))

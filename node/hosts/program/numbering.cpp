@@ -16,11 +16,21 @@ constexpr std::uint64_t kKeysAbove = 2'000;
 constexpr std::uint64_t kWordsFrom = 9'000;
 constexpr std::uint64_t kStems = 10'000;
 constexpr std::array<std::string_view, 4> kStemWords{"probe", "final", "agree", "start"};
+// The texts around the number in the values and keys of orchestrator/run/service_probe.cpp.
+constexpr std::array<std::array<std::string_view, 2>, 2> kProbeForms{
+    {{"p", ""}, {"squall_probe_n", "_value"}}};
+constexpr std::uint64_t kProbesFrom = kWordsFrom + kStemWords.size();
 
 }  // namespace
 
 std::optional<std::uint64_t> number_of_name(std::string_view name) {
   if (name.empty()) return 0;
+  for (std::size_t form = 0; form < kProbeForms.size(); ++form) {
+    const std::string_view rest = name.substr(std::min(kProbeForms[form][0].size(), name.size()));
+    const std::uint64_t number =
+        kStems * squall::leading_number<std::uint64_t>(rest).value_or(0) + kProbesFrom + form;
+    if (name_of_number(number) == name) return number;
+  }
   const std::size_t dot = name.find('.');
   const auto word = std::find(kStemWords.begin(), kStemWords.end(), name.substr(0, dot));
   std::uint64_t number = word != kStemWords.end()
@@ -36,7 +46,11 @@ std::optional<std::uint64_t> number_of_name(std::string_view name) {
 std::string name_of_number(std::uint64_t number) {
   if (number == 0) return {};
   const std::uint64_t stem = number % kStems;
-  if (stem == 0 || stem >= kWordsFrom + kStemWords.size()) return fmt::to_string(number);
+  if (stem == 0 || stem >= kProbesFrom + kProbeForms.size()) return fmt::to_string(number);
+  if (stem >= kProbesFrom) {
+    const auto& [before, after] = kProbeForms[stem - kProbesFrom];
+    return fmt::format("{}{}{}", before, number / kStems, after);
+  }
   const std::string name = stem >= kWordsFrom  ? std::string(kStemWords[stem - kWordsFrom])
                            : stem > kKeysAbove ? fmt::format("k{}", stem - kKeysAbove)
                                                : fmt::format("c{}", stem);
