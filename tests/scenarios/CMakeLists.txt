@@ -41,6 +41,11 @@ endforeach()
 set(jobs 4)
 if(SQUALL_SANITIZE)
   set(jobs 1)
+  # A sanitized node may need longer than the usual election timeout for each of its large values.
+  set(large ${CMAKE_SOURCE_DIR}/scenarios/disk/sweep.yaml)
+  list(REMOVE_ITEM short_paths ${large})
+  scenario_test(scenario.processes.short_with_large_values TIER all LOAD busy
+    run ${large} --set "cluster.election_timeout={min: 2s, max: 4s}")
 endif()
 scenario_test(scenario.processes.sample LOAD busy run ${sample_paths} --jobs ${jobs})
 scenario_test(scenario.processes.short TIER all LOAD busy run ${short_paths} --jobs ${jobs})
