@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [default, "1", "2", "3", "4", "5", gallery, asan, asan_units, tsan, fuzz]
+        part: [default, "1", "2", "3", "4", "5", gallery, asan, asan_on_processes, asan_units, tsan, fuzz]
     runs-on: ubuntu-24.04
     container:
       image: debian:12

@@ -4,7 +4,7 @@ set(run ${CMAKE_CURRENT_SOURCE_DIR}/run.sh)
 foreach(part asan asan_units tsan fuzz)
   squall_command_test(sanitizers.${part} PART ${part} ${run} ${part} ${CMAKE_BINARY_DIR})
 endforeach()
-foreach(preset asan tsan)
-  squall_command_test(sanitizers.${preset}_on_processes PART ${preset} LOAD alone
-    AFTER sanitizers.${preset} ${run} ${preset}_on_processes ${CMAKE_BINARY_DIR})
-endforeach()
+squall_command_test(sanitizers.asan_on_processes PART asan_on_processes LOAD alone
+  ${run} asan_on_processes ${CMAKE_BINARY_DIR})
+squall_command_test(sanitizers.tsan_on_processes PART tsan LOAD alone AFTER sanitizers.tsan
+  ${run} tsan_on_processes ${CMAKE_BINARY_DIR})

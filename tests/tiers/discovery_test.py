@@ -52,7 +52,8 @@ class Slices(unittest.TestCase):
         for day, commits in zip(range(len(parts.SLICES)), [7, 1, 50, 14, 2, 21, 70, 3, 9]):
             times += [day * 86400 + 60 * commit for commit in range(commits)]
             seen += parts.slice_after(times)
-        self.assertCountEqual(seen, set(parts.PARTS) - {"default", "asan", "asan_units"})
+        self.assertCountEqual(seen, [part for part in parts.PARTS
+                                     if not part.startswith(("default", "asan"))])
 
 
 class Report(unittest.TestCase):

@@ -8,9 +8,9 @@ from discovery import Test
 # A hash of its name puts a test into one of these, so a new test moves no other.
 NUMBERED = ("1", "2", "3", "4", "5")
 # These need builds of their own.
-NAMED = ("gallery", "asan", "asan_units", "tsan", "fuzz")
+NAMED = ("gallery", "asan", "asan_on_processes", "asan_units", "tsan", "fuzz")
 PARTS = ("default", *NUMBERED, *NAMED)
-# The two parts under ASan are too long for a slice.
+# The parts under ASan are too long for a slice.
 SLICES = (*((part,) for part in NUMBERED), ("gallery",), ("tsan", "fuzz"))
 PAUSE_SECONDS = 3600
 
