@@ -26,7 +26,7 @@ LAST_WORDS = [bytes(range(250)) * 400, b"goodbye"]
 PERIOD, TICKS_UNTIL_READY = 0.01, 40
 DURABLE = b"durable " * 64
 greeted_ports = set()
-is_ready = threading.Event()
+has_used_disk, is_ready = threading.Event(), threading.Event()
 
 
 def report(what, **fields):
@@ -84,6 +84,7 @@ def use_disk():
     began = time.monotonic()
     result = result_of(lambda: (write("cache", b"c", False), write("log", b"l", True)))
     report("disk", result=result, took=time.monotonic() - began)
+    has_used_disk.set()
 
 
 def look_up():
@@ -213,6 +214,7 @@ def main():
         threading.Thread(target=exchange_farewells, args=[ways], daemon=True).start()
     if os.environ.get("LOOKUPS"):
         again_and_again(look_up, 5 * PERIOD)
+    has_used_disk.wait()  # so that the start has a report of it, however busy the real disk is
     with socket.socket() as ready:
         for tick in itertools.count():
             before = time.monotonic()

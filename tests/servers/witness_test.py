@@ -233,7 +233,8 @@ class WitnessCase(Case):
         if not self.flags and fault in OF_A_BUSY_MACHINE:
             wanted = {state: shows for state, shows in wanted.items() if shows}
         self.assertEqual({state: symptom(seen[state]) for state in wanted}, wanted,
-                         {state: seen[state].numbers for state in wanted})
+                         {state: [one for one in seen[state].reports if one["what"] != "tick"]
+                          for state in wanted if symptom(seen[state]) != wanted[state]})
 
     def sudden(self, fault):
         keys, name_of_signal, ends, files = SUDDEN[fault]
