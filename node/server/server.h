@@ -226,6 +226,7 @@ class Server final : public Node {
   Store store_;
   DigestChain chain_;
   std::uint64_t applied_digest_ = 0;  // the chained digest at the last applied index
+  raft::Index too_large_at_{};        // the last index at which the state did not fit a snapshot
   Evidence evidence_;
   raft::Term logged_term_;  // term and role after the last transition that was logged
   raft::Role logged_role_;

@@ -85,9 +85,12 @@ void Server::compact_if_due() {
   const Index newest = raft_.snapshot() ? raft_.snapshot()->index : Index{};
   if (applied <= newest) return;  // an installed snapshot is ahead until the store has loaded it
   if (settings_.snapshot_threshold == 0 || applied - newest < settings_.snapshot_threshold) return;
+  // Saving a state that is too large after each further entry would take quadratic time.
+  if (applied - too_large_at_ < settings_.snapshot_threshold) return;
   std::string data;
   append_u64(data, applied_digest_);
   data += store_.save();
+  if (data.size() > settings_.raft.max_snapshot_bytes) too_large_at_ = applied;
   run_raft(raft::Compact{applied, std::make_shared<const std::string>(std::move(data))},
            RequestCause{});
 }

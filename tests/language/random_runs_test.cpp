@@ -32,6 +32,12 @@ TEST(RareRuns, find_no_fault_in_a_correct_node) {
     EXPECT_EQ(run_random_scenario(seed), "");
 }
 
+// Its state is too large for a snapshot during 30,000 entries.
+// Tier: all.
+TEST(RareRuns, do_not_save_a_large_state_after_each_entry) {
+  EXPECT_EQ(run_random_scenario(21'993'596), "");
+}
+
 // Tier: all.
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomRuns, testing::Range<std::uint64_t>(0, kCases));
 
