@@ -30,7 +30,8 @@ has_used_disk, is_ready = threading.Event(), threading.Event()
 
 
 def report(what, **fields):
-    os.write(1, json.dumps({"what": what, **fields}).encode() + b"\n")
+    line = json.dumps({"what": what, "starts": not is_ready.is_set(), **fields})
+    os.write(1, line.encode() + b"\n")
 
 
 def result_of(call):

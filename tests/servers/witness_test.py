@@ -196,12 +196,13 @@ class WitnessCase(Case):
         return Seen([one for one in self.reports if first <= one["mono_us"] < last])
 
     def while_starting(self, incarnation):
-        """What n1 has sent before it was ready counts however late n2 gets to report it."""
+        """What n1 has done before it was ready counts however late a stalled host logs it."""
         began, ready = (self.time_of(event, node="n1", inc=incarnation)
                         for event in ("node_started", "node_ready"))
         later = self.between(ready, self.time_of_mark("after_restarted")).reports
         return Seen(self.between(began, ready).reports + [
-            one for one in later if one["node"] == "n2" and one.get("is_ready") is False])
+            one for one in later
+            if (one["starts"] if one["node"] == "n1" else one.get("is_ready") is False)])
 
     def during(self, name):
         return self.between(self.time_of_mark(name), self.time_of_mark(f"after_{name}"))
