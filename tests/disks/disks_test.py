@@ -183,7 +183,7 @@ class Servers(Case):
                     says="FAILED step 5: the servers write their data into their state folders")
 
     def test_verify_quotes_the_answers(self):
-        self.squall(FAIL, "kinds", "--verify", self.store("forgets"),
+        self.squall(FAIL, "kinds", "--verify", "--simulate", self.store("forgets"),
                     says='FAILED step 2.*put of "k1" on n. succeeds get of "k1" on n. succeeds, '
                          "no value")
 
