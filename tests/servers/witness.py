@@ -26,7 +26,7 @@ LAST_WORDS = [bytes(range(250)) * 400, b"goodbye"]
 PERIOD, TICKS_UNTIL_READY = 0.01, 40
 DURABLE = b"durable " * 64
 greeted_ports = set()
-has_used_disk, is_ready = threading.Event(), threading.Event()
+has_used_disk, has_looked_up, is_ready = threading.Event(), threading.Event(), threading.Event()
 
 
 def report(what, **fields):
@@ -89,8 +89,9 @@ def use_disk():
 
 
 def look_up():
-    for peer in PEERS:
-        report("lookup", result=result_of(lambda: socket.gethostbyname(peer)))
+    for peer in PEERS:  # as bytes, since a text makes Python import the large codec for IDNA
+        report("lookup", result=result_of(lambda: socket.gethostbyname(peer.encode())))
+    has_looked_up.set()
 
 
 def exchange_datagrams():
@@ -215,7 +216,9 @@ def main():
         threading.Thread(target=exchange_farewells, args=[ways], daemon=True).start()
     if os.environ.get("LOOKUPS"):
         again_and_again(look_up, 5 * PERIOD)
-    has_used_disk.wait()  # so that the start has a report of it, however busy the real disk is
+        has_looked_up.wait()
+    # The start must have a report of each activity, however long its first call takes.
+    has_used_disk.wait()
     with socket.socket() as ready:
         for tick in itertools.count():
             before = time.monotonic()
