@@ -122,6 +122,8 @@ var (
 	repliesRevive = newBug("57", "replies_revive")
 	// A snapshot of an older term replaces the values.
 	obeysOldSnapshot = newBug("58", "obeys_old_snapshot")
+	// A node refuses the writes whose entries it cuts off, although another node may commit them.
+	refusesCutWrites = newBug("59", "refuses_cut_writes")
 )
 
 var tracing = os.Getenv("TRACE") == "1"

@@ -21,24 +21,18 @@ import (
 type caller func(Message) (Message, error)
 
 func (n *Node) talkToPeers(l net.Listener) {
-	var newCaller func(address string) caller
 	serve := n.serveStreams
 	switch transport {
 	case "one_shot":
-		newCaller, serve = oneShotCaller, n.serveOneShots
+		n.dialer, serve = oneShotCaller, n.serveOneShots
 	case "http", "http_query":
-		newCaller, serve = httpCaller, n.serveHTTPPeers
+		n.dialer, serve = httpCaller, n.serveHTTPPeers
 	case "posts":
 		// A reply may find its way to a later process, and must not pass for that of another call.
 		n.calls = int(rand.Int63n(1 << 40))
-		newCaller, serve = postCaller, n.servePosts
+		n.dialer, serve = postCaller, n.servePosts
 	case "gob", "jsonrpc":
-		newCaller, serve = rpcCaller, n.serveRPC
-	}
-	for _, p := range n.peers {
-		if newCaller != nil {
-			p.caller = newCaller(forPeers.of(p.address))
-		}
+		n.dialer, serve = rpcCaller, n.serveRPC
 	}
 	go serve(l)
 }
@@ -47,15 +41,18 @@ func (n *Node) talkToPeers(l net.Listener) {
 // act on a failed call, even much later.
 func (n *Node) call(p *peer, m Message, done func(*Message)) {
 	n.dropStalledLink(p)
-	if p.link == nil && n.role == leader && time.Now().Before(p.retryAt) {
+	if p.hasLeft || p.link == nil && n.role == leader && time.Now().Before(p.retryAt) {
 		done(nil)
 		return
 	}
 	n.calls++
 	m.ID, m.From = n.calls, n.self
-	if p.caller == nil {
+	if n.dialer == nil {
 		n.sendOnLink(p, m, done)
 		return
+	}
+	if p.caller == nil {
+		p.caller = n.dialer(forPeers.of(p.address))
 	}
 	go func() {
 		reply, err := p.caller(m)

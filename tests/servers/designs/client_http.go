@@ -61,7 +61,7 @@ func (n *Node) serveHTTPClients(l net.Listener) {
 			sendJSON(w, http.StatusOK, object{"leader": result.Leader})
 		case c.Op == "get" && noLeaderStyle == "one_error" && result.Status != "ok":
 			sendJSON(w, http.StatusInternalServerError, object{"error": "failed"})
-		case c.Op == "get" && valueStyle == "counted" && result != refused && result.Status != "moved":
+		case c.Op == "get" && valueStyle == "counted" && result.Status != refused.Status && result.Status != "moved":
 			n.sendCounted(w, result)
 		case result.Status == "ok" && c.Op == "get":
 			sendValue(w, c.Key, result.Value)
@@ -80,9 +80,9 @@ func (n *Node) serveHTTPClients(l net.Listener) {
 		case result.Status == "moved":
 			http.Redirect(w, r, "http://"+forHTTP.of(result.Leader)+r.URL.RequestURI(),
 				http.StatusTemporaryRedirect)
-		case result == refused && noLeaderStyle == "404":
+		case result.Status == refused.Status && noLeaderStyle == "404":
 			sendJSON(w, http.StatusNotFound, object{"error": "no leader"})
-		case result == refused:
+		case result.Status == refused.Status:
 			sendJSON(w, http.StatusServiceUnavailable, object{"error": "no leader"})
 		default:
 			sendUnknown(w, c)

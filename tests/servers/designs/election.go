@@ -19,8 +19,13 @@ func (n *Node) electionLoop() {
 		n.Lock()
 		if isDue := n.role != leader && !time.Now().Before(n.deadline); isDue && n.leader != "" && noFailover.strikes() {
 			n.resetTimer()
+		} else if isDue && !n.mayCampaign() {
+			n.leader = ""
+			n.resetTimer()
+		} else if isDue && preVote {
+			n.campaign(asTrial)
 		} else if isDue {
-			n.campaign(preVote)
+			n.campaign(inEarnest)
 		}
 		wait := time.Until(n.deadline)
 		if n.role == leader || wait > electionMin {
@@ -51,9 +56,16 @@ func (n *Node) stepDown() {
 	n.ballot++
 }
 
+const (
+	asTrial = iota
+	inEarnest
+	byTransfer
+)
+
 // campaign asks for votes, or in a trial for pre-votes. A late vote finds another ballot.
-func (n *Node) campaign(trial bool) {
-	request := Message{Type: "PreVote", Term: n.term + 1,
+func (n *Node) campaign(how int) {
+	trial := how == asTrial
+	request := Message{Type: "PreVote", Term: n.term + 1, Transfer: how == byTransfer,
 		LastLogIndex: n.last(), LastLogTerm: n.termAt(n.last())}
 	if n.restarted && request.LastLogTerm > 0 && lostLastTerm.strikes() {
 		request.LastLogTerm = 0
@@ -79,12 +91,12 @@ func (n *Node) campaign(trial bool) {
 			return
 		}
 		if trial {
-			n.campaign(false)
+			n.campaign(inEarnest)
 		} else {
 			n.lead()
 		}
 	}
-	for _, p := range n.peers {
+	for _, p := range n.voters() {
 		voter := p.address
 		n.call(p, request, func(reply *Message) {
 			if reply == nil {
@@ -102,18 +114,28 @@ func (n *Node) campaign(trial bool) {
 			}
 		})
 	}
-	count(n.self)
+	if n.isVoter(n.self) {
+		count(n.self)
+	}
 }
 
 func (n *Node) onVote(m Message) bool {
 	lastTerm := n.termAt(n.last())
+	if len(n.log) == 0 && lastTerm > 0 && voterLosesSnapshotTerm.strikes() {
+		lastTerm = 0
+	}
 	upToDate := m.LastLogTerm > lastTerm || m.LastLogTerm == lastTerm && m.LastLogIndex >= n.last()
 	upToDate = upToDate || ignoresLogs.strikes()
 	hasLeader := n.role == leader || time.Since(n.heard) < electionMin
 	if m.Type == "PreVote" {
-		return m.Term > n.term && upToDate && !hasLeader
+		hasLeader = hasLeader || n.term > 0 && n.heardIn == n.term && neverForgetsLeader.strikes()
+		isGranted := m.Term > n.term && upToDate && !hasLeader
+		if isGranted && preVoteResetsTimer.strikes() {
+			n.resetTimer()
+		}
+		return isGranted
 	}
-	if sticky && hasLeader {
+	if sticky && hasLeader && !m.Transfer {
 		return false
 	}
 	n.seeTerm(m.Term)

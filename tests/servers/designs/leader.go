@@ -7,6 +7,7 @@ package main
 import (
 	"log"
 	"sort"
+	"strconv"
 	"time"
 )
 
@@ -14,6 +15,7 @@ func (n *Node) lead() {
 	log.Printf("leads term %d with last index %d", n.term, n.last())
 	n.role, n.leader, n.synced = leader, n.self, n.last()
 	n.ballot++
+	n.handover = handover{}
 	for _, p := range n.peers {
 		match := p.match
 		p.progress = progress{next: n.last() + 1, heard: time.Now()}
@@ -23,7 +25,10 @@ func (n *Node) lead() {
 		p.failures, p.retryAt = 0, time.Time{}
 	}
 	n.sendHeartbeats() // before the disk is touched, to stop other campaigns
-	if !noNoop {
+	if n.changeIsOpen() && undoesOpenChange.strikes() {
+		committed, _ := n.membersAsOf(n.commit)
+		n.propose(committed.command())
+	} else if !noNoop {
 		n.propose(Command{Op: "noop"})
 	}
 	go n.heartbeatLoop(n.term)
@@ -32,7 +37,7 @@ func (n *Node) lead() {
 func (n *Node) leads(term int) bool { return n.role == leader && n.term == term }
 
 func (n *Node) hearsQuorum() bool {
-	return n.majority(func(p *peer) bool { return time.Since(p.heard) < 2*electionMin })
+	return n.majority(func(p *peer) bool { return time.Since(p.heard) < 2*electionMin }) || n.staysAsOutsider()
 }
 
 func (n *Node) heartbeatLoop(term int) {
@@ -50,7 +55,17 @@ func (n *Node) heartbeatLoop(term int) {
 }
 
 func (n *Node) propose(c Command) {
-	n.appendOwn(c)
+	if n.isSoleVoter() && c.Key != "" && soleVoterAnswersFirst.strikes() {
+		n.store(n.last()+1, Entry{n.term, c})
+		n.synced = n.last()
+		n.flushSoon()
+	} else {
+		n.appendOwn(c)
+	}
+	if c.Op == "members" && len(n.voters()) == 0 && len(n.formerMembers.those(voter)) > 1 &&
+		noRecountAfterRemoval.strikes() {
+		return
+	}
 	n.replicateAll()
 }
 
@@ -100,6 +115,10 @@ func (n *Node) ask(p *peer, m Message, done func(*Message)) {
 			}
 		}
 		done(reply)
+		if n.leads(m.Term) {
+			n.promoteIfCaughtUp(p)
+			n.handOverIfCaughtUp(p)
+		}
 		n.serveReads()
 	})
 }
@@ -128,11 +147,14 @@ func (n *Node) replicate(p *peer) (sent bool) {
 	if parallelFsync {
 		end = n.last()
 	}
-	isDown := p.failures > 0 // it gets only heartbeats
+	isDown := p.failures > 0 || p.hasLeft // it gets only heartbeats
 	if p.inFlight >= window || p.next > end || isDown {
 		return false
 	}
 	if n.last() == n.snapshot.Index && emptyLogSendsNothing.strikes() {
+		return false
+	}
+	if p.next <= n.snapshot.Index && n.snapshot.Data == nil {
 		return false
 	}
 	p.inFlight++
@@ -152,6 +174,9 @@ func (n *Node) replicate(p *peer) (sent bool) {
 func (n *Node) sendAppend(p *peer, prev, count int) {
 	m := Message{Type: "AppendEntries", PrevLogIndex: prev, PrevLogTerm: n.termAt(prev),
 		LeaderCommit: n.commit}
+	if prev > n.snapshot.Index && n.log[n.slot(prev)].Command.ID != "" && idForIndex.strikes() {
+		m.PrevLogIndex, _ = strconv.Atoi(n.log[n.slot(prev)].Command.ID)
+	}
 	for _, entry := range n.log[n.slot(prev+1):][:count] {
 		m.Entries = append(m.Entries, onTheWire(entry))
 	}
@@ -228,11 +253,14 @@ func (n *Node) matched(p *peer, index int) {
 
 // held is the last index that a quorum has, if the leader has own.
 func (n *Node) held(own int) int {
-	matches := []int{own}
-	for _, p := range n.peers {
+	matches := []int{own}[:n.ownVote()]
+	for _, p := range n.voters() {
 		matches = append(matches, p.match)
 	}
 	sort.Ints(matches)
+	if len(matches)%2 == 0 && halfCommits.strikes() {
+		return min(matches[len(matches)/2], n.last())
+	}
 	return min(matches[len(matches)-n.quorum()], n.last())
 }
 
@@ -244,8 +272,12 @@ func (n *Node) advanceCommit() {
 	if !n.hearsQuorum() && commitsAlone.strikes() {
 		index = n.last()
 	}
+	if n.commit < index && index < n.last() && commitsOnlyLast.strikes() {
+		return
+	}
 	if n.termAt(index) == n.term {
 		n.commitTo(index)
 		n.serveReads()
+		n.resignIfRemoved()
 	}
 }

@@ -18,12 +18,18 @@ import (
 )
 
 var threshold = flag.Int("snapshot-threshold", 50, "entries between two snapshots")
+var isOutsider = flag.Bool("outsider", false, "wait until a leader adds this node")
 
 func main() {
 	self := flag.String("address", "127.0.0.1", "this node")
 	peers := flag.String("peers", "", "the other nodes")
 	number := flag.Int("number", -1, "this node, in place of both")
 	flag.Parse()
+	if flag.Arg(0) == "driver" {
+		runtime.GOMAXPROCS(1)
+		runDriver()
+		return
+	}
 	others := split(*peers)
 	if onLoopback || hasNames {
 		*self, others = builtInCluster(*number)

@@ -40,6 +40,8 @@ type Message struct {
 	Offset                              int
 	Data                                []byte
 	Done                                bool
+
+	Transfer bool // the leader has asked for this campaign
 }
 
 // What each call sends. gob also sends the names of these types.
@@ -47,6 +49,15 @@ type (
 	RequestVoteArgs struct {
 		From                            string
 		Term, LastLogIndex, LastLogTerm int
+	}
+	TransferVoteArgs struct {
+		From                            string
+		Term, LastLogIndex, LastLogTerm int
+		Transfer                        bool
+	}
+	TimeoutNowArgs struct {
+		From string
+		Term int
 	}
 	AppendEntriesArgs struct {
 		From                            string
@@ -82,8 +93,9 @@ type (
 		Term     int
 		VotedFor string
 	}
-	HeartbeatReply struct{ Term int }
-	ErrorReply     struct{ Error string }
+	HeartbeatReply  struct{ Term int }
+	TimeoutNowReply struct{ Term int }
+	ErrorReply      struct{ Error string }
 
 	// With the habit reject, a reply that says nothing says yes.
 	RequestVoteResponse struct {
@@ -108,6 +120,7 @@ var shapes = map[string][3]any{
 	"AppendEntries":   {AppendEntriesArgs{}, AppendEntriesReply{}, AppendEntriesResponse{}},
 	"InstallSnapshot": {InstallSnapshotArgs{}, InstallSnapshotReply{}, InstallSnapshotResponse{}},
 	"Heartbeat":       {HeartbeatArgs{}, HeartbeatReply{}, HeartbeatReply{}},
+	"TimeoutNow":      {TimeoutNowArgs{}, TimeoutNowReply{}, TimeoutNowReply{}},
 }
 
 func shapeOf(m Message) reflect.Type {
@@ -115,6 +128,8 @@ func shapeOf(m Message) reflect.Type {
 	switch {
 	case m.Error != "":
 		return reflect.TypeOf(ErrorReply{})
+	case m.Transfer:
+		return reflect.TypeOf(TransferVoteArgs{})
 	case call == m.Type:
 		return reflect.TypeOf(shapes[call][0])
 	case namesVote && call == "RequestVote":

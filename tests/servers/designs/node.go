@@ -33,6 +33,7 @@ type peer struct {
 	failures int    // in a row
 	settled  int    // no failure of a call up to this one is news
 	retryAt  time.Time
+	hasLeft  bool // it is no member any more, but replies may still come
 	progress
 }
 
@@ -52,6 +53,7 @@ type Node struct {
 	peers   []*peer
 	awaited []*peer // the first node's peers, until they join
 	calls   int
+	dialer  func(address string) caller // nil on a transport with one ordered connection
 	disk    disk
 
 	term     int
@@ -59,17 +61,26 @@ type Node struct {
 	snapshot Snapshot
 	log      []Entry // the entries after the snapshot
 
+	founders, snapshotMembers Members
+	members, formerMembers    Members // those of the last entry, and of the one before an open change
+	membersAt                 int
+	handover                  handover
+	termWithoutLease          int
+
 	role            int
 	leader          string
 	commit, applied int
 	synced          int // the leader's last durable entry
 	stored          int // a follower's
 	deadline, heard time.Time
+	heardIn         int       // the term of the last leader that it has heard
 	warmAt          time.Time // until then it answers its peers with errors
 	restarted       bool
 	ballot          int // counts campaigns, and the events that end one
 	votes           map[string]bool
 	incoming        Snapshot
+	isInstalling    bool
+	isStuck         bool // only through a bug
 	syncWanted      chan bool
 
 	values  map[string]string
@@ -81,9 +92,11 @@ type Node struct {
 func newNode(self string, peers []string) *Node {
 	n := &Node{self: self, values: map[string]string{}, waiters: map[int]waiter{},
 		syncWanted: make(chan bool, 1)}
-	for _, address := range peers {
-		n.peers = append(n.peers, &peer{address: address})
+	if hasMembers {
+		insist(syncFolder)
 	}
+	n.found(peers)
+	n.readMembers()
 	if !noDisk {
 		n.recover()
 	}
@@ -96,7 +109,7 @@ func newNode(self string, peers []string) *Node {
 	return n
 }
 
-func (n *Node) quorum() int        { return (len(n.peers)+1)/2 + 1 }
+func (n *Node) quorum() int        { return (len(n.voters())+n.ownVote())/2 + 1 }
 func (n *Node) last() int          { return n.snapshot.Index + len(n.log) }
 func (n *Node) slot(index int) int { return index - n.snapshot.Index - 1 }
 
@@ -111,9 +124,16 @@ func (n *Node) termAt(index int) int {
 	return n.log[n.slot(index)].Term
 }
 
+func (n *Node) ownVote() int {
+	if n.isVoter(n.self) {
+		return 1
+	}
+	return 0
+}
+
 func (n *Node) majority(agrees func(*peer) bool) bool {
-	count := 1
-	for _, p := range n.peers {
+	count := n.ownVote()
+	for _, p := range n.voters() {
 		if agrees(p) {
 			count++
 		}
@@ -128,6 +148,9 @@ func (n *Node) onRequest(m Message) (reply Message) {
 	switch {
 	case time.Now().Before(n.warmAt):
 		reply.Error = "warming up"
+	case (m.Type == "PreVote" && m.Term <= n.term || m.Type == "AppendEntries" && m.Term < n.term) &&
+		dropsLowerTerms.strikes():
+		reply.Error = "dropped"
 	case m.Type == "PreVote" || m.Type == "RequestVote":
 		reply.VoteGranted = n.onVote(m)
 		reply.VotedFor, reply.DecidedAt, reply.DecidedIn = n.vote, n.commit, n.termAt(n.commit)
@@ -139,7 +162,7 @@ func (n *Node) onRequest(m Message) (reply Message) {
 			n.vote = ""
 		}
 		n.stepDown()
-		n.leader = m.From
+		n.leader, n.heardIn = m.From, m.Term
 		if votesLeader {
 			n.vote = m.From
 		}
@@ -150,6 +173,10 @@ func (n *Node) onRequest(m Message) (reply Message) {
 			reply = n.onSnapshot(m)
 		case "Heartbeat": // its commit index is at most what this node has acknowledged
 			n.commitTo(min(m.LeaderCommit, n.last()))
+		case "TimeoutNow":
+			if n.isVoter(n.self) {
+				n.campaign(byTransfer)
+			}
 		}
 		// After the sync, so that a slow disk does not use up the timeout.
 		defer func() { n.heard = time.Now(); n.resetTimer() }()

@@ -43,6 +43,8 @@ func asBody(query url.Values) []byte {
 		fields[name] = query.Get(name)
 		if number, err := strconv.Atoi(query.Get(name)); err == nil && name != "from" {
 			fields[name] = number
+		} else if query.Get(name) == "true" {
+			fields[name] = true
 		}
 	}
 	body, _ := json.Marshal(fields)

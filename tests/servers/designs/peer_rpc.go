@@ -51,6 +51,10 @@ func (r Raft[V, A, S]) Heartbeat(m Message, reply *HeartbeatReply) error {
 	return answer(r.node, "Heartbeat", m, reply)
 }
 
+func (r Raft[V, A, S]) TimeoutNow(m Message, reply *TimeoutNowReply) error {
+	return answer(r.node, "TimeoutNow", m, reply)
+}
+
 func (n *Node) serveRPC(l net.Listener) {
 	var service any = Raft[RequestVoteReply, AppendEntriesReply, InstallSnapshotReply]{n}
 	if namesRejects {

@@ -135,15 +135,19 @@ func (n *Node) sendOnLink(p *peer, m Message, done func(*Message)) {
 	l.queue <- m
 }
 
+func (l *link) close() {
+	close(l.queue)
+	if l.conn != nil {
+		l.conn.Close()
+	}
+}
+
 func (n *Node) hangUp(p *peer, l *link) {
 	if p.link != l {
 		return
 	}
 	p.link = nil
-	close(l.queue)
-	if l.conn != nil {
-		l.conn.Close()
-	}
+	l.close()
 	p.backOff()
 	for _, done := range l.pending {
 		done(nil)

@@ -6,6 +6,8 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
+	"hash/crc32"
 	"log"
 	"strings"
 	"time"
@@ -24,11 +26,16 @@ type Request struct {
 	Relayed bool `json:"relayed,omitempty"`
 }
 
-// Status is ok, missing, mismatch, not_leader or moved (both without effect), or unknown.
+// Status is ok, missing, mismatch, unchanged, not_leader or moved (both without effect), or unknown.
 type Result struct {
 	Status string `json:"status"`
 	Value  string `json:"value,omitempty"`
 	Leader string `json:"leader,omitempty"`
+
+	// Only a server with FEATURE=members tells these.
+	Term    int     `json:"term,omitempty"`
+	Members Members `json:"members,omitempty"`
+	Applied int     `json:"applied,omitempty"`
 }
 
 var refused, unknown = Result{Status: "not_leader"}, Result{Status: "unknown"}
@@ -55,7 +62,16 @@ func (n *Node) onClient(r Request, patience time.Duration) Result {
 		defer n.Unlock()
 		return n.execute(r.Command)
 	}
+	if r.Op == "replica" {
+		defer n.Unlock()
+		data, _ := json.Marshal(n.values)
+		return Result{Status: "ok", Applied: n.applied, Value: fmt.Sprint(crc32.ChecksumIEEE(data))}
+	}
 	known := n.leader
+	status := Result{Status: "ok", Leader: known}
+	if hasMembers {
+		status.Term, status.Members = n.term, n.members
+	}
 	if known == n.self && r.Op != "status" {
 		n.submit(r.Command, answer)
 	}
@@ -66,7 +82,7 @@ func (n *Node) onClient(r Request, patience time.Duration) Result {
 		time.Sleep(time.Hour)
 		return unknown
 	case r.Op == "status":
-		return Result{Status: "ok", Leader: known}
+		return status
 	case known == n.self:
 		timeout := time.NewTimer(patience)
 		defer timeout.Stop()
@@ -90,6 +106,22 @@ func (n *Node) onClient(r Request, patience time.Duration) Result {
 }
 
 func (n *Node) submit(c Command, answer chan Result) {
+	switch {
+	case c.Op == "transfer":
+		answer <- n.transfer(c.Key)
+	case c.Op == "change":
+		n.changeMembers(c.Key, c.Value, answer)
+	case c.Op != "get" && n.isHandingOver():
+		answer <- refused
+	case c.Op == "get" && n.staysAsOutsider():
+		answer <- n.execute(c)
+	case c.Op == "get" && n.termAt(n.commit) != n.term && dropsEarlyReads.strikes():
+	default:
+		n.submitToStore(c, answer)
+	}
+}
+
+func (n *Node) submitToStore(c Command, answer chan Result) {
 	if c.Op != "cas" && earlyReply.strikes() {
 		result := Result{Status: "ok"}
 		if c.Op == "get" {
@@ -106,7 +138,7 @@ func (n *Node) submit(c Command, answer chan Result) {
 		return
 	}
 	holdsLease := func(p *peer) bool { return time.Since(p.confirmed) < electionMin*2/3 }
-	if lease && n.termAt(n.commit) == n.term && n.majority(holdsLease) {
+	if lease && n.term != n.termWithoutLease && n.termAt(n.commit) == n.term && n.majority(holdsLease) {
 		answer <- n.execute(c)
 		return
 	}
@@ -138,7 +170,13 @@ func (n *Node) abandonClients() {
 	}
 	n.reads = nil
 	if len(n.waiters) > 0 && refusesOpenWrites.strikes() {
-		for index, w := range n.waiters {
+		n.refuseWritesFrom(0)
+	}
+}
+
+func (n *Node) refuseWritesFrom(first int) {
+	for index, w := range n.waiters {
+		if index >= first {
 			w.answer <- refused
 			delete(n.waiters, index)
 		}
@@ -146,7 +184,16 @@ func (n *Node) abandonClients() {
 }
 
 func (n *Node) commitTo(index int) {
-	n.commit = max(n.commit, index)
+	if n.isStuck {
+		return
+	}
+	if index > n.commit && commitAheadOfLog.strikes() {
+		replaceFile("commit", encode(index))
+	}
+	wasOpen := n.changeIsOpen()
+	if n.commit = max(n.commit, index); wasOpen && !n.changeIsOpen() {
+		n.readMembers()
+	}
 	for n.applied < n.commit {
 		n.applied++
 		entry := n.log[n.slot(n.applied)]
@@ -192,6 +239,8 @@ func (n *Node) executeAgain(c Command) Result {
 	switch {
 	case (c.Op == "get" || c.Op == "delete") && !found:
 		return Result{Status: "missing"}
+	case c.Op == "members":
+		n.values[membersKey] = c.Value
 	case c.Op == "delete":
 		delete(n.values, c.Key)
 	case c.Op == "get":

@@ -4,7 +4,8 @@
 A setup is a text such as 'DESIGN=pipeline,mmap PEERS=gob CLIENT=http'. switches.go, cluster.go and
 bugs.go have the variables of the server. Three more are the author's:
 
-  CLIENT    lines or http: the protocol that the kind's client uses
+  CLIENT    lines or http: the protocol that the kind's client uses. With FEATURE=members, the kind
+            has the server's driver instead
   SNAPSHOT  the entries between two snapshots
   KIND      no_status, no_cas, no_refused: the client leaves that out. states_missing: it repeats
             the default of `missing`. no_client: the author has only elections so far.
@@ -169,6 +170,17 @@ def with_setup(plain: dict[str, Any], setup: set[str]) -> dict[str, Any]:
     return plain
 
 
+def with_driver(plain: dict[str, Any], habits: set[str]) -> dict[str, Any]:
+    """The keys for FEATURE=members."""
+    del plain["client"]
+    plain["wire"].setdefault("ignore", []).append("*imeout*ow*eply")
+    return plain | {
+        "driver": [str(server()), "driver"], "join": [*plain["command"], "--outsider"],
+        "operations": ["read", "put", "cas"] + ["delete"] * ("deletes" in habits),
+        "serves": ["members", "learners", "transfer"], "stop_removed": True, "ignores": ["all"],
+        "evidence": ["leader", "terms", "replicas"]}
+
+
 def kind(setup: str) -> dict[str, Any]:
     """Each of its statements is true of the server without its bugs."""
     words = dict(word.split("=") for word in setup.split())
@@ -201,6 +213,8 @@ def kind(setup: str) -> dict[str, Any]:
         "promises": promises, "persists": "no_disk" not in design,
         "fixed": {"snapshot_threshold": threshold, "pre_vote": "pre_vote" in design},
         "time_scale": 7 if "slow_timers" in design or "short_deadline" in habits else 1}
+    if "members" in words.get("FEATURE", ""):
+        plain = with_driver(plain, kind_habits)
     if "no_client" in kind_habits:
         del plain["client"]
     return with_setup(plain, set(words.get("SETUP", "").split(",")))

@@ -35,11 +35,12 @@ type disk struct {
 	batch []record
 
 	sync.Mutex
-	file   *os.File
-	mapped []byte
-	size   int
-	buffer []byte
-	broken bool // the file must be replaced before anything counts as durable
+	segments segmentedLog // in place of raft.wal
+	file     *os.File
+	mapped   []byte
+	size     int
+	buffer   []byte
+	broken   bool // the file must be replaced before anything counts as durable
 }
 
 func encode(value any) []byte {
@@ -163,6 +164,10 @@ func (d *disk) write(batch []record) {
 	if len(batch) == 0 || d.broken || noDisk || noFiles.strikes() {
 		return
 	}
+	if hasSegments {
+		d.segments.write(batch)
+		return
+	}
 	var err error
 	line := encode(batch)
 	switch {
@@ -210,7 +215,13 @@ func (n *Node) saveState() {
 }
 
 func (n *Node) store(index int, entry Entry) {
+	if index <= n.last() && refusesCutWrites.strikes() {
+		n.refuseWritesFrom(index)
+	}
 	n.log, n.stored = append(n.log[:n.slot(index)], entry), min(n.stored, index-1)
+	if index <= n.membersAt || entry.Command.Op == "members" {
+		n.readMembers()
+	}
 	r := record{Index: index, Entry: &entry}
 	if saveCommit {
 		r.Commit = n.commit
@@ -282,6 +293,10 @@ func (n *Node) rewriteLog() {
 	d := &n.disk
 	d.Lock()
 	defer d.Unlock()
+	if hasSegments {
+		d.segments.keepOnly(n.snapshot, n.last())
+		return
+	}
 	batch := []record{{Index: n.snapshot.Index}}
 	if !stateFile {
 		batch[0].State = &d.state
@@ -314,8 +329,9 @@ func (n *Node) adopt(s Snapshot) {
 	if s.Index == n.snapshot.Index || n.termAt(s.Index) == s.Term {
 		rest = append(rest, n.log[n.slot(s.Index+1):]...)
 	}
-	n.snapshot, n.log = s, rest
+	n.snapshot, n.log, n.snapshotMembers = s, rest, n.appliedMembers()
 	n.stored = min(n.stored, n.last())
+	n.readMembers()
 }
 
 func (n *Node) compact(s Snapshot) {
@@ -326,9 +342,11 @@ func (n *Node) compact(s Snapshot) {
 	n.rewriteLog()
 }
 
-func (n *Node) recover() {
-	insist(syncFolder) // a rename of the previous process may not be durable yet
-	commit, torn := 0, false
+func (d *disk) load() (records []record) {
+	if hasSegments {
+		return d.segments.load()
+	}
+	torn := false
 	for number, line := range readLines("raft.wal") {
 		var batch []record
 		good := decode(line, &batch)
@@ -338,18 +356,24 @@ func (n *Node) recover() {
 		if good && torn || !good && number == 0 {
 			log.Fatal("raft.wal is corrupt")
 		}
-		torn = !good
-		for _, r := range batch {
-			if r.State != nil {
-				n.disk.state = *r.State
-			}
-			if r.Entry != nil {
-				n.log = append(n.log[:n.slot(r.Index)], *r.Entry)
-			} else if r.Index > 0 {
-				n.snapshot.Index = r.Index
-			}
-			commit = max(commit, r.Commit)
+		torn, records = !good, append(records, batch...)
+	}
+	return records
+}
+
+func (n *Node) recover() {
+	insist(syncFolder) // a rename of the previous process may not be durable yet
+	commit := 0
+	for _, r := range n.disk.load() {
+		if r.State != nil {
+			n.disk.state = *r.State
 		}
+		if r.Entry != nil {
+			n.log = append(n.log[:n.slot(r.Index)], *r.Entry)
+		} else if r.Index > 0 {
+			n.snapshot.Index = r.Index
+		}
+		commit = max(commit, r.Commit)
 	}
 	if recoversTemp {
 		finishRename("state")
@@ -362,14 +386,20 @@ func (n *Node) recover() {
 	if s.Index < n.snapshot.Index {
 		log.Fatalf("corrupt: the log starts after %d, and the snapshot ends at %d", n.snapshot.Index, s.Index)
 	}
-	n.adopt(s)
+	if s.Index > 0 && noSnapshotAfterRestart.strikes() {
+		s.Data = nil
+	}
 	n.term, n.vote, n.commit, n.applied = n.disk.state.Term, n.disk.state.Vote, s.Index, s.Index
+	n.adopt(s)
 	n.restarted = n.term > 0
 	if n.restarted && trustsTheCache.strikes() {
 		n.disk.file, _ = os.OpenFile("raft.wal", os.O_WRONLY|os.O_APPEND, 0)
 		n.stored = n.last()
 	} else {
 		n.rewriteLog() // drops a torn tail, and syncs what was only in the page cache
+	}
+	if commitAheadOfLog.planted && load("commit", &commit) {
+		n.isStuck = commit > n.last()
 	}
 	if n.last() > max(commit, s.Index) && restartAppliesAll.strikes() {
 		commit = n.last()

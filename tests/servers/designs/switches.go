@@ -25,11 +25,9 @@ var (
 	lease         = design("lease")          // thesis 6.4.1; needs clocks within 20 %
 	forward       = design("forward")        // a follower relays a request, once
 	redirect      = design("redirect")       // a follower names the leader; in HTTP, with a 307
-	stateFile     = design("state_file")     // term and vote by write, rename, sync of the folder
 	useDsync      = design("dsync")          // O_DSYNC in place of fsync
 	useMmap       = design("mmap")           // mmap and msync in place of write and fsync
 	chunks        = design("chunks")         // snapshots in pieces
-	exitOnError   = design("exit_on_error")  // exit on a disk error, instead of writing a new log
 	backoff       = design("backoff")        // exponential, up to 5 s, to a peer that is down
 	saveCommit    = design("save_commit")    // the log records the commit index
 	lazyTerm      = design("lazy_term")      // a new term is saved only before a vote or an ack
@@ -43,9 +41,21 @@ var (
 	// With state_file: no sync of the folder follows the rename, since a restart reads both names.
 	recoversTemp = design("recovers_temp")
 
+	// It saves its term and vote by a write, a rename and a sync of the folder.
+	stateFile = design("state_file") || hasSegments
+	// It exits on a disk error, instead of writing a new log.
+	exitOnError = design("exit_on_error") || hasSegments
+
 	sticky      = design("sticky") || lease // no vote while it hears a leader
 	checkQuorum = design("check_quorum") || sticky
 	slowTimers  = design("slow_timers") || shortDeadline // elections after 1 to 2 s
+)
+
+// FEATURE=a,b: what a mature library has beyond the paper's core.
+var (
+	hasMembers  = feature("members")  // learners, changes and transfers; it needs the no-op and a disk
+	hasSegments = feature("segments") // a log in many files, whatever dsync and mmap say
+	poolsLines  = feature("pool")     // a relay keeps its connections
 )
 
 // PEERS: the transport between the nodes. calls.go describes each.
@@ -99,8 +109,9 @@ func timers() (election, beat, call time.Duration) {
 
 var knownSwitches = map[string]bool{}
 
-func design(name string) bool { return listed("DESIGN", name) }
-func habit(name string) bool  { return listed("HABIT", name) }
+func design(name string) bool  { return listed("DESIGN", name) }
+func feature(name string) bool { return listed("FEATURE", name) }
+func habit(name string) bool   { return listed("HABIT", name) }
 
 func listed(variable, name string) bool {
 	knownSwitches[variable+"="+name] = true
@@ -120,7 +131,7 @@ func oneOf(variable string, choices ...string) string {
 
 // rejectUnknownSwitches keeps a misspelt name from testing the default.
 func rejectUnknownSwitches() {
-	for _, variable := range []string{"DESIGN", "PEERS", "BATCH", "HABIT", "LATE", "NO_LEADER", "VALUE", "SETUP", "BUG"} {
+	for _, variable := range []string{"DESIGN", "FEATURE", "PEERS", "BATCH", "HABIT", "LATE", "NO_LEADER", "VALUE", "SETUP", "BUG"} {
 		for _, name := range split(os.Getenv(variable)) {
 			if !knownSwitches[variable+"="+name] {
 				log.Fatalf("there is no %s=%s", variable, name)
