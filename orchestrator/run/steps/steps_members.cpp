@@ -9,6 +9,7 @@
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/time_scale.h"
 #include "proxy/wire/utf8.h"
 
 namespace run {
@@ -31,6 +32,7 @@ class LeaderRequest : public RunningStep {
       resolved_ = true;
       resolve(context);
     }
+    if ((accepted_ || no_change_left_) && is_under_way(context)) on_under_way(context);
     // A server may say that nothing is left to change before its status shows the change.
     const bool is_moot =
         no_change_left_ && !is_under_way(context) && (late || !is_view_behind(context));
@@ -117,6 +119,7 @@ class LeaderRequest : public RunningStep {
   virtual void on_unanswered(raft::NodeId /*leader*/, RunContext& /*context*/) {}
   virtual void on_leaderless(RunContext& /*context*/) {}
   virtual bool is_under_way(RunContext& /*context*/) const { return false; }
+  virtual void on_under_way(RunContext& /*context*/) {}
   virtual bool is_view_behind(const RunContext& /*context*/) const { return false; }
   virtual void on_done(RunContext& /*context*/) {}
   virtual node::ToNode request(std::uint64_t id) const = 0;
@@ -241,6 +244,9 @@ class RunningMembers final : public LeaderRequest {
            scenario::kind_of(context.scenario().cluster.settings).speaks.starts_once_added;
   }
 
+  // It becomes a voter only once it has caught up.
+  void on_under_way(RunContext& context) override { start_added(context); }
+
   void on_done(RunContext& context) override {
     const scenario::NodeKind& kind = scenario::kind_of(context.scenario().cluster.settings);
     if (kind.speaks.starts_once_added) start_added(context);
@@ -328,12 +334,21 @@ class RunningMembers final : public LeaderRequest {
   Nodes awaited_callers_;
 };
 
+// A server that ignores `election_timeout` keeps its own, however long the scenario's is.
+scenario::Duration longest_transfer(const scenario::Scenario& scenario) {
+  const scenario::Duration stated = scenario.cluster.settings.raft.election_timeout_max;
+  const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
+  if (has(kind, scenario::can::kElectionTimeout)) return stated;
+  const unsigned time_scale = kind.time_scale.value_or(scenario::kMaxTimeScale);
+  return std::min(stated, scenario::kUsualElectionTimeout * time_scale);
+}
+
 class RunningTransfer final : public LeaderRequest {
  public:
   // A leader aborts a transfer after an election timeout, so the step asks again after that time.
   RunningTransfer(const scenario::TransferStep& step, int number, RunContext& context)
-      : LeaderRequest(step.timeout, context.scenario().cluster.settings.raft.election_timeout_max,
-                      step.may_fail, needs_leader(step.to), context),
+      : LeaderRequest(step.timeout, longest_transfer(context.scenario()), step.may_fail,
+                      needs_leader(step.to), context),
         step_(step),
         number_(number),
         knows_terms_(!scenario::offers(context.scenario(), scenario::can::kLeader)) {}
