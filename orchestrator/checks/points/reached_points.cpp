@@ -13,12 +13,28 @@ void ReachedPoints::on_node(const evidence::NodeEvent& event) {
   if (const replay::wire::Step* step = run_.wire().step()) return on_step(*step);
   if (run_.offers(evidence::offer::kCauses))
     return transitions_.on_node(event, run_, groups_[nullptr].roles, reached_);
+  if (const auto* named = std::get_if<evidence::NamedMembers>(&event.detail))
+    return on_members(event, *named);
   // A leader resigns without a message, but its driver may say so.
   const bool resigns = std::holds_alternative<evidence::RoleChanged>(event.detail) &&
                        event.role != raft::Role::leader;
   if (!resigns && !std::holds_alternative<evidence::Started>(event.detail)) return;
   for (auto& [cluster, group] : groups_)
     group.roles.note(event.node, {event.at, group.roles.latest(event.node).term});
+}
+
+// A mapping cannot describe a change of members, but the drivers show its effect.
+void ReachedPoints::on_members(const evidence::NodeEvent& event,
+                               const evidence::NamedMembers& named) {
+  if (named.voters.empty() || run_.wire().is_built_in()) return;
+  if (run_.wire().is_forming(event.at) || !run_.incidents().circumstances().members_may_change)
+    return;
+  const replay::wire::NodeSet voters(named.voters.begin(), named.voters.end());
+  const bool is_first = voters == run_.wire().first_voters() && named.learners.empty();
+  if (!is_first && !std::ranges::contains(named_members_, named)) {
+    named_members_.push_back(named);
+    ++reached_[Point::members_change];
+  }
 }
 
 void ReachedPoints::on_fault(const evidence::FaultEvent& event) {

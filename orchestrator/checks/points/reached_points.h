@@ -49,6 +49,7 @@ class ReachedPoints {
   };
 
   void on_step(const replay::wire::Step& step);
+  void on_members(const evidence::NodeEvent& event, const evidence::NamedMembers& named);
   void count_cell(const replay::wire::Step& step, Group& group);
   void settle(raft::Time until);
 
@@ -58,6 +59,7 @@ class ReachedPoints {
   std::map<std::string, raft::Time> written_;  // by key: the start of its newest acknowledged write
   std::map<const replay::wire::Cluster*, Group> groups_;  // null: squall's own Raft
   TransitionPoints transitions_;
+  std::vector<evidence::NamedMembers> named_members_;  // each list once
   bool keeps_calls_open_ = false;  // the servers close no connection while they wait for a reply
 };
 

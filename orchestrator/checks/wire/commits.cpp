@@ -104,7 +104,8 @@ class Commits final : public QuorumAnswers {
     if (!step.wire.is_sent || !step.message.acknowledges() || held.term != step.message.term)
       return;
     const NodeSet pair{step.event.node, step.wire.peer};
-    if (replay::wire::share_of(pair, {run().wire().first_voters()}) == Share::majority)
+    if (run().wire().hides_changes(step) ||
+        replay::wire::share_of(pair, {run().wire().first_voters()}) == Share::majority)
       committed_by_pair_.of(step) = std::max(committed_by_pair_.of(step), held.index);
   }
 

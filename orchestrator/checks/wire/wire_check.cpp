@@ -252,6 +252,13 @@ void WireCheck::broke_without_quorum(const Rule& rule, const Step& step, const N
   const std::string whole =
       fmt::format("{} only {}. The voters were {}{}{}", deed, names_of(nodes),
                   fmt::join(voters, ", or else "), remark_on_half(share), further_sentences);
+  if (const replay::wire::MemberList* named = run().wire().named_voters(step)) {
+    more.push_back(named->where);
+    is_cleared = [this, own = *named, nodes, otherwise = std::move(is_cleared)] {
+      return (otherwise && otherwise()) ||
+             replay::wire::may_be_quorum_after(own, nodes, run().incidents().member_lists());
+    };
+  }
   if (is_cleared) {
     broke_unless(std::move(is_cleared), rule, step, whole, std::move(more));
     if (share != Share::minority) provisional_.back().with_half_of = &step.cluster;
@@ -266,8 +273,10 @@ void WireCheck::broke_without_quorum(const Rule& rule, const Step& step, const N
 }
 
 Share WireCheck::share_of(const NodeSet& nodes, const Step& step) const {
-  const bool may_have_lost_a_change = step.cluster.membership.has_changed_since_formed() &&
-                                      run().wire().may_have_forgotten(step.event.at);
+  const bool may_have_changed =
+      step.cluster.membership.has_changed_since_formed() || run().wire().hides_changes(step);
+  const bool may_have_lost_a_change =
+      may_have_changed && run().wire().may_have_forgotten(step.event.at);
   if (may_have_lost_a_change) return Share::unknown;
   return replay::wire::share_of(nodes, run().wire().configurations(step));
 }

@@ -61,7 +61,8 @@ void WireState::on_node(const evidence::NodeEvent& event) {
   if (wire->is_sent || !message.answers_leader() || message.success == false) return;
   const std::uint64_t may_commit = may_commit_after(*step_);
   member.may_be_committed = std::max(member.may_be_committed, may_commit);
-  if (!incidents_.circumstances().members_may_change) group.note_commit(message.term, may_commit);
+  if (!incidents_.circumstances().members_may_change || hides_changes(*step_))
+    group.note_commit(message.term, may_commit);
 }
 
 Cluster& WireState::group_of(raft::Time founded, const node::WireMessage& message) {
@@ -185,7 +186,7 @@ void WireState::note_in_cluster(Cluster& cluster, const Step& step) const {
   cluster.membership.on_committed(step.leading->log, step.leading->commit_index);
   // A sole voter commits changes without a message, and may then compact them.
   if (message.type == WireType::install_snapshot && message.voters.empty() &&
-      message.voter_ids.empty() &&
+      message.voter_ids.empty() && !hides_changes(step) &&
       share_of({step.event.node}, configurations(step)) == Share::majority)
     cluster.membership.on_unseen_changes(position_in(message).value_or(Position{}));
 }
@@ -210,13 +211,27 @@ std::uint64_t WireState::may_commit_after(const Step& acknowledgement) const {
 Configurations WireState::configurations(const Step& step) const {
   RAFT_ASSERT(step.leading != nullptr);
   const Membership& membership = step.cluster.membership;
-  const bool may_miss_changes =
-      !is_built_in_ && incidents_.circumstances().members_may_change && !membership.has_changes();
+  if (const MemberList* named = named_voters(step))
+    return {NodeSet(named->detail.voters.begin(), named->detail.voters.end())};
   const bool may_mistake_members =
       incidents_.circumstances().addresses_are_reused && membership.has_changed_since_formed();
-  if (step.server.is_blind || may_miss_changes || may_mistake_members) return {NodeSet{}};
+  if (step.server.is_blind || hides_changes(step) || may_mistake_members) return {NodeSet{}};
   return membership.possible(step.message.term,
                              std::max(step.leading->committed_before, step.commit_before));
+}
+
+bool WireState::hides_changes(const Step& step) const {
+  return !is_built_in_ && incidents_.circumstances().members_may_change &&
+         !step.cluster.membership.has_changes();
+}
+
+const MemberList* WireState::named_voters(const Step& step) const {
+  const bool may_be_of_other_members = !step.message.group.empty() || is_forming(step.event.at) ||
+                                       incidents_.circumstances().addresses_are_reused;
+  if (!hides_changes(step) || step.server.is_blind || may_be_of_other_members) return nullptr;
+  const raft::NodeId node = step.event.node;
+  if (!started_at_.contains(node)) return nullptr;
+  return list_named_by(node, {started_at_.at(node), step.event.at}, incidents_.member_lists());
 }
 
 bool WireState::has_first_voters(const Step& step) const {

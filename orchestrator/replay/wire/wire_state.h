@@ -38,6 +38,7 @@
 #include "orchestrator/replay/wire/leaderships.h"
 #include "orchestrator/replay/wire/membership.h"
 #include "orchestrator/replay/wire/milestones.h"
+#include "orchestrator/replay/wire/named_voters.h"
 #include "orchestrator/replay/wire/server.h"
 
 namespace replay::wire {
@@ -91,6 +92,10 @@ class WireState {
   bool has_synced() const { return has_synced_; }
   // Those that the leader of the step may have used for its message.
   Configurations configurations(const Step& step) const;
+  // Whether the members may change without any message that shows it.
+  bool hides_changes(const Step& step) const;
+  // The list from which configurations() then has the voters. Null if it has them from no list.
+  const MemberList* named_voters(const Step& step) const;
   // Until then the voters may differ from those of the scenario.
   bool is_forming(raft::Time at) const;
   // Whether the voters at this step are certainly first_voters().
