@@ -62,6 +62,9 @@ class ClusterView {
   void on_disk_error(raft::NodeId node) { of(node).met_disk_error = true; }
   void on_snapshot_chunk(raft::NodeId node, raft::Time now) { of(node).snapshot_chunk_at = now; }
   void on_slow_answer(raft::NodeId node, raft::Time now) { of(node).slow_answer_at = now; }
+  // A server has done what a frozen timer would have kept it from doing.
+  void on_frozen_timer_fired() { has_frozen_timer_fired_ = true; }
+  bool has_frozen_timer_fired() const { return has_frozen_timer_fired_; }
   // A follower whose timers are frozen has owed its leader an answer since then.
   void on_held_answer(raft::Time since, raft::Time now);
   // For how long any follower has done so. squall's slow clocks may have caused all of that time.
@@ -161,6 +164,7 @@ class ClusterView {
   std::set<std::uint64_t> seen_;
   std::vector<std::pair<raft::Time, raft::Time>> held_answers_;  // sorted, and without overlaps
   std::optional<proxy::Sums> network_totals_;
+  bool has_frozen_timer_fired_ = false;
 };
 
 }  // namespace run

@@ -5,6 +5,7 @@ version: 1
 name: lease on a slow clock
 description: The lease of n1 has ended by then, and n1 does not answer the read.
 tags: [reads, clock, partition]
+needs: [max_clock_drift]
 cluster: {nodes: 3, reads: lease, max_clock_drift: 45, election_timeout: {min: 500ms, max: 600ms}}
 steps:
   - elect: {node: n1, keep: true}

@@ -22,8 +22,11 @@ std::vector<proxy::Address> addresses(const Faults::Nodes& nodes) {
   return all;
 }
 
-// A server does all its work by its clock, so that cannot stand still.
-constexpr node::SetClock kClockOfFrozenServer{squall::Rate{100'000}};
+// A server does all its work by its clock, so that cannot stand still. One with leases keeps it.
+node::SetClock frozen_clock(const RunContext& run) {
+  constexpr node::SetClock kSlow{squall::Rate{100'000}};
+  return scenario::is_steered_by_clock(run.scenario()) ? kSlow : node::SetClock{};
+}
 
 Nodes except_for(Nodes nodes, const Nodes& healed) {
   std::erase_if(nodes, [&](raft::NodeId node) { return contains(healed, node); });
@@ -75,7 +78,7 @@ bool Faults::is_freeze_of_server(const node::MachineFault& fault) const {
 
 std::string Faults::conflict_with(const node::MachineFault& fault, raft::NodeId node,
                                   const std::string& replaced) const {
-  return machines_.conflict_with(is_freeze_of_server(fault) ? kClockOfFrozenServer : fault, node,
+  return machines_.conflict_with(is_freeze_of_server(fault) ? frozen_clock(run_) : fault, node,
                                  replaced);
 }
 
@@ -117,7 +120,7 @@ void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Durat
     fault.fault = node::SetClock::kName;
     fault.is_freeze = true;
     if (origin == MachineFaults::Origin::step) origin = MachineFaults::Origin::freeze;
-    fault.machine = kClockOfFrozenServer;
+    fault.machine = frozen_clock(run_);
   }
   if (!fault.process.empty()) return begin_for_process(std::move(fault), duration);
   if (fault.machine && std::holds_alternative<node::Pause>(*fault.machine)) {

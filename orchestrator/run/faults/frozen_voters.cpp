@@ -3,6 +3,7 @@
 
 #include "node/protocol/wire_message.h"
 #include "orchestrator/run/run_context.h"
+#include "orchestrator/scenario/kinds/raft_words.h"
 
 namespace run {
 namespace {
@@ -43,8 +44,39 @@ void let_lease_expire(raft::NodeId node, RunContext& context) {
 
 }  // namespace
 
+bool FrozenVoters::has_clocks(const RunContext& context) {
+  if (!has_clocks_) has_clocks_ = scenario::is_steered_by_clock(context.scenario());
+  return *has_clocks_;
+}
+
+void FrozenVoters::on_message_without_clock(raft::NodeId node, const node::WireSeen& seen,
+                                            RunContext& context) {
+  using enum node::WireType;
+  const node::WireMessage message{static_cast<node::WireType>(seen.type)};
+  Voter& voter = voters_[node];
+  if (message.type == timeout_now) voter.is_heir = !seen.is_sent;
+  if (seen.is_sent && message.replicates()) voter.is_heir = false;
+  const bool campaigns = seen.is_sent && (message.type == pre_vote || message.type == request_vote);
+  if (campaigns && context.faults().freezes(node)) context.view().on_frozen_timer_fired();
+}
+
+void FrozenVoters::update_without_clock(RunContext& context) {
+  for (auto& [node, voter] : voters_) {
+    const bool is_frozen = context.faults().freezes(node);
+    if (is_frozen && contains(context.view().leading(), node))
+      context.view().on_frozen_timer_fired();
+    if (is_frozen && !voter.is_heir) {
+      voter.is_muted = true;
+      mute(node, context);
+    } else if (std::exchange(voter.is_muted, false)) {
+      context.faults().heal(mute_of(node));
+    }
+  }
+}
+
 void FrozenVoters::on_message(raft::NodeId node, const node::WireSeen& seen, RunContext& context) {
   using enum node::WireType;
+  if (!has_clocks(context)) return on_message_without_clock(node, seen, context);
   const node::WireMessage message{static_cast<node::WireType>(seen.type)};
   const node::Status& status = context.view().at(node).status.value();
   Voter& voter = voters_[node];
@@ -92,6 +124,7 @@ void FrozenVoters::on_message(raft::NodeId node, const node::WireSeen& seen, Run
 }
 
 void FrozenVoters::update(RunContext& context) {
+  if (!voters_.empty() && !has_clocks(context)) return update_without_clock(context);
   for (auto& [node, voter] : voters_) {
     const NodeView& view = context.view().at(node);
     if (!view.up) voter.may_hold_lease = true;  // a server may begin with one

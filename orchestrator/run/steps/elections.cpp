@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/raft_words.h"
 
 namespace run {
 namespace {
@@ -31,7 +32,8 @@ void begin_until_healed(evidence::FaultStarted fault, RunContext& context) {
 //
 // Slowing the rivals down does not work: a server denies its vote until its own clock says that the
 // leader is gone. So their clocks run on, their requests are lost, and the node's clock runs fast.
-// No entry moves meanwhile, so the logs stay as the scenario has made them.
+// No entry moves meanwhile, so the logs stay as the scenario has made them. A server with leases
+// keeps its clock, and the election only takes longer.
 //
 // Without `wire`, no request can be picked out. The rivals are then cut off from each other, and in
 // every other round their leader from the node. Entries may move in the rounds between.
@@ -107,7 +109,7 @@ class ServerElection final : public RunningStep {
     if (is_first_try && may_transfer(context))
       return context.send(context.view().leader().value(),
                           node::TransferLeadership{context.new_id(), node_});
-    speed_up_clock(context);
+    if (scenario::is_steered_by_clock(context.scenario())) speed_up_clock(context);
     if (context.wire() != nullptr) return mute_rivals(context);
     separate_rivals(context);
   }

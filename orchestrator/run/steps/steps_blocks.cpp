@@ -16,6 +16,12 @@
 namespace run {
 namespace {
 
+// The run may have left the course that the scenario describes, through no fault of the servers.
+bool is_steered_loosely(const RunContext& context) {
+  return scenario::is_steered_by_status(context.scenario()) ||
+         context.view().has_frozen_timer_fired();
+}
+
 using Ended = std::optional<StepResult>;
 
 bool has_failed(const Ended& outcome) {
@@ -192,7 +198,7 @@ class Turn final : public Chain {
         result.about = Expectation::About::scenario;
       }
     }
-    if (!result.met && (step_.is_premise || scenario::is_steered_by_status(context.scenario())) &&
+    if (!result.met && (step_.is_premise || is_steered_loosely(context)) &&
         result.about != Expectation::About::safety && !std::exchange(result.is_premise, true)) {
       result.observed += "; the run did not reach this premise";
       result.is_unsupported = result.is_unsupported || step_.skips_if_unmet;

@@ -96,10 +96,7 @@ Advice roles(const NodeKind& kind) {
 }
 
 Advice steered_clocks(const NodeKind& kind) {
-  Advice all = kind.has_wire() || has(kind, can::kLeader) ? Advice{} : wire(kind);
-  if (!std::ranges::contains(kind.server().tolerated_clocks, "rate"))
-    all.lines.push_back(clock_rates(kind));
-  return all;
+  return has(kind, can::kLeader) ? just(clock_rates(kind)) : wire(kind);
 }
 
 Advice cas(const NodeKind& kind) {

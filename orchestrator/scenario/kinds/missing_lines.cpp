@@ -26,7 +26,8 @@ std::vector<MissingLine> missing_lines(const NodeKind& kind) {
                             "checks Raft's rules on its messages"});
   add_if(!can::lists(server.tolerated_clocks, "rate") && !server.reads_by_lease,
          {clocks, advice::clock_rates(kind), "if it has no leases",
-          "lets a scenario choose the leader"});
+          kind.has_wire() ? "lets a scenario hold a node's timers back"
+                          : "lets a scenario choose the leader"});
   add_if(kind.persists && !has(kind, can::kSnapshots),
          {snapshots, first_of(advice::snapshots), "if it takes a snapshot every N entries",
           "runs the scenarios with snapshots"});

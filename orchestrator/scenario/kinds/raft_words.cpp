@@ -19,6 +19,10 @@ bool speaks_of_raft(const Step* step) {
          std::ranges::any_of(conditions_of(*step), asks_about_raft);
 }
 
+bool tolerates_rates(const NodeKind* kind) {
+  return std::ranges::contains(kind->server().tolerated_clocks, "rate");
+}
+
 }  // namespace
 
 bool asks_about_raft(const Condition* condition) {
@@ -31,9 +35,12 @@ bool asks_about_raft(const Condition* condition) {
                       GaugeCondition, TermChangedCondition, CaughtUpCondition>(*condition);
 }
 
-bool has_timers_in_clock(const NodeKind& kind) {
-  return (kind.has_wire() || has(kind, can::kLeader)) &&
-         std::ranges::contains(kind.server().tolerated_clocks, "rate");
+bool has_steerable_timers(const NodeKind& kind) {
+  return kind.has_wire() || (has(kind, can::kLeader) && tolerates_rates(&kind));
+}
+
+bool is_steered_by_clock(const Scenario& scenario) {
+  return std::ranges::all_of(kinds_of(scenario), tolerates_rates);
 }
 
 bool controls_timers(const Step& step) {
@@ -50,7 +57,7 @@ bool is_steered_by_wire(const Scenario& scenario) {
 
 bool is_steered_by_status(const Scenario& scenario) {
   const NodeKind& kind = kind_of(scenario.cluster.settings);
-  return !kind.has_wire() && has_timers_in_clock(kind) &&
+  return !kind.has_wire() && has_steerable_timers(kind) &&
          std::ranges::any_of(all_steps(scenario.steps),
                              [](const Step* step) { return controls_timers(*step); });
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Scenarios that speak of Raft's roles, terms and entries. On an unmodified server these words are
-// answered from its decoded messages, and carried out through its clock and its driver.
+// answered from its decoded messages, and carried out through its clock, its connections and its
+// driver.
 #pragma once
 
 #include "orchestrator/scenario/scenario.h"
@@ -20,7 +21,9 @@ bool is_steered_by_status(const Scenario& scenario);
 bool has_premise(const Scenario& scenario);
 
 // Whether it is a server on which squall can carry out `elect` and `freeze_timers`.
-bool has_timers_in_clock(const NodeKind& kind);
+bool has_steerable_timers(const NodeKind& kind);
+// Whether squall may change the rates of the clocks for that. If not, it only loses messages.
+bool is_steered_by_clock(const Scenario& scenario);
 // Whether it is one of these two.
 bool controls_timers(const Step& step);
 

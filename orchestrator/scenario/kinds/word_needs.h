@@ -125,7 +125,7 @@ inline constexpr Capability kOwnAddresses{
     "has all its nodes on the loopback address"};
 inline constexpr Capability kElects{
     [](Kind k) {
-      return (k.speaks.takes_time && lists(k.serves, "elect")) || has_timers_in_clock(k);
+      return (k.speaks.takes_time && lists(k.serves, "elect")) || has_steerable_timers(k);
     },
     "may not vote while its timers are frozen", advice::steered_clocks};
 inline constexpr Capability kPersists{[](Kind k) { return k.persists; }, "persists nothing",
@@ -133,7 +133,7 @@ inline constexpr Capability kPersists{[](Kind k) { return k.persists; }, "persis
 inline constexpr Capability kOwnDisk{[](Kind k) { return k.program().has_disk; },
                                      "has no disk of its own"};
 inline constexpr Capability kFrozenTimers{
-    [](Kind k) { return k.speaks.takes_time || has_timers_in_clock(k); }, kOwnClock,
+    [](Kind k) { return k.speaks.takes_time || has_steerable_timers(k); }, kOwnClock,
     advice::steered_clocks};
 inline constexpr Capability kWrongClock{
     [](Kind k) { return k.speaks.takes_time || is_scheduled(k); }, kOwnClock};

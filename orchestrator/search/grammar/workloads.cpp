@@ -37,7 +37,7 @@ KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
                         .takes_requests = read->takes_requests()};
   features.is_broker = features.takes_requests && !has(*read, scenario::can::kRead);
   features.can_be_steered =
-      features.takes_requests && read->has_wire() && scenario::has_timers_in_clock(*read);
+      features.takes_requests && read->has_wire() && scenario::has_steerable_timers(*read);
   const bool needs_version = std::ranges::any_of(read->server().thresholds, [](const auto& one) {
     return !one.second.since.empty() || !one.second.before.empty();
   });
