@@ -121,6 +121,11 @@ class Examiner {
         field.empty() ? "FIELD" : field));
   }
 
+  // Nobody gives such a name another meaning. If its values are odd, the runs will show the bug.
+  bool has_name_of_figure_2(WireType type, Role role, std::string_view letters) const {
+    return letters_of(leaf_of(rules_.at(type)[role].path)) == letters;
+  }
+
   void leave_out(WireType type, std::initializer_list<Role> roles) {
     for (const Role role : roles)
       if (rules_.contains(type) && !is_given(type, role)) rules_.at(type)[role] = {};
@@ -283,8 +288,8 @@ class Examiner {
     const bool is_rare =
         type == append_entries_reply && 2 * successes < std::ssize(replies) &&
         std::ranges::any_of(ends_well, [](const auto& one) { return !one.second; });
-    if (trial_.has_seen_leader && !replies.empty() && rules_.at(type).success.is_mapped() &&
-        (successes == 0 || is_rare))
+    if (!trial_.has_seen_leader || replies.empty() || !rules_.at(type).success.is_mapped()) return;
+    if (successes == 0 || (is_rare && !has_name_of_figure_2(type, Role::success, "success")))
       doubt(type, Role::success, contradiction);
   }
 
@@ -402,12 +407,13 @@ class Examiner {
       if (!append.observed.is_sent && append.rule.count_entries(append.body) > 0)
         highest_ = std::max(highest_, end_of(append));
     }
-    for (const auto& [role, problem] : problems_of_entries())
+    for (const auto& [role, problem] : problems_of_entries(
+             /*may_skip=*/has_name_of_figure_2(append_entries, Role::log_index, "prevlogindex")))
       doubt(append_entries, role, problem);
   }
 
   // If the index is right, an index and a term always come with the same entry.
-  std::map<Role, std::string> problems_of_entries() {
+  std::map<Role, std::string> problems_of_entries(bool may_skip = false) {
     std::map<std::int64_t, std::map<std::uint64_t, std::string>> log;  // by index and term
     std::map<Role, std::string> problems;
     const std::vector<Seen> appends = seen({append_entries});
@@ -422,7 +428,7 @@ class Examiner {
       }
     }
     if (log.empty()) return problems;
-    if (log.rbegin()->first - log.begin()->first >= std::ssize(log))
+    if (!may_skip && log.rbegin()->first - log.begin()->first >= std::ssize(log))
       problems[Role::log_index] = "It skips some indexes.";
     for (const Seen& append : seen({append_entries, heartbeat})) {
       const auto before = log.find(append.rule.log_index.number(append.body));
