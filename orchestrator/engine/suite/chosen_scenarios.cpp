@@ -209,11 +209,14 @@ squall::Result<void> name_real_timeouts(std::vector<ScenarioFile>& files) {
 }
 
 // They test squall's own Raft, the labs' interface, or one particular server. So they are no part
-// of a server's suite, and no gap in it.
-void forget_foreign_scenarios(std::vector<SkippedScenario>& skipped, const RunOptions& options) {
-  std::erase_if(skipped, [&options](const SkippedScenario& one) {
+// of a server's suite, and no gap in it. But a kind that serves `members` expects all of those.
+void forget_foreign_scenarios(std::vector<SkippedScenario>& skipped, const scenario::NodeKind& kind,
+                              const RunOptions& options) {
+  std::erase_if(skipped, [&](const SkippedScenario& one) {
     const bool is_named = std::ranges::contains(options.paths, one.path);
-    return one.keys.empty() && !is_named && scenario::is_shipped(one.path);
+    const bool is_expected = fs::path(one.path).parent_path().filename() == "membership" &&
+                             has(kind, scenario::can::kMembers);
+    return one.keys.empty() && !is_named && !is_expected && scenario::is_shipped(one.path);
   });
 }
 
@@ -246,9 +249,10 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
     }
   }
   if (!errors.empty()) return squall::Error{std::move(errors)};
-  if (has_other_kind(options) && !files.empty() &&
-      scenario::kind_of(files.front().scenario.cluster.settings).speaks.is_binary())
-    forget_foreign_scenarios(skipped, options);
+  if (has_other_kind(options) && !files.empty()) {
+    const scenario::NodeKind& kind = scenario::kind_of(files.front().scenario.cluster.settings);
+    if (kind.speaks.is_binary()) forget_foreign_scenarios(skipped, kind, options);
+  }
   if (const auto named = name_real_timeouts(files); !named) return squall::Error{named.error()};
   for (const ScenarioFile& file : files) {
     prepare_kinds(file.scenario);

@@ -234,10 +234,10 @@ bool Sample::differs_from(const Sample& other) const {
 }
 
 std::vector<Repetitions> repetitions_among(const RunRecords& runs) {
-  std::map<std::pair<std::string, std::size_t>, Repetitions> groups;
+  std::map<std::tuple<std::string, std::size_t, std::string>, Repetitions> groups;
   for (const RunRecord& run : runs) {
     if (run.figures.is_skipped) continue;
-    const auto group = groups.try_emplace({run.path, run.variant},
+    const auto group = groups.try_emplace({run.path, run.variant, run.scenario},
                                           Repetitions{run.path, run.scenario, run.varied});
     add_run(run, group.first->second);
   }

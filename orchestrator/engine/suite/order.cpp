@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -108,6 +109,7 @@ Features declared_features(const ScenarioFile& file) {
 struct Waiting {
   ScenarioFile file;
   std::optional<PastRun> past{};
+  std::ptrdiff_t rank = 0;  // higher is earlier; 0 if it has not proven its worth
   double cost = 0;
   std::vector<std::pair<double*, double>> features{};  // the novelty of each, and its weight
 
@@ -131,11 +133,14 @@ double expected_cost(scenario::Scenario scenario) {
          cost_of_steps(scenario.steps, nodes);
 }
 
-void put_telling_first(std::vector<ScenarioFile>& files, const PastRunOf& past_run_of) {
+void put_telling_first(std::vector<ScenarioFile>& files, const PastRunOf& past_run_of,
+                       const std::vector<std::string>& proven) {
   std::list<Waiting> waiting;
   for (ScenarioFile& file : std::exchange(files, {})) {
     std::optional<PastRun> past = past_run_of(file);
-    waiting.push_back({std::move(file), std::move(past)});
+    const auto names_it = [&file](const std::string& end) { return file.path.ends_with(end); };
+    const std::ptrdiff_t rank = proven.end() - std::ranges::find_if(proven, names_it);
+    waiting.push_back({std::move(file), std::move(past), rank});
   }
   // Otherwise the few that ran before a --fail-fast would look better than all others.
   const bool is_measured =
@@ -154,7 +159,8 @@ void put_telling_first(std::vector<ScenarioFile>& files, const PastRunOf& past_r
   }
   while (!waiting.empty()) {
     const auto best = std::ranges::max_element(waiting, {}, [](const Waiting& one) {
-      return std::pair(one.has_failed(), one.has_failed() ? -one.cost : one.worth_per_cost());
+      return one.has_failed() ? std::tuple(true, std::ptrdiff_t{}, -one.cost)
+                              : std::tuple(false, one.rank, one.worth_per_cost());
     });
     // 1, 1/2, 1/3 and so on: a second way to a rule is still worth a try.
     for (const auto& [of_feature, weight] : best->features)

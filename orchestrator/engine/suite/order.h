@@ -23,9 +23,10 @@ using PastRunOf = std::function<std::optional<PastRun>(const ScenarioFile&)>;
 // Roughly proportional to the work of a run on a server; the unit is a second of an idle node.
 double expected_cost(scenario::Scenario scenario);
 
-// The scenarios that failed last time come first. Then the next one is always that which exercises
-// the most new things for its cost. Both are measured if every scenario has run before, and
-// otherwise read from the scenarios.
-void put_telling_first(std::vector<ScenarioFile>& files, const PastRunOf& past_run_of);
+// The scenarios that failed last time come first, and then those whose paths end as in `proven`, in
+// that order. Then the next one is always that which exercises the most new things for its cost.
+// Both are measured if every scenario has run before, and otherwise read from the scenarios.
+void put_telling_first(std::vector<ScenarioFile>& files, const PastRunOf& past_run_of,
+                       const std::vector<std::string>& proven = {});
 
 }  // namespace engine

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The runs of `squall run`: all files in rounds, each round with the next seed.
 #include <algorithm>
+#include <fstream>
 #include <functional>
+#include <iterator>
 #include <limits>
+#include <map>
+#include <numeric>
 #include <set>
 #include <utility>
 
@@ -15,6 +19,7 @@
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/suite/commands_again.h"
+#include "orchestrator/engine/suite/context_runs.h"
 #include "orchestrator/engine/suite/order.h"
 #include "orchestrator/engine/suite/past_runs.h"
 #include "orchestrator/engine/suite/service_meter.h"
@@ -24,6 +29,7 @@
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/why/why.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/raft_words.h"
 #include "orchestrator/scenario/kinds/unpromised.h"
@@ -213,14 +219,25 @@ class Rounds {
       : files_(std::move(files)),
         options_(options),
         style_(style),
-        has_several_(scenarios_among(files_) > 1) {}
+        has_several_(scenarios_among(files_) > 1 || std::ranges::any_of(files_, is_tour)),
+        planned_(options_.until_fail ? 0 : files_.size() * options_.repeat),
+        queue_(planned_) {}
 
-  SuiteResult run_all(std::size_t skipped) const {
-    Suite suite{std::bind_front(&Rounds::plan, this), std::bind_front(&Rounds::perform, this),
-                skipped, options_.until_fail ? 0 : files_.size() * options_.repeat};
+  SuiteResult run_all(std::size_t skipped) {
+    std::vector<double> costs;
+    costs.reserve(files_.size());
     for (const ScenarioFile& file : files_)
-      suite.costs.push_back(expected_cost(file.scenario));
-    if (plan(1) || options_.quiet || skipped > 0) return run_suite(suite, options_, style_);
+      costs.push_back(expected_cost(file.scenario));
+    const Suite suite{
+        .plan = std::bind_front(&Rounds::plan, this),
+        .perform = std::bind_front(&Rounds::perform, this),
+        .follow_up = std::bind_front(&Rounds::follow_up, this),
+        .cost = [&](std::uint64_t task) { return costs[run_of(task).planned % costs.size()]; },
+        .skipped = skipped,
+        .total = planned_,
+        .total_cost = std::reduce(costs.begin(), costs.end()) * options_.repeat};
+    if (planned_ != 1 || has_several_ || options_.quiet || skipped > 0)
+      return run_suite(suite, options_, style_);
     // A simulated library could end this process, even with exit code 0.
     const bool loads_library = options_.simulate && scenario::kinds_of(files_[0].scenario) !=
                                                         std::vector{&scenario::default_kind()};
@@ -229,27 +246,48 @@ class Rounds {
   }
 
  private:
-  std::optional<RunRecord> plan(std::uint64_t task) const {
-    const ScenarioFile& file = files_[task % files_.size()];
-    const std::uint64_t round = task / files_.size();
-    const std::uint64_t first = options_.seed.value_or(file.scenario.seed);
+  static bool is_tour(const ScenarioFile& file) { return is_disk_tour(file.scenario, file.path); }
+
+  RunQueue::Run run_of(std::uint64_t task) { return queue_.at(task).value(); }
+
+  std::size_t follow_up(std::uint64_t task, const RunRecord& run) {
+    if (run.disk_contexts.empty()) return 0;
+    seeds_of_tours_[run_of(task).planned] = run.seed;
+    return queue_.add(run_of(task).planned, run.variant, run.disk_contexts);
+  }
+
+  std::optional<RunRecord> plan(std::uint64_t task) {
+    const std::optional<RunQueue::Run> run = queue_.at(task);
+    if (!run) return std::nullopt;
+    const ScenarioFile& file = files_[run->planned % files_.size()];
+    const std::uint64_t round = run->planned / files_.size();
     // The last seed is followed by 0.
-    if (round >= options_.repeat && !options_.until_fail) return std::nullopt;
+    const std::uint64_t seed = run->power_loss ? seeds_of_tours_.at(run->planned)
+                                               : options_.seed.value_or(file.scenario.seed) + round;
     return RunRecord{.path = file.path,
-                     .scenario = file.scenario.name,
-                     .seed = first + round,
-                     .run_again = command_for(options_, file, first + round),
+                     .scenario = run->power_loss
+                                     ? name_with_power_loss(file.scenario.name, *run->power_loss)
+                                     : file.scenario.name,
+                     .seed = seed,
+                     .run_again = command_for(options_, file, seed),
                      .topic = topic_of(file.scenario.tags),
                      .variant = file.variant_number,
                      .varied = file.variant.varied};
   }
 
-  RunRecord perform(std::uint64_t task, RunProgress* progress) const {
+  RunRecord perform(std::uint64_t task, RunProgress* progress) {
     constexpr unsigned kMaxSeeds = 3;
-    const ScenarioFile& file = files_[task % files_.size()];
+    const RunQueue::Run run = run_of(task);
+    ScenarioFile file = files_[run.planned % files_.size()];
     RunRecord record = *plan(task);
+    if (run.power_loss) {
+      file.scenario = tour_with_power_loss(std::move(file.scenario), *run.power_loss);
+      file.scenario.log_disk = false;  // so it is no tour itself
+      return perform_seed(record, file, false, progress).value();
+    }
     // The command that repeats a run names one file and its seed, and must get that seed.
-    const bool may_retry = scenario::has_premise(file.scenario) && (!options_.seed || plan(1));
+    const bool may_retry =
+        scenario::has_premise(file.scenario) && (!options_.seed || planned_ != 1);
     for (unsigned tried = 1;; ++tried) {
       if (auto done = perform_seed(record, file, may_retry && tried < kMaxSeeds, progress))
         return *done;
@@ -270,6 +308,8 @@ class Rounds {
     how.surveys = options_.surveys;
     ServiceMeter meter;
     if (!record.varied.empty() || (options_.repeat > 1 && scenario.workload)) how.observer = &meter;
+    SweepPoints points(steps_of_tour(scenario));
+    if (is_tour(file)) how.observer = &points;
     report::ConsoleLog console(style_);
     const auto began = proxy::monotonic_now();
     const FinishedRun run = run_scenario(scenario, how, console);
@@ -293,6 +333,7 @@ class Rounds {
       if (!clue.identity.empty()) record.exceptions.push_back(clue.identity);
     record.figures.steps = scenario::all_steps(scenario.steps).size();
     record.system = run.result.system;
+    if (run.exit_code == kPass) record.disk_contexts = points.contexts();
     record.figures.shows_commits =
         run.result.numbers.committed > 0 || scenario::offers(scenario, scenario::can::kCommits);
     sort_points(run.result, scenario::terms_of(scenario), record.figures);
@@ -321,7 +362,16 @@ class Rounds {
   const RunOptions& options_;
   report::ConsoleStyle style_;
   bool has_several_;  // scenarios, which are judged as a whole
+  std::uint64_t planned_;
+  RunQueue queue_;
+  std::map<std::uint64_t, std::uint64_t> seeds_of_tours_;  // by their planned runs
 };
+
+// Those that have found the most real bugs for their time. tests/real_bugs has the record.
+std::vector<std::string> proven_scenarios() {
+  std::ifstream file(scenario::shipped_scenarios() / "order.txt");
+  return {std::istream_iterator<std::string>(file), {}};
+}
 
 void print_caveats(const std::vector<ScenarioFile>& files, const SuiteResult& result,
                    report::ConsoleLog& console) {
@@ -347,7 +397,7 @@ SuiteResult run_rounds(const std::vector<ScenarioFile>& files, std::size_t skipp
   };
   std::vector<ScenarioFile> ordered = files;
   if (!std::ranges::all_of(files, is_named))
-    put_telling_first(ordered, std::bind_front(&PastRuns::of, &past));
+    put_telling_first(ordered, std::bind_front(&PastRuns::of, &past), proven_scenarios());
   SuiteResult result = Rounds(std::move(ordered), options, style).run_all(skipped);
   past.store(files, result.runs);
   if (result.runs.size() > 1) print_caveats(files, result, console);

@@ -5,7 +5,6 @@
 #include <cerrno>
 #include <chrono>
 #include <csignal>
-#include <numeric>
 #include <sstream>
 #include <tuple>
 #include <utility>
@@ -71,7 +70,8 @@ struct WorkerReport {
   void serialize(Archive& archive) {
     std::size_t rules = run.broken.size();
     std::size_t tests = run.tests.size();
-    archive(out, errors, output_error, rules, tests, run.seed,
+    std::size_t contexts = run.disk_contexts.size();
+    archive(out, errors, output_error, rules, tests, contexts, run.seed,
             cereal::binary_data(&run.figures, sizeof run.figures), run.run_again, run.check,
             run.message, run.folder, run.documented, run.caveats, run.system, run.not_understood,
             run.proof.message, run.proof.where, run.proof.clue, run.proof.on_the_wire,
@@ -82,6 +82,9 @@ struct WorkerReport {
     run.tests.resize(tests);
     for (node::TestCase& test : run.tests)
       archive(test.name, test.outcome, test.output);
+    run.disk_contexts.resize(contexts);
+    for (auto& [calls, first] : run.disk_contexts)
+      archive(calls, first.type.call, first.type.file, first.node.value, first.nth);
   }
 
   std::string encode() const {
@@ -119,8 +122,7 @@ class RunningSuite {
         console_(style),
         is_live_(style.redraw && !options.quiet),
         table_(options.jobs),
-        progress_(suite.total,
-                  std::reduce(suite.costs.begin(), suite.costs.end()) * options.repeat),
+        progress_(suite.total, suite.total_cost),
         workers_([this](std::uint64_t task) { return work(task); }) {}
 
   SuiteResult run_all() {
@@ -173,7 +175,8 @@ class RunningSuite {
     table_.erase();
     WorkerReport worker = report_of(done, suite_, workers_.signal(), console_);
     RunRecord& run = worker.run;
-    progress_.on_done(run, suite_.costs.at(done.task % suite_.costs.size()), elapsed());
+    progress_.on_done(run, suite_.cost(done.task), elapsed());
+    progress_.add_runs(suite_.follow_up(done.task, run), suite_.cost(done.task));
     print_outcome(run);
     console_.json(worker.out);
     if (!options_.json) report::standard_error().print(worker.errors);
@@ -218,7 +221,7 @@ class RunningSuite {
 
   void print_summary() {
     std::ranges::sort(result_.runs, {}, [](const RunRecord& run) {
-      return std::tie(run.path, run.variant, run.seed);
+      return std::tie(run.path, run.variant, run.scenario, run.seed);
     });
     end_marks();
     if (!options_.is_brief) print_tables();
@@ -246,8 +249,8 @@ class RunningSuite {
     const auto passed = std::ranges::count_if(result_.runs, &RunRecord::passed);
     const std::uint64_t known = known_among(result_.runs);
     const std::uint64_t not_run =
-        (has_failed_fast_ || !why_stopped_.empty()) && suite_.total > started_
-            ? suite_.total - started_
+        (has_failed_fast_ || !why_stopped_.empty()) && progress_.total() > started_
+            ? progress_.total() - started_
             : 0;
     return fmt::format("{} of {} passed{}{}{}", passed, result_.runs.size() + not_run,
                        known == 0 ? "" : ", " + evidence::count(known, "known failure"),

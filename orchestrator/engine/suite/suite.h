@@ -46,13 +46,16 @@ struct RunOptions {
 
 // The runs are numbered from 0.
 struct Suite {
-  // Path, scenario, seed and command of a run; nullopt after the last one.
+  // Path, scenario, seed and command of a run; nullopt after the last one so far.
   std::function<std::optional<RunRecord>(std::uint64_t task)> plan;
   // Performs a run and prints its report.
   std::function<RunRecord(std::uint64_t task, RunProgress* progress)> perform;
-  std::size_t skipped = 0;      // scenarios that get no run
-  std::uint64_t total = 0;      // of runs; 0: they go on until one does not pass
-  std::vector<double> costs{};  // expected, of the runs of one round
+  // Gets each finished run, and returns the number of runs that it adds. They cost as much each.
+  std::function<std::size_t(std::uint64_t task, const RunRecord& run)> follow_up;
+  std::function<double(std::uint64_t task)> cost;  // expected
+  std::size_t skipped = 0;                         // scenarios that get no run
+  std::uint64_t total = 0;  // of the planned runs; 0: they go on until one does not pass
+  double total_cost = 0;
 };
 
 struct SuiteResult {

@@ -7,6 +7,11 @@
 
 namespace engine {
 
+void SuiteProgress::add_runs(std::uint64_t count, double cost_of_each) {
+  if (total_ > 0) total_ += count;
+  cost_left_ += static_cast<double>(count) * cost_of_each;
+}
+
 void SuiteProgress::on_done(const RunRecord& run, double cost, Seconds now) {
   ++done_;
   failed_ += run.is_new_failure() ? 1U : 0U;

@@ -18,6 +18,8 @@ class SuiteProgress {
   // `total` is 0 if the runs have no end. Costs are those of expected_cost().
   SuiteProgress(std::uint64_t total, double total_cost) : total_(total), cost_left_(total_cost) {}
 
+  std::uint64_t total() const { return total_; }
+  void add_runs(std::uint64_t count, double cost_of_each);
   void on_done(const RunRecord& run, double cost, Seconds now);
   // Cheap runs come first, so it goes by cost and not by count. Nothing before a run has ended.
   std::optional<Seconds> time_left(Seconds now) const;

@@ -12,6 +12,7 @@
 #include "node/protocol/test_case.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/suite/known_failures.h"
+#include "orchestrator/engine/suite/sweep_points.h"
 #include "proxy/wire/json.h"
 
 namespace engine {
@@ -43,7 +44,7 @@ struct RunRecord {
     bool has_endless_step = false;
     bool has_begun = true;      // its steps
     bool was_too_slow = false;  // as in FinishedRun
-    bool is_skipped = false;  // the nodes have refused a premise as something that they cannot do
+    bool is_skipped = false;    // the nodes have refused a premise as something that they cannot do
     bool is_not_reached = false;  // among several scenarios, which are judged as a whole
     bool shows_commits = true;
     std::size_t steps = 0;  // of its scenario
@@ -73,6 +74,7 @@ struct RunRecord {
   std::string not_understood{};  // its undecoded traffic, or else its most frequent unclear reply
   std::size_t variant = 0;       // its place among those of variants.h
   std::vector<std::string> varied{};
+  std::vector<DiskContext> disk_contexts{};  // that a tour has reached (context_runs.h)
 
   std::string title() const;  // of the scenario and the variant
   bool passed() const { return figures.exit_code == kPass; }

@@ -7,11 +7,11 @@
 
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/output/run_again.h"
+#include "orchestrator/engine/suite/sweep_points.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/campaign/soak_text.h"
-#include "orchestrator/search/campaign/sweep.h"
 #include "orchestrator/search/campaign/trials.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/json.h"
@@ -27,7 +27,7 @@ bool has_halted(const std::filesystem::path& folder) {
   evidence::EventReader<evidence::FaultEvent> faults(folder, evidence::Where::kFaults);
   while (const evidence::FaultEvent* event = faults.next()) {
     const auto* started = std::get_if<evidence::FaultStarted>(&event->detail);
-    if (started != nullptr && started->id == kSweepFault) return true;
+    if (started != nullptr && started->id == engine::kSweepFault) return true;
   }
   return false;
 }
@@ -55,7 +55,7 @@ class Sweep {
     TrialSeries series{.jobs = jobs_for_search(options_.jobs, options_.simulate)};
     series.request = [this](std::uint64_t place) -> std::optional<TrialRequest> {
       if (place == points_.size()) return std::nullopt;
-      return request(with_power_loss(scenario_, points_[place]));
+      return request(engine::with_power_loss(scenario_, points_[place]));
     };
     series.report = [this](std::uint64_t place, const Trial& trial) {
       return on_finished(points_[place], trial);
@@ -114,7 +114,7 @@ class Sweep {
       if (!plain.check.empty()) console_.prose(failure_text(plain, options_));
       return exit_code_of(plain.verdict);
     }
-    SweepPoints points;
+    engine::SweepPoints points;
     evidence::RunReader(plain.folder).read(points);
     discard(plain, false);
     points_ = options_.simulate ? points.all() : points.sample();
@@ -124,7 +124,7 @@ class Sweep {
     return engine::kUnknown;
   }
 
-  bool on_finished(const SweepPoint& point, const Trial& trial) {
+  bool on_finished(const engine::SweepPoint& point, const Trial& trial) {
     const int code = exit_code_of(trial.verdict);
     const bool missed = code == engine::kPass && !has_halted(trial.folder);
     const PointVerdict verdict = missed ? std::nullopt : PointVerdict(trial.verdict);
@@ -142,7 +142,7 @@ class Sweep {
     return code != engine::kHarnessError;
   }
 
-  void print_json(const SweepPoint& point, PointVerdict verdict, const Trial& trial) {
+  void print_json(const engine::SweepPoint& point, PointVerdict verdict, const Trial& trial) {
     std::string line;
     proxy::JsonLine(line)
         .field("event", "point")
@@ -194,8 +194,8 @@ class Sweep {
   report::ConsoleLog& console_;
   cluster::Interrupts interrupts_;  // between the two series of trials, too
   StatusLines status_{options_.json};
-  std::vector<SweepPoint> points_;
-  std::map<PointClass, Counts> classes_;
+  std::vector<engine::SweepPoint> points_;
+  std::map<engine::PointClass, Counts> classes_;
   Counts totals_;
   std::uint64_t finished_ = 0;
   std::optional<Trial> failure_;  // the first one with the worst verdict

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// `squall sweep`: runs a scenario once to find its points (sweep.h), then once for each point, and
-// prints the table of their verdicts.
+// `squall sweep`: runs a scenario once to find its points (sweep_points.h), then once for each
+// point, and prints the table of their verdicts.
 #pragma once
 
 #include "orchestrator/search/campaign/search_options.h"

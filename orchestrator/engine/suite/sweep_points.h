@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// The points of `squall sweep`: a power loss before and after each disk syscall of a run.
+// The points of a run at which the power may fail: before and after each disk syscall. `squall
+// sweep` tries them all, and a suite one in each context.
 #pragma once
 
 #include <compare>
+#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
@@ -10,7 +12,7 @@
 #include "orchestrator/evidence/events.h"
 #include "orchestrator/scenario/scenario.h"
 
-namespace search {
+namespace engine {
 
 // Points that differ only in their node and their number.
 struct PointClass {
@@ -30,9 +32,19 @@ struct SweepPoint {
   std::uint64_t nth = 0;  // of this node's calls of that type on that file
 };
 
+// A call together with the few calls before it on its node. It stands for one place in the storage
+// code, which squall cannot see. Thousands of calls make a few dozen contexts.
+struct DiskContext {
+  std::string calls;
+  SweepPoint first;  // before the earliest call in this context
+};
+
 // Collects the points of a run with `log_disk`, from its first step to its last one.
 class SweepPoints final : public evidence::Observer {
  public:
+  // Only the calls up to the end of so many steps count, nested ones included.
+  explicit SweepPoints(std::size_t steps = SIZE_MAX) : steps_(steps) {}
+
   void on_fault(const evidence::FaultEvent& event) override;
   void on_node(const evidence::NodeEvent& event) override;
 
@@ -40,6 +52,8 @@ class SweepPoints final : public evidence::Observer {
   std::vector<SweepPoint> all() const;
   // The middle one of each class.
   std::vector<SweepPoint> sample() const;
+  // In the order of their first calls.
+  std::vector<DiskContext> contexts() const;
 
  private:
   struct Call {
@@ -51,7 +65,10 @@ class SweepPoints final : public evidence::Observer {
   };
 
   std::string role_at(const Call& call) const;
+  // Before each call, for its node alone, in the order of the calls.
+  std::vector<SweepPoint> before_each_call() const;
 
+  std::size_t steps_;
   bool knows_roles_ = false;
   bool in_steps_ = false;
   std::vector<Call> calls_;
@@ -67,4 +84,4 @@ scenario::Scenario with_power_loss(scenario::Scenario scenario, const SweepPoint
 // "before sync wal"
 std::string moment_text(const PointClass& type);
 
-}  // namespace search
+}  // namespace engine

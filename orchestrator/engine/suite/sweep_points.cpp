@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/search/campaign/sweep.h"
+#include "orchestrator/engine/suite/sweep_points.h"
 
 #include <algorithm>
 #include <cctype>
+#include <deque>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
-namespace search {
+namespace engine {
 namespace {
 
 // The names of log segments and temporary files change from run to run.
@@ -30,7 +33,8 @@ std::string without_numbers(std::string_view path) {
 void SweepPoints::on_fault(const evidence::FaultEvent& event) {
   if (const auto* run = std::get_if<evidence::RunStarted>(&event.detail))
     knows_roles_ = (run->offers() & evidence::offer::kRoles) != 0;
-  if (std::holds_alternative<evidence::StepFired>(event.detail)) in_steps_ = true;
+  if (const auto* step = std::get_if<evidence::StepFired>(&event.detail))
+    in_steps_ = std::cmp_less_equal(step->number, steps_);
   if (std::holds_alternative<evidence::Finishing>(event.detail)) in_steps_ = false;
   const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
   if (fault != nullptr && !fault->action.empty()) actions_[fault->id] = fault->action;
@@ -55,7 +59,7 @@ std::string SweepPoints::role_at(const Call& call) const {
   return later != leads->second.begin() && std::prev(later)->second ? "leader" : "follower";
 }
 
-std::vector<SweepPoint> SweepPoints::all() const {
+std::vector<SweepPoint> SweepPoints::before_each_call() const {
   std::set<std::string> patterns;
   for (const Call& call : calls_)
     patterns.insert(without_numbers(call.file));
@@ -67,11 +71,22 @@ std::vector<SweepPoint> SweepPoints::all() const {
       if (node::is_file_of(pattern, call.file)) ++counts[{call.node, call.call, pattern}];
     }
     const std::string file = without_numbers(call.file);
-    const std::uint64_t nth = counts[{call.node, call.call, file}];
+    points.push_back({{file, call.call, false, role_at(call), false, call.action},
+                      call.node,
+                      counts[{call.node, call.call, file}]});
+  }
+  return points;
+}
+
+std::vector<SweepPoint> SweepPoints::all() const {
+  std::vector<SweepPoint> points;
+  for (SweepPoint point : before_each_call()) {
     for (const bool after : {false, true}) {
-      for (const bool all_nodes : {false, true})
-        points.push_back(
-            {{file, call.call, after, role_at(call), all_nodes, call.action}, call.node, nth});
+      for (const bool all_nodes : {false, true}) {
+        point.type.after = after;
+        point.type.all_nodes = all_nodes;
+        points.push_back(point);
+      }
     }
   }
   std::ranges::stable_sort(points, {}, &SweepPoint::type);
@@ -87,6 +102,21 @@ std::vector<SweepPoint> SweepPoints::sample() const {
     first = last;
   }
   return chosen;
+}
+
+std::vector<DiskContext> SweepPoints::contexts() const {
+  constexpr std::size_t kCallsInContext = 4;
+  std::map<raft::NodeId, std::deque<std::string>> recent;
+  std::set<std::string> seen;
+  std::vector<DiskContext> contexts;
+  for (const SweepPoint& point : before_each_call()) {
+    std::deque<std::string>& calls = recent[point.node];
+    calls.push_back(fmt::format("{} {}", squall::json_value(point.type.call), point.type.file));
+    if (calls.size() > kCallsInContext) calls.pop_front();
+    std::string context = fmt::to_string(fmt::join(calls, ", "));
+    if (seen.insert(context).second) contexts.push_back({std::move(context), point});
+  }
+  return contexts;
 }
 
 scenario::Scenario with_power_loss(scenario::Scenario scenario, const SweepPoint& point) {
@@ -117,4 +147,4 @@ std::string moment_text(const PointClass& type) {
                      type.file, type.action.empty() ? "" : " in " + type.action);
 }
 
-}  // namespace search
+}  // namespace engine
