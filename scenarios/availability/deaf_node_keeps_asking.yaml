@@ -12,6 +12,7 @@ steps:
   - agree: {nodes: 5}
   - {name: without its ACKs a TCP sender would fall silent too, fault: hold, dst: n5,
      messages: [append_entries, pre_vote, pre_vote_reply, request_vote]}
+  - {name: a server may ignore the shorter timeout, fault: clock, target: n5, rate: 3, if_supported: true}
   - {fault: kill, target: n1}
   - {wait_for: {message: {src: n5, dst: n2, messages: [pre_vote]}}, premise: true}
   - put: {key: x, value: a, at: [n2, n3, n4]}

@@ -11,11 +11,12 @@ workload: {clients: 4, rate: 100}
 steps:
   - wait_for: {leader: stable, as: first}
   - {name: its AppendEntries are lost, fault: loss, id: mute, percent: 100, src: first, messages: [append_entries]}
-  - remove: {nodes: first+1, wait: false}
+  - remove: {nodes: first+1, timeout: 50ms, may_fail: true}
   - wait_for: {leader: one, is_not: first}
   - heal: mute
-  - wait_for: {converged: true}
-  - {name: the change has no effect, expect: {voters: [n1, n2, n3, n4, n5]}}
+  - {wait_for: {converged: true}, if_supported: true}
+  - agree: {nodes: 5}
+  - {name: the change has no effect, expect: {voters: [n1, n2, n3, n4, n5]}, premise: true}
 
   - {name: n1 and n2 are cut off, fault: partition, id: cut, groups: [[n1, n2]]}
   - wait_for: {leader: one}

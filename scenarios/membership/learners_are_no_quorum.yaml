@@ -5,8 +5,10 @@ version: 1
 name: learners are no quorum
 description: n1 does not acknowledge Bob's write, which the other voters never see.
 tags: [membership, partition]
-cluster: {nodes: 5, learners: [n4, n5]}
+cluster: {nodes: 5, voters: [n1, n2, n3]}
 steps:
+  - {add: {nodes: n4, as: learner}, premise: true}
+  - {add: {nodes: n5, as: learner}, premise: true}
   - elect: {node: n1, keep: true}
   - agree: {nodes: 5}
   - {fault: partition, groups: [[n1, n4, n5]]}

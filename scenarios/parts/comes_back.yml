@@ -1,2 +1,3 @@
 - heal: all
 - {only_if: {down: gone}, restart: gone}
+- {name: it has not caught up yet, get: {client: asker, key: x, at: gone, retry: false, may_fail: true, timeout: 20ms}}

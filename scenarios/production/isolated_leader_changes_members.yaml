@@ -11,10 +11,11 @@ steps:
   - agree: {nodes: 3}
   - {fault: loss, percent: 100, src: n1}
   - {fault: loss, percent: 100, dst: n1}
-  - remove: {nodes: [n2, n3], wait: false}
+  - remove: {nodes: [n2, n3], timeout: 50ms, may_fail: true}
   - put: {client: bob, key: x, value: b, at: n1, timeout: 200ms, retry: false, may_fail: true}
   - elect: n2
   - get: {key: x, value: "", at: n2}
   - heal: all
-  - wait_for: {converged: true}
+  - {wait_for: {converged: true}, if_supported: true}
+  - agree: {nodes: 3}
   - expect: {voters: [n1, n2, n3]}

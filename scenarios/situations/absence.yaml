@@ -77,6 +77,7 @@ steps:
   - {mark: others, nodes: {of: all, except: gone}}
   - $how
   - $misses
+  - include: ../parts/everyone_is_asked.yml
   - $returns
   - $then
   - include: ../parts/shows_its_state.yml

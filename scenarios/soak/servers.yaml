@@ -837,3 +837,37 @@ motifs:
       - sleep: 1T
       - set: {rate: $usual_rate}
       - {one_of: [$settle, $_let_it_lead]}
+
+  # A leader appends a change that nobody else gets. It drops that with its tail, and leads again.
+  change_is_lost:
+    only_for: members
+    weight: 6
+    let: {who: old}
+    steps:
+      - {mark: old, nodes: leader}
+      - {mark: weak, nodes: $frail}
+      - {fault: loss, percent: 100, src: old, duration: 2T..4T}
+      - remove: {nodes: weak, timeout: 0.1T}
+      - sleep: 1T..2T
+      - {one_of: [~, {with: $_kill, target: old, restart_after: 0.1T..2T}]}
+      - sleep: 3T
+      - $_let_it_lead
+      - add: {nodes: weak, timeout: 12T}
+      - $settle
+
+  # A node misses a change and so much else that it may learn of the change from a snapshot alone.
+  change_comes_in_a_snapshot:
+    only_for: members
+    weight: 6
+    let: {who: away, absence: 4T..6T}
+    steps:
+      - {mark: weak, nodes: $frail}
+      - {mark: away, nodes: weak+1}
+      - remove: {nodes: weak, timeout: 10T}
+      - parallel:
+          - add: {nodes: weak, timeout: 12T}
+          - serial: [{sleep: 1ms..0.3T}, $_fall_behind]
+      - $settle
+      - {one_of: [~, {with: $_kill, target: away, restart_after: 0ms}]}
+      - $_let_it_lead
+      - add: {nodes: weak, timeout: 12T}
