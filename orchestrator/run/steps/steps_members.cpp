@@ -250,9 +250,10 @@ class RunningMembers final : public LeaderRequest {
   void on_done(RunContext& context) override {
     const scenario::NodeKind& kind = scenario::kind_of(context.scenario().cluster.settings);
     if (kind.speaks.starts_once_added) start_added(context);
-    if (!kind.server().stops_removed) return;
+    // A status may show a change that is only accepted, and that may still be lost.
+    if (!kind.server().stops_removed || !step_.wait) return;
     for (const raft::NodeId node : removed_) {
-      if (context.view().configuration().contains(node)) continue;  // the step has not waited
+      if (context.view().configuration().contains(node)) continue;
       context.start_next_as(node, {.is_outsider = true});
       if (context.view().is_running(node))
         context.kill(node, raft::Duration{}, node::ProcessEnd::killed);
