@@ -129,14 +129,18 @@ std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
     read(context);
     return std::nullopt;
   }
+  // A new leader's first status may still name a node whose removal was committed.
+  std::erase_if(owing_,
+                [&](raft::NodeId node) { return !context.view().configuration().contains(node); });
   const bool has_insisted = std::exchange(insists_, false);
+  const bool is_owed = has_insisted && owing_.contains(node_);
   const bool is_answered = has_begun_ && reader_.ok();
   has_begun_ = true;
   if (is_answered && waits_for_the_probe(context)) return std::nullopt;
   const raft::Duration took = context.now() - std::exchange(read_at_, context.now());
   // A read also ends early if it is aborted, as a transaction may be.
   unanswered_ += took;
-  if (has_insisted && !is_answered && !is_overdue) {
+  if (is_owed && !is_answered && !is_overdue) {
     again_at_ = context.now() + context.scaled(kBackoffAfterStaleRead);
     return took;
   }
@@ -147,7 +151,7 @@ std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
     key_is_read_ = true;
     note_answer(context);
     next_node();
-  } else if (has_insisted) {
+  } else if (is_owed) {
     gone_.insert(node_);
   }
   // The last node's turn is not skipped if nobody has answered for this key.

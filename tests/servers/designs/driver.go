@@ -23,6 +23,7 @@ type driverRequest struct {
 		Addresses                map[string]string
 		Key, Value, From, To     string
 		Voters, Learners, Remove []string
+		Fresh                    bool
 	}
 }
 
@@ -75,7 +76,7 @@ func (d driver) serve(r driverRequest) (result Result, body object) {
 		}
 		return result, object{"value": nil}
 	case "status":
-		return d.status()
+		return d.status(b.Fresh)
 	case "replica":
 		result = d.ask(c)
 		return result, object{"position": result.Applied, "digest": result.Value}
@@ -103,8 +104,25 @@ func (d driver) names(addresses ...string) []string {
 	return names
 }
 
-func (d driver) status() (Result, object) {
+// With SETUP=cached_members, a status that need not be fresh may have members a second old.
+var (
+	cachesMembers = setup("cached_members")
+	cache         struct {
+		sync.Mutex
+		members Members
+		until   time.Time
+	}
+)
+
+func (d driver) status(mustBeFresh bool) (Result, object) {
 	result := d.ask(Command{Op: "status"})
+	cache.Lock()
+	defer cache.Unlock()
+	if cachesMembers && !mustBeFresh && time.Now().Before(cache.until) {
+		result.Members = cache.members
+	} else if result.Status == "ok" {
+		cache.members, cache.until = result.Members, time.Now().Add(time.Second)
+	}
 	body := object{"leader": nil, "term": result.Term, "voters": d.names(result.Members.those(voter)...),
 		"learners": d.names(result.Members.those(learner, staged)...)}
 	for _, name := range d.names(result.Leader) {
