@@ -72,7 +72,7 @@ std::size_t RunQueue::add(std::uint64_t tour, std::size_t variant,
                           const std::vector<DiskContext>& contexts) {
   const std::size_t before = waiting_.size();
   for (const DiskContext& context : contexts) {
-    if (seen_.emplace(variant, context.calls).second) waiting_.push_back({tour, context.first});
+    if (seen_.emplace(variant, context.calls).second) waiting_.push_back({tour, context.point});
   }
   return waiting_.size() - before;
 }

@@ -83,8 +83,8 @@ struct WorkerReport {
     for (node::TestCase& test : run.tests)
       archive(test.name, test.outcome, test.output);
     run.disk_contexts.resize(contexts);
-    for (auto& [calls, first] : run.disk_contexts)
-      archive(calls, first.type.call, first.type.file, first.node.value, first.nth);
+    for (auto& [calls, point] : run.disk_contexts)
+      archive(calls, point.type.call, point.type.file, point.node.value, point.nth);
   }
 
   std::string encode() const {

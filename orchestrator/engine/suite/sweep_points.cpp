@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 #include <deque>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -107,15 +108,17 @@ std::vector<SweepPoint> SweepPoints::sample() const {
 std::vector<DiskContext> SweepPoints::contexts() const {
   constexpr std::size_t kCallsInContext = 4;
   std::map<raft::NodeId, std::deque<std::string>> recent;
-  std::set<std::string> seen;
-  std::vector<DiskContext> contexts;
+  std::vector<DiskContext> all;
   for (const SweepPoint& point : before_each_call()) {
     std::deque<std::string>& calls = recent[point.node];
     calls.push_back(fmt::format("{} {}", squall::json_value(point.type.call), point.type.file));
     if (calls.size() > kCallsInContext) calls.pop_front();
-    std::string context = fmt::to_string(fmt::join(calls, ", "));
-    if (seen.insert(context).second) contexts.push_back({std::move(context), point});
+    all.push_back({fmt::to_string(fmt::join(calls, ", ")), point});
   }
+  std::set<std::string> seen;
+  std::vector<DiskContext> contexts;
+  for (const DiskContext& one : all | std::views::reverse)
+    if (seen.insert(one.calls).second) contexts.push_back(one);
   return contexts;
 }
 
@@ -134,7 +137,8 @@ scenario::Scenario with_power_loss(scenario::Scenario scenario, const SweepPoint
   // The power loss comes second, so that the other faults keep their numbers and their draws.
   std::vector<scenario::Step> rivals(2);
   rivals[0].action = scenario::BlockStep{Kind::serial, std::move(scenario.steps)};
-  rivals[1].action = scenario::FaultStep{.fault = loss, .id = kSweepFault};
+  // Before a node's first write, it has nothing to remove.
+  rivals[1].action = scenario::FaultStep{.fault = loss, .id = kSweepFault, .may_not_match = true};
   scenario.steps.assign(1, {.action = scenario::BlockStep{Kind::race, std::move(rivals)}});
   scenario.finish.converge = true;
   scenario.thresholds = {};  // they were chosen for the whole scenario

@@ -36,7 +36,7 @@ struct SweepPoint {
 // code, which squall cannot see. Thousands of calls make a few dozen contexts.
 struct DiskContext {
   std::string calls;
-  SweepPoint first;  // before the earliest call in this context
+  SweepPoint point;  // before its last call, which has the most history to lose
 };
 
 // Collects the points of a run with `log_disk`, from its first step to its last one.
@@ -52,7 +52,7 @@ class SweepPoints final : public evidence::Observer {
   std::vector<SweepPoint> all() const;
   // The middle one of each class.
   std::vector<SweepPoint> sample() const;
-  // In the order of their first calls.
+  // The latest first.
   std::vector<DiskContext> contexts() const;
 
  private:
