@@ -319,6 +319,13 @@ TEST(Mapping, a_guess_that_the_traffic_contradicts_is_asked) {
             "request_vote (term 2, up to index 9 of term 1)");
 }
 
+TEST(Mapping, odd_values_under_a_name_of_figure_2_are_left_to_the_checks) {
+  const Dialect ahead{
+      .append = R"({"type":"append","term":T,"prevLogIndex":I,"leaderCommit":C,"entries":[E]})",
+      .commit_ahead = 5};
+  EXPECT_THAT(questions_on(ahead), IsEmpty());
+}
+
 TEST(Mapping, a_field_that_no_candidate_sets_is_asked) {
   const Dialect unset{.vote = R"({"type":"vote","term":T,"lastLogIndex":0,"lastLogTerm":0})"};
   EXPECT_THAT(questions_on(unset), testing::Contains(HasSubstr("log_index")));

@@ -447,7 +447,8 @@ class Examiner {
     std::int64_t most = 0;
     for (const Seen& one : seen({append_entries, heartbeat}))
       most = std::max(most, one.rule.commit_index.raw(one.body));
-    if (most + base_ > highest_ + 1)
+    if (most + base_ > highest_ + 1 &&
+        !has_name_of_figure_2(type, Role::commit_index, "leadercommit"))
       doubt(type, Role::commit_index, fmt::format("It was {}, after {} entries.", most, highest_));
     const std::int64_t shortfall = highest_ - (most + base_);
     const bool is_off_by_one = shortfall == -1 || (shortfall == 1 && base_ < 0);
