@@ -1,6 +1,6 @@
 # The steps before the mark visit each part of a node's storage code. A suite then repeats them with
 # a power loss in each disk context that they have reached, and the mark names its victim.
-# Fails with the bug: commit_ahead_of_log, in snapshots
+# Fails with the bug: commit_ahead_of_log, in the_log
 version: 1
 name: tour
 description: A node recovers from a power loss at any place of its storage code.

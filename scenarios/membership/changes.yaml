@@ -12,7 +12,9 @@ parts:
   change:
     add:
       variables: {members: {voters: [n1, n2, n3, n4]}}
-      steps: [{add: n4, premise: true}]
+      steps:
+        - {add: n4, premise: true}
+        - {name: a repeated request changes nothing, add: {nodes: n4, timeout: 50ms, may_fail: true}}
     replace:
       variables: {members: {voters: [n1, n2, n4]}, spare: n1, needed: n4}
       steps:
@@ -20,7 +22,9 @@ parts:
         - {remove: n3, premise: true}
     add_learner:
       variables: {members: {voters: [n1, n2, n3], learners: [n4]}}
-      steps: [{add: {nodes: n4, as: learner}, premise: true}]
+      steps:
+        - {add: {nodes: n4, as: learner}, premise: true}
+        - {name: a learner must not lead, transfer: {to: n4, timeout: 50ms, may_fail: true}, if_supported: true}
     promote:
       variables: {members: {voters: [n1, n2, n3, n4]}}
       steps:
@@ -50,7 +54,7 @@ parts:
       variables: {missed: {key: x}}
     from_the_log:
       variables: {missed: {key: x}}
-      steps: [{fault: kill, target: n2}]
+      steps: [{fault: pause, target: n2}]
     from_a_snapshot:
       description: So does a new node.
       needs: [snapshot_threshold]
@@ -58,7 +62,7 @@ parts:
       cluster: {snapshot_threshold: 10, trailing_entries: 0}
       variables: {missed: {key: x, past_snapshot: true}}
       steps:
-        - {fault: kill, target: n2}
+        - {fault: pause, target: n2}
         - put: {key: filler, near_snapshot: true}
         - put: {key: filler, times: 4}
   then:
@@ -95,13 +99,19 @@ steps:
   - put: {key: x, value: old}
   - $learns
   - $change
-  - only_if: {down: n2}
+  - only_if: {count: {of: isolated, at_least: 1}}
     serial:
+      - name: a server may add no node while one is down, so n2 was only paused until now
+        fault: kill
+        target: n2
       - put: $missed
       - restart: n2
       - {wait_for: {caught_up: n2, timeout: 10s}, if_supported: true}
+      - {elect: n2, if_supported: true}
+      - {name: a restart may repair what it has in memory, wait_for: $members}
   - $then
   - put: {key: x, value: new}
+  - {wait_for: {caught_up: n2, timeout: 10s}, if_supported: true}
   - {elect: n2, if_supported: true}
   - wait_for: $members
   - {fault: kill, target: $spare}

@@ -1,5 +1,5 @@
 # The acknowledgements for a change are late, and something else happens before they arrive.
-# Fails with the bug: promotion_asserts, in remove-joining-nothing
+# Fails with the bug: promotion_asserts, in remove-joining-writes
 version: 1
 name: during a change
 description: The cluster serves afterwards, and its members agree on who they are.

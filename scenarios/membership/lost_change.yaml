@@ -1,5 +1,5 @@
 # The leader n1 appends a change that no other node gets, and is deposed. It returns, and leads again.
-# Fails with the bug: drops_committed_members, in remove-a_change-within_the_tail-restarts
+# Fails with the bug: drops_committed_members, in remove_leader-a_change-within_the_tail-restarts
 version: 1
 name: lost change
 description: n1 goes by the committed members, and accepts the next change.
@@ -13,6 +13,11 @@ parts:
       steps: [remove: {nodes: n3, timeout: 30ms, may_fail: true}]
     remove_leader:
       steps: [remove: {nodes: n1, timeout: 30ms, may_fail: true}]
+    remove_both:
+      description: A leader that took a second change before the first is committed would be alone.
+      steps:
+        - remove: {nodes: n3, timeout: 15ms, may_fail: true}
+        - remove: {nodes: n2, timeout: 15ms, may_fail: true}
     demote:
       steps: [demote: {nodes: n3, timeout: 30ms, may_fail: true}]
   after:
@@ -64,11 +69,20 @@ steps:
   - $meanwhile
   - include: ../parts/everyone_is_asked.yml
   - heal: all
+  - name: an append may have waited for its connection, and would resolve the conflict before a snapshot
+    fault: loss
+    percent: 100
+    dst: n1
+    messages: [append_entries]
+    next: 1
+    may_not_match: true
   - wait_for: {caught_up: n1, timeout: 10s}
   - {name: a server may have passed the request on, expect: {voters: [n1, n2, n3]}, premise: true}
-  - {fault: kill, target: n1, chance: 50, restart_after: 0ms}
   - elect: n1
   - wait_for: {voters: [n1, n2, n3]}
   - {fault: kill, target: n2}
   - put: {key: x}
   - remove: n2
+  - {name: its disk must say the same, fault: kill, target: n1}
+  - restart: n1
+  - put: {key: x}

@@ -37,6 +37,13 @@ parts:
         - {remove: n2, premise: true}
   then:
     stays: {}
+    takes_a_snapshot:
+      needs: [snapshot_threshold]
+      cluster: {snapshot_threshold: 10, trailing_entries: 0}
+      steps:
+        - put: {key: filler, past_snapshot: true}
+        - {fault: kill, target: $last}
+        - restart: $last
     loses_power:
       steps:
         - {fault: slow_disk, id: slow, target: $last, calls: sync, latency: 20ms, may_not_match: true}

@@ -1,6 +1,6 @@
 # Bob's entry reaches only n2. n3 wins, and replaces it on n1. Then n2 wins, and commits it after
 # all, as in Figure 8. Bob waits all the while.
-# Fails with the bug: refuses_cut_writes
+# Fails with the bug: refuses_cut_writes, on the library
 version: 1
 name: cut entry returns
 description: n1 does not refuse a write because it has dropped its own copy.

@@ -32,9 +32,18 @@ parts:
         - {fault: loss, percent: 100, dst: n1, src: n3, may_not_match: true}
         - {fault: hold, dst: n1, src: n2, may_not_match: true}
         - heal: late
-        - put: {key: x, at: [n2, n3]}
+        - {wait_for: {leader: one, is_not: n1, as: heir}, premise: true, skip_if_unmet: true}
+        - put: {key: x, at: heir}
         - include: ../parts/everyone_is_asked.yml
         - heal: all
+    heir_needs_a_snapshot:
+      needs: [snapshot_threshold]
+      cluster: {snapshot_threshold: 10, trailing_entries: 0}
+      steps:
+        - {fault: kill, target: n3}
+        - put: {key: filler, past_snapshot: true}
+        - restart: n3
+        - transfer: {to: n3, timeout: 400ms, may_fail: true}
     leader_is_deposed:
       steps:
         - {fault: partition, isolate: n1}

@@ -32,11 +32,19 @@ class Outcome(NamedTuple):
     failures: list[str]
 
 
+def column(name: str) -> dict[str, str]:
+    with open(HERE / "planted.tsv", encoding="utf-8") as file:
+        return {row["bug"]: row[name] or "" for row in csv.DictReader(file, delimiter="\t")
+                if row["bug"] != "-"}
+
+
 def planted() -> dict[str, str]:
     """Maps each bug to the setup of the correct server."""
-    with open(HERE / "planted.tsv", encoding="utf-8") as file:
-        return {row["bug"]: f"{LIBRARY} {row['setup']}"
-                for row in csv.DictReader(file, delimiter="\t") if row["bug"] != "-"}
+    return {bug: f"{LIBRARY} {words}" for bug, words in column("setup").items()}
+
+
+def catchers() -> dict[str, str]:
+    return column("caught_by")
 
 
 def simulate(squall: str, setup: str, command: list[str], folder: pathlib.Path) -> Outcome:

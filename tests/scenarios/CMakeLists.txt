@@ -3,11 +3,16 @@
 # several run at once. The tier `default` runs only a sample on processes.
 set(long_suites blackbox guide lab production)
 set(slow_to_simulate disk/full_segment)
-set(with_many_parts situations/absence snapshots/catch_up)  # two of each run on processes
+# Two of each run on processes.
+set(with_many_parts situations/absence snapshots/catch_up membership/changes membership/lost_change)
 set(short_paths absence/leader_with_a_tail-killed-a_term-as_candidate-restarts
   absence/voter_at_its_vote-paused-a_write-under_load-stays
   catch_up/all_but_one-deposed-whole_log-idle-all_restart-trailing
-  catch_up/a_log-killed-a_restart-as_candidate-crashes_at_its_ack-every_3)
+  catch_up/a_log-killed-a_restart-as_candidate-crashes_at_its_ack-every_3
+  changes/replace-from_a_snapshot-a_snapshot-changes_again
+  changes/remove_leader-at_once-a_failover-serves
+  lost_change/demote-a_change-within_the_tail-restarts
+  lost_change/remove_both-a_write-before_it-waits)
 set(sample first_light availability/leader_crashes_while_joint disk/power_loss disk/failed_sync
   faults/clock_drift faults/pause_the_leader faults/replace_a_disk faults/rolling_restart
   membership/grow_three_to_five network/crash_at_a_message network/minority network/votes_wait

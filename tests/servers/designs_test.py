@@ -12,6 +12,9 @@ from kit import FAIL, PASS, ROOT, UNKNOWN, USAGE, Case, mark, needs_namespaces
 sys.path.insert(0, str(ROOT / "tests/servers/designs"))
 import setups  # noqa: E402
 
+sys.path.insert(0, str(ROOT / "tests/real_bugs"))
+import measure  # noqa: E402
+
 AVOIDED_POINT, FAILOVER, FIRST_CALL, NO_LEADER, UNREAD_TERM, WARMING_UP = (
     setups.HERE / f"scenarios/{name}.yaml" for name in
     ("avoided_point", "failover", "first_call", "no_leader", "unread_term", "warming_up"))
@@ -278,11 +281,16 @@ class Situations(Designs):
                  if "# Fails with the bug: " in path.read_text()]
         self.assertTrue(paths)
         for path in paths:
-            bug, design = re.search(r"# Fails with the bug: (\w+)(?:, on (.*))?",
-                                    path.read_text()).groups(self.DESIGN)
+            bug, combination, design = re.search(
+                r"# Fails with the bug: (\w+)(?:, in ([\w-]+))?(?:, on (.*))?",
+                path.read_text()).groups()
+            design = {None: measure.planted().get(bug, self.DESIGN),
+                      "the library": measure.LIBRARY}.get(design, design)
             with self.subTest(path.stem):
-                self.simulate(PASS, design, path)
-                self.simulate(FAIL, f"{design} BUG={bug}", path)
+                scenario = path.with_suffix("") / f"{combination}.yaml" if combination else path
+                for exit_code, setup in (PASS, design), (FAIL, f"{design} BUG={bug}"):
+                    self.squall(exit_code, "run", "--simulate", "--fail-fast", "--kind",
+                                self.kind_of(setup), scenario)
 
 
 @mark(tier="all")

@@ -124,6 +124,12 @@ var (
 	obeysOldSnapshot = newBug("58", "obeys_old_snapshot")
 	// A node refuses the writes whose entries it cuts off, although another node may commit them.
 	refusesCutWrites = newBug("59", "refuses_cut_writes")
+	// A new leader changes the members before it has committed an entry of its term.
+	changesBeforeCommit = newBug("60", "changes_before_commit")
+	// A restarted node votes at once, although its leader may hold a lease.
+	restartEndsPromise = newBug("61", "restart_ends_promise")
+	// The copies of learners count towards a commit.
+	learnersCommit = newBug("62", "learners_commit")
 )
 
 var tracing = os.Getenv("TRACE") == "1"

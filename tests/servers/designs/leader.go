@@ -257,6 +257,11 @@ func (n *Node) held(own int) int {
 	for _, p := range n.voters() {
 		matches = append(matches, p.match)
 	}
+	for _, p := range n.peers {
+		if n.members[p.address] == learner && learnersCommit.strikes() {
+			matches = append(matches, p.match)
+		}
+	}
 	sort.Ints(matches)
 	if len(matches)%2 == 0 && halfCommits.strikes() {
 		return min(matches[len(matches)/2], n.last())

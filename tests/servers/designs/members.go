@@ -145,7 +145,8 @@ func (n *Node) mayCampaign() bool {
 }
 
 func (n *Node) mayChangeMembers() bool {
-	return !n.changeIsOpen() && n.termAt(n.commit) == n.term && !n.isHandingOver()
+	return !n.changeIsOpen() && !n.isHandingOver() &&
+		(n.termAt(n.commit) == n.term || changesBeforeCommit.strikes())
 }
 
 // changeMembers gives a node its part. The answer comes when that is committed.

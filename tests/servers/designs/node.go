@@ -104,7 +104,9 @@ func newNode(self string, peers []string) *Node {
 	if n.restarted && warmUp {
 		n.warmAt, n.deadline = time.Now().Add(2*electionMin), n.deadline.Add(2*electionMin)
 	}
-	n.heard = time.Now() // a lease may have been granted before the restart
+	if !n.restarted || !restartEndsPromise.strikes() {
+		n.heard = time.Now() // a lease may have been granted before the restart
+	}
 	log.Printf("starts in term %d with snapshot %d and last index %d", n.term, n.snapshot.Index, n.last())
 	return n
 }

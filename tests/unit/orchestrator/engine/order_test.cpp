@@ -21,11 +21,20 @@ ScenarioFile file_that_sleeps(const char* path, int seconds) {
 
 using Past = std::map<std::string, PastRun>;
 
-std::vector<std::string> order_of(std::vector<ScenarioFile> files, const Past& past = {}) {
-  put_telling_first(files, [&past](const ScenarioFile& file) {
+std::vector<std::string> order_of(std::vector<ScenarioFile> files, const Past& past = {},
+                                  const std::vector<std::string>& proven = {}) {
+  const auto past_run_of = [&past](const ScenarioFile& file) {
     return past.contains(file.path) ? std::optional(past.at(file.path)) : std::nullopt;
-  });
+  };
+  put_telling_first(files, past_run_of, proven);
   return files | std::views::transform(&ScenarioFile::path) | std::ranges::to<std::vector>();
+}
+
+TEST(SuiteOrder, has_the_proven_scenarios_next_after_those_that_failed) {
+  const std::vector files{file_that_sleeps("a/cheap", 1), file_that_sleeps("a/second", 5),
+                          file_that_sleeps("a/first", 9), file_that_sleeps("a/failed", 20)};
+  EXPECT_THAT(order_of(files, {{"a/failed", {.has_failed = true}}}, {"/first", "/gone", "/second"}),
+              testing::ElementsAre("a/failed", "a/first", "a/second", "a/cheap"));
 }
 
 TEST(SuiteOrder, has_scenarios_with_points_first_and_then_the_cheapest) {
