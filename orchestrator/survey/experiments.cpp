@@ -9,6 +9,7 @@
 #include "orchestrator/policy/ledger.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/raft_words.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/writer.h"
@@ -114,9 +115,16 @@ scenario::ExperimentResults decide_routine_violations(const scenario::NodeKind& 
   // A commit index that is misread also misleads the rule that builds on it, and that is no harm.
   if (std::ranges::contains(others, "commit_safety.no_quorum"))
     routine.emplace_back("leader_completeness.missing_entry");
-  const auto outcome_of = [&](const Experiment& experiment) {
+  const auto outcome_of = [&](const Experiment& experiment) -> int {
     const std::optional<scenario::Scenario> scenario = scenario_of(experiment, kind);
-    return scenario ? run(*scenario, routine).exit_code : kUnknown;
+    if (!scenario) return kUnknown;
+    const int outcome = run(*scenario, routine).exit_code;
+    // A timer that squall could not hold back may have prevented the harm.
+    const bool may_be_luck =
+        !scenario::is_steered_by_clock(*scenario) &&
+        std::ranges::any_of(scenario::all_steps(scenario->steps),
+                            [](const auto* step) { return scenario::controls_timers(*step); });
+    return outcome == kPass && may_be_luck ? kUnknown : outcome;
   };
   // Three nodes need two experiments: one can only show harm, and the other only its absence.
   const auto outcome_on_votes = [&]() -> int {

@@ -71,6 +71,10 @@ class Experiments(designs_test.Designs):
             self.assertEqual(self.judged_by_experiment(f"DESIGN=state_file,recovers_temp{more}"),
                              [VOLATILE_VOTE])
 
+    def test_a_voter_with_leases_is_not_cleared_by_its_own_campaign(self):
+        for more, verdict in ("", UNKNOWN), (",pre_vote", FAIL):
+            self.simulate(verdict, f"DESIGN=state_file,lease{more} BUG=no_folder_sync", NO_LEADER)
+
     @mark(tier="default")
     def test_without_the_experiment_it_asks(self):
         keys = setups.kind("DESIGN=state_file,recovers_temp,lease")

@@ -155,7 +155,8 @@ void VoterPoints::on_campaign(const Step& step, PointCounts& reached) {
   const Shown& own = step.server.shown;
   if (own.role != raft::Role::candidate && own.role != raft::Role::pre_candidate)
     return;  // the request was sent before it changed its role
-  if (request.type == WireType::request_vote && request.term > vote_.term)
+  // After a campaign in the same term again, a denial no longer shows that the old vote survived.
+  if (request.type == WireType::request_vote && request.term >= vote_.term)
     vote_ = {request.term, step.event.node, step.event.incarnation};
   offered_ = own.last;
   memory_.may_hold_lease = memory_.has_pre_vote_beside_leader = false;
