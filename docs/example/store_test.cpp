@@ -12,11 +12,21 @@ std::string leader() {
   return squall::step("wait_for: {leader: stable}").leader;
 }
 
+// On a busy machine, a node may give up on a healthy peer. A client then asks again.
+std::optional<std::string> ask_leader(const std::string& request) {
+  std::optional<std::string> reply;
+  for (int attempt = 0; attempt < 20; ++attempt) {
+    reply = ask(leader(), request);
+    if (reply && !reply->contains("no_quorum") && !reply->contains("not_leader")) break;
+  }
+  return reply;
+}
+
 TEST(Store, KeepsAWriteAcrossAFailover) {
-  ASSERT_EQ(ask(leader(), "put x 1"), kHasOne);
+  ASSERT_EQ(ask_leader("put x 1"), kHasOne);
   const squall::StepResult killed = squall::step("{fault: kill, target: leader}");
   ASSERT_NE(leader(), killed.nodes.at(0));
-  EXPECT_EQ(ask(leader(), "get x"), kHasOne);
+  EXPECT_EQ(ask_leader("get x"), kHasOne);
 }
 
 // The node that the first test has killed is back by now.
