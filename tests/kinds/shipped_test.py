@@ -37,7 +37,8 @@ class Libraft(Case):
 
     def test_a_suite_runs_the_scenarios_that_apply(self):
         self.squall(PASS, "run", "--simulate", "--kind", self.applied_only(),
-                    SCENARIOS / "transfer", LAB / "snapshot_init.yaml",
+                    SCENARIOS / "transfer/transfer.yaml", SCENARIOS / "transfer/handover.yaml",
+                    LAB / "snapshot_init.yaml",
                     LAB / "snapshot_install.yaml", SCENARIOS / "membership/remove_the_leader.yaml",
                     says="skipped .*remove_the_leader")
 
