@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <optional>
+
 #include <gtest/gtest.h>
 #include <squall_step.h>
 
