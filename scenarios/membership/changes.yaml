@@ -1,6 +1,6 @@
 # The members change. n2 learns of it in some way, and then something makes the nodes recall who
 # they are. At last n2 leads, and so shows the members that it goes by.
-# Fails with the bug: undoes_open_change, in remove-at_once-a_failover-serves
+# Fails with the bug: install_keeps_members, in add-from_a_snapshot-a_failover-serves, on the library
 version: 1
 name: changes
 description: The change lasts, and only a majority of the new voters can serve.

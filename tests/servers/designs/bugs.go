@@ -130,6 +130,8 @@ var (
 	restartEndsPromise = newBug("61", "restart_ends_promise")
 	// The copies of learners count towards a commit.
 	learnersCommit = newBug("62", "learners_commit")
+	// A follower keeps its members when it installs a snapshot.
+	installKeepsMembers = newBug("63", "install_keeps_members")
 )
 
 var tracing = os.Getenv("TRACE") == "1"

@@ -103,7 +103,11 @@ func (n *Node) onSnapshot(m Message) Message {
 				n.values[key] = value
 			}
 		}
-		n.compact(n.incoming)
+		before := n.members
+		if n.compact(n.incoming); hasMembers && installKeepsMembers.strikes() {
+			n.snapshotMembers = before
+			n.readMembers()
+		}
 	}
 	return Message{Success: true}
 }
