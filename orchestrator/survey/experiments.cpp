@@ -115,9 +115,10 @@ scenario::ExperimentResults decide_routine_violations(const scenario::NodeKind& 
   // A commit index that is misread also misleads the rule that builds on it, and that is no harm.
   if (std::ranges::contains(others, "commit_safety.no_quorum"))
     routine.emplace_back("leader_completeness.missing_entry");
-  const auto outcome_of = [&](const Experiment& experiment) -> int {
-    const std::optional<scenario::Scenario> scenario = scenario_of(experiment, kind);
+  const auto outcome_of = [&](const Experiment& experiment, unsigned later_seed = 0) -> int {
+    std::optional<scenario::Scenario> scenario = scenario_of(experiment, kind);
     if (!scenario) return kUnknown;
+    scenario->seed += later_seed;
     const int outcome = run(*scenario, routine).exit_code;
     // A timer that squall could not hold back may have prevented the harm.
     const bool may_be_luck =
@@ -130,7 +131,12 @@ scenario::ExperimentResults decide_routine_violations(const scenario::NodeKind& 
   const auto outcome_on_votes = [&]() -> int {
     if (const int outcome = outcome_of(kLossAfterVote); outcome == kPass || outcome == kFail)
       return outcome;
-    if (outcome_of(kLossAtVote) == kFail) return kFail;
+    // It depends on the order of two timeouts, which a seed may miss.
+    constexpr unsigned kMaxSeeds = 3;
+    int harm = kUnknown;
+    for (unsigned seed = 0; seed < kMaxSeeds && harm == kUnknown; ++seed)
+      harm = outcome_of(kLossAtVote, seed);
+    if (harm == kFail) return kFail;
     return outcome_of(kVoteAmongThree) == kPass ? kPass : kUnknown;
   };
 
