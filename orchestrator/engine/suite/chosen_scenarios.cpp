@@ -209,7 +209,7 @@ squall::Result<void> name_real_timeouts(std::vector<ScenarioFile>& files) {
 }
 
 // They test squall's own Raft, the labs' interface, or one particular server. So they are no part
-// of a server's suite, and no gap in it. But a kind that serves `members` expects all of those.
+// of a server's suite, and no gap in it. Membership scenarios are listed if the kind has members.
 void forget_foreign_scenarios(std::vector<SkippedScenario>& skipped, const scenario::NodeKind& kind,
                               const RunOptions& options) {
   std::erase_if(skipped, [&](const SkippedScenario& one) {

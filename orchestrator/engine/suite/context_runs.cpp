@@ -38,6 +38,12 @@ scenario::Scenario tour_with_power_loss(scenario::Scenario tour, const SweepPoin
   std::get<scenario::MarkStep>(afterwards.front().action).nodes = victim;
 
   tour = with_power_loss(std::move(tour), point);
+  // A joining node may have written nothing yet, so the power loss may find nothing to remove.
+  const bool may_precede_writes =
+      point.nth == 1 &&
+      (point.type.call == node::DiskCall::create || point.type.call == node::DiskCall::sync_folder);
+  scenario::Step& loss = scenario::inner_steps(tour.steps.front())->back();
+  std::get<scenario::FaultStep>(loss.action).may_not_match = may_precede_writes;
   // On processes, a tour may take another course the second time.
   tour.steps.push_back({.action = scenario::ExpectStep{scenario::DownCondition{victim}}});
   tour.steps.back().is_premise = true;

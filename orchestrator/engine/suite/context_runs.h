@@ -18,10 +18,10 @@
 namespace engine {
 
 bool is_disk_tour(const scenario::Scenario& scenario, const std::string& path);
-// Those before the mark, nested ones included.
+// Counts the steps before the mark, including nested ones.
 std::size_t steps_of_tour(const scenario::Scenario& scenario);
 scenario::Scenario tour_with_power_loss(scenario::Scenario tour, const SweepPoint& point);
-// "disk contexts, n2 before sync 3 of *.log"
+// "tour: the log, n2 before sync 3 of *.log"
 std::string name_with_power_loss(const std::string& name, const SweepPoint& point);
 
 // Gives each task of a suite its run: a planned one, or one that a tour has added.

@@ -367,7 +367,7 @@ class Rounds {
   std::map<std::uint64_t, std::uint64_t> seeds_of_tours_;  // by their planned runs
 };
 
-// Those that have found the most real bugs for their time. tests/real_bugs has the record.
+// Returns the scenarios that catch the bugs of tests/real_bugs, in the order in which to run them.
 std::vector<std::string> proven_scenarios() {
   std::ifstream file(scenario::shipped_scenarios() / "order.txt");
   return {std::istream_iterator<std::string>(file), {}};

@@ -137,8 +137,7 @@ scenario::Scenario with_power_loss(scenario::Scenario scenario, const SweepPoint
   // The power loss comes second, so that the other faults keep their numbers and their draws.
   std::vector<scenario::Step> rivals(2);
   rivals[0].action = scenario::BlockStep{Kind::serial, std::move(scenario.steps)};
-  // Before a node's first write, it has nothing to remove.
-  rivals[1].action = scenario::FaultStep{.fault = loss, .id = kSweepFault, .may_not_match = true};
+  rivals[1].action = scenario::FaultStep{.fault = loss, .id = kSweepFault};
   scenario.steps.assign(1, {.action = scenario::BlockStep{Kind::race, std::move(rivals)}});
   scenario.finish.converge = true;
   scenario.thresholds = {};  // they were chosen for the whole scenario
